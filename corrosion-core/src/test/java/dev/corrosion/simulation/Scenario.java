@@ -1,5 +1,7 @@
 package dev.corrosion.simulation;
 
+import static org.assertj.core.api.Assertions.catchThrowable;
+
 import dev.corrosion.CorrosionOptions;
 import dev.corrosion.feature.Software;
 import dev.corrosion.node.SimulatedNode;
@@ -104,6 +106,17 @@ final class Scenario {
         }
     }
 
+    /** Only verification supplies the changes that a lost version had overwritten. */
+    private static void awaitVerificationIfVersionsAreLost(World world) {
+        boolean lost = world.running().stream()
+                .flatMap(process -> process.node().status().versions().values().stream())
+                .anyMatch(versions -> !versions.gaps().isEmpty());
+        long end = world.time.now() + CONVERGENCE.toNanos();
+        while (lost && world.time.now() < end && catchThrowable(() -> new SameClocks().check(world)) != null) {
+            world.run(Duration.ofSeconds(5));
+        }
+    }
+
     private Report run(World world) {
         SubscriptionInvariant subscriptions = new SubscriptionInvariant(world);
         List.of(
@@ -137,6 +150,7 @@ final class Scenario {
             throw new AssertionError("no agreement within " + CONVERGENCE + ": " + agreement.obstacle());
         }
         Duration converged = Duration.ofNanos(world.time.now() - healed);
+        awaitVerificationIfVersionsAreLost(world);
         world.run(SETTLING);
         // Durable subscribers receive events after a flush, which may have begun while the disk was slow.
         world.runUntil(subscriptions::isUpToDate, LAST_FLUSH);

@@ -22,7 +22,11 @@ final class ScriptedCluster implements AutoCloseable {
     }
 
     ScriptedCluster(Path directory, Duration verifyInterval) {
-        world = new World(1, settings(3, verifyInterval), directory, PlantedBug.NONE, null);
+        this(directory, verifyInterval, PlantedBug.NONE);
+    }
+
+    ScriptedCluster(Path directory, Duration verifyInterval, PlantedBug network) {
+        world = new World(1, settings(3, verifyInterval), directory, network, null);
         world.membership =
                 MembershipOptions.builder().retention(RETENTION.multipliedBy(2)).build();
         a = world.machines.get(0);

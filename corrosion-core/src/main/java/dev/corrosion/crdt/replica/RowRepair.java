@@ -55,7 +55,9 @@ final class RowRepair {
             if (from.present() && from.cl() > 0) {
                 delete(); // the former content belongs to another life (rule D9)
             }
-            clock.bury(stamp(birth(to)));
+            if (to.sentinel() != null || from.cl() > 0 || !from.regular()) { // the cells imply a first life
+                clock.bury(stamp(birth(to)));
+            }
         } else if (!from.regular() && to.sentinel() != null) {
             clock.sentinel(stamp(to.sentinel()));
         }

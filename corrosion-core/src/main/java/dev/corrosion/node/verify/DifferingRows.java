@@ -38,6 +38,14 @@ final class DifferingRows {
      */
     record Row(TableProgress table, RowKey key, Set<RowComparison.Difference> unexplained, int looks) {}
 
+    /**
+     * The rows that have differed in all reads.
+     *
+     * @param diverged rows whose difference nothing explains
+     * @param overwritten the peer's copies of rows from which a version that neither node has may have removed changes (R3)
+     */
+    record Outcome(List<Row> diverged, List<RowState> overwritten) {}
+
     private final Deque<Row> found = new ArrayDeque<>();
     private final Deque<Row> due = new ArrayDeque<>();
     private final Deque<Row> waiting = new ArrayDeque<>();
@@ -91,15 +99,16 @@ final class DifferingRows {
         }
     }
 
-    /** Compares the rows of both nodes. Returns the rows of this node that have certainly diverged. */
-    List<Row> look(
+    /** Compares the rows of both nodes. */
+    Outcome look(
             List<Row> rows,
             Map<ActorId, ActorVersions> holds,
             List<RowState> mine,
             Map<ActorId, ActorVersions> theirHolds,
             List<RowState> theirs) {
         List<Row> diverged = new ArrayList<>();
-        boolean inTheDark = RowComparison.lackTheSame(holds, theirHolds);
+        List<RowState> overwritten = new ArrayList<>();
+        boolean lackTheSame = RowComparison.lackTheSame(holds, theirHolds);
         for (int i = 0; i < rows.size(); i++) {
             Row row = rows.get(i);
             Set<RowComparison.Difference> now = new HashSet<>(RowComparison.unexplained(
@@ -112,14 +121,17 @@ final class DifferingRows {
             if (now.isEmpty()) {
                 continue;
             }
-            if (row.looks() == 0 || (inTheDark && row.looks() < MAX_LOOKS)) {
+            // No version explains different values under the same records.
+            boolean mayBeOverwritten =
+                    lackTheSame && !mine.get(i).stamps().equals(theirs.get(i).stamps());
+            if (row.looks() == 0 || (mayBeOverwritten && row.looks() < MAX_LOOKS)) {
                 waiting.add(new Row(row.table(), row.key(), now, row.looks() + 1));
-            } else if (inTheDark) {
-                row.table().undecided(1);
+            } else if (mayBeOverwritten) {
+                overwritten.add(theirs.get(i));
             } else {
                 diverged.add(row);
             }
         }
-        return diverged;
+        return new Outcome(diverged, overwritten);
     }
 }

@@ -175,13 +175,19 @@ final class VerifyRound {
         ask(horizon, new VerifyRows(horizon.fingerprint(), own.scope(), keys), VerifyStates.class, (from, theirs) -> {
             int answered = answered(keys, theirs);
             rows.giveBack(batch.subList(answered, batch.size()));
-            List<DifferingRows.Row> diverged =
+            DifferingRows.Outcome outcome =
                     rows.look(batch.subList(0, answered), own.holds(), own.rows(), theirs.holds(), theirs.rows());
-            if (diverged.isEmpty()) {
-                goOn(Duration.ZERO);
-            } else {
-                repair(horizon, table, own, diverged);
+            Runnable next = () -> repair(horizon, table, own, outcome.diverged());
+            if (outcome.overwritten().isEmpty()) {
+                next.run();
+                return;
             }
+            // The missing version may be lost for good. If it does come, it wins over what is taken here, so this is no
+            // fault to report.
+            take(horizon, own.scope(), from, new VerifyStates(theirs.holds(), outcome.overwritten()), result -> {
+                table.undecided(result.diverged().size() - result.repaired());
+                next.run();
+            });
         });
     }
 
@@ -226,6 +232,10 @@ final class VerifyRound {
 
     /** Repairs the rows on the peer first, then here. */
     private void repair(HorizonFingerprint horizon, TableProgress table, Own own, List<DifferingRows.Row> diverged) {
+        if (diverged.isEmpty()) {
+            goOn(Duration.ZERO);
+            return;
+        }
         List<RowKey> keys = diverged.stream().map(DifferingRows.Row::key).toList();
         List<RowState> mine =
                 own.rows().stream().filter(row -> keys.contains(row.key())).toList();
@@ -233,19 +243,22 @@ final class VerifyRound {
         ask(horizon, question, VerifyStates.class, (from, theirs) -> {
             int answered = answered(keys, theirs);
             rows.giveBack(diverged.subList(answered, diverged.size()));
-            take(horizon, table, own.scope(), keys.subList(0, answered), from, theirs);
+            take(horizon, own.scope(), from, theirs, result -> {
+                table.diverged(
+                        keys.subList(0, answered), answered - (result.diverged().size() - result.repaired()));
+                goOn(Duration.ZERO);
+            });
         });
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // both outcomes are handled
     private void take(
             HorizonFingerprint horizon,
-            TableProgress table,
             TableScope scope,
-            List<RowKey> keys,
             Peer from,
-            VerifyStates theirs) {
-        boolean admitted = parts.guard().mayWrite(from.credentials(), table.name());
+            VerifyStates theirs,
+            Consumer<RowRepairs.Result> next) {
+        boolean admitted = parts.guard().mayWrite(from.credentials(), scope.table());
         RowRepairs repairs = new RowRepairs(
                 parts.context().replica().merges(),
                 parts.context()::committedVersions,
@@ -261,12 +274,10 @@ final class VerifyRound {
                 done.completeExceptionally(failure);
                 return;
             }
-            int left = result.diverged().size() - result.repaired();
-            table.diverged(keys, keys.size() - left);
             if (result.touched()) {
-                touched.accept(table.name());
+                touched.accept(scope.table());
             }
-            goOn(Duration.ZERO);
+            execute(() -> next.accept(result));
         });
     }
 
