@@ -6,6 +6,7 @@ import java.util.Arrays;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
@@ -23,11 +24,15 @@ public final class Routes {
     /** Announcers that a region should have. With a third of all members dead, fewer than one survivor in a hundred then lacks one. */
     private static final int ANNOUNCERS_OF_REGION = 10;
 
+    /** Estimated size from which a version is worth a second hop in a small cluster, to cross to each region only once. */
+    static final int LARGE_BYTES = 8 << 10;
+
     /** Places on the ring of all members that get announcements. The smaller the receiver's region is, the more of them are used. */
     private static final List<Integer> DISTANCES = List.of(1, -1, 2, -2);
 
     private final ActorId self;
     private final boolean direct;
+    private final Collection<Region> regions;
     private final Region region;
     private final int index;
     private final int[] adjacent;
@@ -35,10 +40,13 @@ public final class Routes {
     /** The far ends of the bridges; all other members if the cluster is small. */
     private final List<BroadcastPeer> remote = new ArrayList<>();
 
-    private final List<BroadcastPeer> announced;
+    private final List<BroadcastPeer> announced = new ArrayList<>();
+
+    private Set<ActorId> leftOut = Set.of();
 
     Routes(ActorId self, Collection<Region> regions, boolean direct, int maxBridges) {
         this.self = self;
+        this.regions = regions;
         this.region = regions.stream()
                 .filter(one -> one.contains(self))
                 .findFirst()
@@ -50,7 +58,7 @@ public final class Routes {
         }
         if (index < 0) {
             adjacent = new int[0];
-            announced = List.of();
+
             return;
         }
         adjacent = Arrays.stream(region.rings().adjacent(index))
@@ -65,8 +73,8 @@ public final class Routes {
             }
         }
 
-        announced =
-                others(Stream.concat(Arrays.stream(adjacent).mapToObj(region.members()::get), nextByActorId(regions)));
+        announced.addAll(
+                others(Stream.concat(Arrays.stream(adjacent).mapToObj(region.members()::get), nextByActorId(regions))));
     }
 
     private void addBridge(Region other, int count) {
@@ -106,9 +114,55 @@ public final class Routes {
         return others(Stream.concat(announced.stream(), remote.stream()));
     }
 
+    /** Returns the few peers without which versions may not reach all regions: the ends of the bridges, or the successor in a small cluster. */
+    public List<BroadcastPeer> essential() {
+        Comparator<BroadcastPeer> ring = Comparator.<BroadcastPeer, Boolean>comparing(
+                        peer -> peer.id().compareTo(self) < 0)
+                .thenComparing(BroadcastPeer::id);
+        return direct ? remote.stream().min(ring).stream().toList() : List.copyOf(remote);
+    }
+
+    /** Sends nothing to these members. They get versions as they do around a broken path. */
+    public void leaveOut(Set<ActorId> members) {
+        leftOut = members;
+        remote.removeIf(peer -> members.contains(peer.id()));
+        announced.removeIf(peer -> members.contains(peer.id()));
+    }
+
+    /** Returns whether a member is in another region. */
+    public boolean isFar(ActorId member) {
+        return !region.contains(member);
+    }
+
     /** Returns whether a member shares trees with this one. Only trees need quick announcements, since a dead member cuts off a whole branch. */
     boolean isNear(ActorId member) {
         return !direct && region.contains(member);
+    }
+
+    /** Returns the peers that get a version of this size from this member. */
+    List<BroadcastPeer> targets(ActorId origin, int bytes) {
+        Region home = direct && bytes >= LARGE_BYTES
+                ? regions.stream()
+                        .filter(one -> one.contains(origin))
+                        .findFirst()
+                        .orElse(null)
+                : null;
+        if (home == null || index < 0) {
+            return targets(origin);
+        }
+        if (!origin.equals(self)) {
+            boolean isGateway =
+                    isFar(origin) && region.gateways(home, 1).get(0).id().equals(self);
+            return isGateway ? remote.stream().filter(peer -> !isFar(peer.id())).toList() : List.of();
+        }
+        List<BroadcastPeer> targets = new ArrayList<>(remote);
+        for (Region other : regions) {
+            BroadcastPeer gateway = other.gateways(home, 1).get(0);
+            if (!other.equals(home) && remote.contains(gateway)) {
+                targets.removeIf(peer -> other.contains(peer.id()) && !peer.equals(gateway));
+            }
+        }
+        return targets;
     }
 
     /** Returns the peers that get the versions of an origin from this member. Only the origin's region uses its bridges. */
@@ -119,7 +173,8 @@ public final class Routes {
         List<BroadcastPeer> targets = new ArrayList<>(isNear(origin) ? remote : List.of());
         RegionTree tree = region.treeOf(origin);
         for (int other : adjacent) {
-            if (tree.connects(index, other)) {
+            if (tree.connects(index, other)
+                    && !leftOut.contains(region.members().get(other).id())) {
                 targets.add(region.members().get(other));
             }
         }

@@ -31,6 +31,7 @@ final class IndirectPings {
 
     private final SwimConfig config;
     private final MemberTable members;
+    private final Neighbours neighbours;
     private final RoundTrips roundTrips;
     private final EffectCollector outbox;
     private final Map<Long, Relay> open = new HashMap<>();
@@ -38,16 +39,22 @@ final class IndirectPings {
 
     /** @param firstNumber number of the first ping; numbers count down, so that they differ from those of probes */
     IndirectPings(
-            SwimConfig config, MemberTable members, RoundTrips roundTrips, EffectCollector outbox, long firstNumber) {
+            SwimConfig config,
+            MemberTable members,
+            Neighbours neighbours,
+            RoundTrips roundTrips,
+            EffectCollector outbox,
+            long firstNumber) {
         this.config = config;
         this.members = members;
+        this.neighbours = neighbours;
         this.roundTrips = roundTrips;
         this.outbox = outbox;
         this.numbers = firstNumber;
     }
 
     void asked(MemberRecord asker, PingRequest request) {
-        if (open.size() >= MAX_OPEN) {
+        if (open.size() >= MAX_OPEN || !neighbours.mayProbe(request.target())) {
             return;
         }
         long timeout = config.probeTimeoutNanos(roundTrips.nanosTo(request.address()));

@@ -28,6 +28,7 @@ final class MembershipUpdates {
     private final Suspicions suspicions;
     private final Refutation refutation;
     private final LocalHealth health;
+    private final RepairBudget budget;
     private final EffectCollector outbox;
     private Set<ActorId> banned = Set.of();
 
@@ -39,6 +40,7 @@ final class MembershipUpdates {
             Suspicions suspicions,
             Refutation refutation,
             LocalHealth health,
+            RepairBudget budget,
             EffectCollector outbox) {
         this.config = config;
         this.lifeguard = lifeguard;
@@ -47,12 +49,14 @@ final class MembershipUpdates {
         this.suspicions = suspicions;
         this.refutation = refutation;
         this.health = health;
+        this.budget = budget;
         this.outbox = outbox;
     }
 
     /** Merges what a member says about itself. */
     void hearItself(MemberRecord said, long now) {
         hear(new Rumor(said), MAX_MEMBERS, true, now);
+        budget.heard(said.id());
     }
 
     void hear(MemberRecord said, long now) {
@@ -141,6 +145,7 @@ final class MembershipUpdates {
 
     private void forget(MemberRecord member) {
         suspicions.forget(member.id());
+        budget.forget(member.id());
         outbox.add(new SwimEffect.MemberForgotten(member));
     }
 
@@ -167,8 +172,7 @@ final class MembershipUpdates {
         }
         // Incarnation 0 is overridden by any other statement.
         become(null, member.with(Member.State.SUSPECT, 0), now, now);
-        Suspicions.Case open = suspicions.open(member.id(), now, patience);
-        open.shown = true;
+        Suspicions.Case open = suspicions.open(member.id(), Suspicions.Evidence.REMEMBERED, now, patience);
         startTimer(member.id(), open, now + patience, now);
     }
 
@@ -179,7 +183,7 @@ final class MembershipUpdates {
         if (member == null || open == null || open.due != timer.due()) {
             return null;
         }
-        boolean proven = open.confirmed || member.incarnation() == 0;
+        boolean proven = open.evidence.sufficesForDown();
         long end = open.began + health.stretch(open.timeout);
         long recheck = config.options().probeInterval().toNanos();
         if (now - end < 0) {
@@ -237,7 +241,8 @@ final class MembershipUpdates {
             return false;
         }
         open.accusers.add(accuser);
-        if (!open.confirmed && (accuser.equals(self.id()) || open.accusers.size() >= Suspicions.ACCUSERS)) {
+        if (open.evidence != Suspicions.Evidence.CONFIRMED
+                && (accuser.equals(self.id()) || open.accusers.size() >= Suspicions.ACCUSERS)) {
             MemberRecord before = suspicions.shown(rumor.member());
             suspicions.confirm(open);
             report(before, rumor.member());
@@ -248,7 +253,7 @@ final class MembershipUpdates {
     /** After a partition, the other side goes on accusing healthy members until its links to them work again. */
     private boolean wasCutOff(ActorId accuser, long now) {
         MemberRecord member = members.get(accuser);
-        long longestSuspicion = config.options().suspicionStretch() * config.suspicionNanos(members.clusterSize());
+        long longestSuspicion = config.longestSuspicionNanos(members.clusterSize());
         return (member != null && suspicions.shown(member).state() != Member.State.ALIVE)
                 || suspicions.hasRefutedAfter(accuser, now - longestSuspicion);
     }
@@ -262,24 +267,39 @@ final class MembershipUpdates {
         MemberRecord before = known == null ? null : suspicions.shown(known);
         if (lifeguard.isOn() && before != null && before.state() != Member.State.ALIVE && isRefutation(before, after)) {
             suspicions.refuted(after.id(), now);
+
             if (suspicions.isAccusedBy(after.id(), self.id())) {
-                health.falseSuspicion();
+                budget.falseSuspicion();
             }
         }
+
         suspicions.close(after.id());
         members.put(after, since);
         if (after.state() == Member.State.SUSPECT) {
             double stretch = Math.min(config.options().suspicionStretch(), 1 + suspicions.refutations(after.id(), now));
-            Suspicions.Case open =
-                    suspicions.open(after.id(), now, (long) (stretch * config.suspicionNanos(members.clusterSize())));
-            open.shown = before == null || !before.isPresentInThisRun();
+            Suspicions.Case open = suspicions.open(after.id(), evidence(before, after), now, (long)
+                    (stretch * config.suspicionNanos(members.clusterSize())));
+
             startTimer(after.id(), open, now + open.timeout, now);
         }
         report(before, suspicions.shown(after));
     }
 
+    /** The view of a peer that has just restarted lists its remembered members with the incarnation 0. */
+    private static Suspicions.Evidence evidence(@Nullable MemberRecord before, MemberRecord suspect) {
+        if (suspect.incarnation() == 0) {
+            return Suspicions.Evidence.REMEMBERED;
+        }
+        return before != null && before.isPresentInThisRun()
+                ? Suspicions.Evidence.UNCONFIRMED
+                : Suspicions.Evidence.UNCONFIRMED_NEWCOMER;
+    }
+
     private void report(@Nullable MemberRecord before, MemberRecord after) {
         if (!after.equals(before)) {
+            if (before != null) {
+                budget.changed(before, after);
+            }
             outbox.add(new SwimEffect.MemberChanged(before, after));
         }
     }

@@ -11,6 +11,7 @@ import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
@@ -21,6 +22,8 @@ import org.jspecify.annotations.Nullable;
  * Chooses the members to which this node sends. Each pair of nodes that communicates needs a TLS handshake, so random choices would
  * cost a large cluster a handshake for almost every message. There, a node keeps to its eight neighbours on the {@link Rings}. In a
  * small cluster, all members are neighbours.
+ *
+ * <p>Members that the {@link RepairBudget} defers are left out. The next ones on ring 0 stand in for them, as they did during the outage.
  */
 final class Neighbours {
 
@@ -29,6 +32,7 @@ final class Neighbours {
 
     private final ActorId self;
     private final MemberTable members;
+    private final RepairBudget budget;
     private final RandomGenerator random;
     private Rings rings = new Rings(List.of());
     private Set<ActorId> own = Set.of();
@@ -36,20 +40,62 @@ final class Neighbours {
     private long revision = -1;
     private long greetedRevision;
 
-    Neighbours(ActorId self, MemberTable members, RandomGenerator random) {
+    Neighbours(ActorId self, MemberTable members, RepairBudget budget, RandomGenerator random) {
+        this.budget = budget;
         this.self = self;
         this.members = members;
         this.random = random;
     }
 
+    /** Returns the neighbours in use. */
     List<MemberRecord> all() {
+        return inUse().stream().map(this::member).toList();
+    }
+
+    /** Returns the neighbours that this node has when no member is deferred. */
+    List<MemberRecord> onRings() {
         refresh();
         return own.stream().map(this::member).toList();
     }
 
     boolean contains(ActorId member) {
+        return inUse().contains(member);
+    }
+
+    /** Returns whether a member has a link to this node, or the budget allows one. */
+    boolean mayProbe(ActorId member) {
+        return contains(member) || budget.allowsHandshake(member);
+    }
+
+    private Set<ActorId> inUse() {
         refresh();
-        return own.contains(member);
+        if (budget.deferred().isEmpty() && budget.contacts().isEmpty()) {
+            return own;
+        }
+        Set<ActorId> used = new LinkedHashSet<>(own);
+        used.addAll(budget.contacts());
+        used.removeIf(budget::isDeferred);
+        nextInUse(1).ifPresent(used::add);
+        nextInUse(-1).ifPresent(used::add);
+        return used;
+    }
+
+    private Optional<ActorId> nextInUse(int direction) {
+        int index = rings.indexOf(self);
+        return IntStream.range(1, rings.size())
+                .mapToObj(distance -> rings.id(rings.next(index, 0, direction * distance)))
+                .filter(id -> !budget.isDeferred(id))
+                .findFirst();
+    }
+
+    /** Returns the deferred neighbour to reconnect to: the successor, or else a random one. Null if there is none. */
+    @Nullable MemberRecord nextDeferred() {
+        MemberRecord successor = successor(id -> false);
+        if (successor != null && budget.isDeferred(successor.id())) {
+            return successor;
+        }
+        List<ActorId> waiting = own.stream().filter(budget::isDeferred).toList();
+        return waiting.isEmpty() ? null : member(waiting.get(random.nextInt(waiting.size())));
     }
 
     /** Returns the members that have become neighbours since the last call. */
@@ -57,8 +103,9 @@ final class Neighbours {
         if (greetedRevision == members.revision()) {
             return List.of();
         }
-        List<MemberRecord> added =
-                all().stream().filter(member -> !greeted.contains(member.id())).toList();
+        List<MemberRecord> added = onRings().stream()
+                .filter(member -> !greeted.contains(member.id()) && !budget.isDeferred(member.id()))
+                .toList();
         greeted = own;
         greetedRevision = revision;
         return added;
@@ -68,8 +115,9 @@ final class Neighbours {
     boolean follows(ActorId neighbour) {
         refresh();
         int index = rings.indexOf(self);
-        return IntStream.range(0, Rings.COUNT)
-                .anyMatch(ring -> rings.id(rings.next(index, ring, 1)).equals(neighbour));
+        return nextInUse(1).equals(Optional.of(neighbour))
+                || IntStream.range(1, Rings.COUNT)
+                        .anyMatch(ring -> rings.id(rings.next(index, ring, 1)).equals(neighbour));
     }
 
     /** Returns up to this many random neighbours. */
@@ -107,7 +155,7 @@ final class Neighbours {
 
     @Nullable MemberRecord predecessor() {
         refresh();
-        return members.get(rings.id(rings.next(rings.indexOf(self), 0, -1)));
+        return nextInUse(-1).map(this::member).orElse(null);
     }
 
     private List<MemberRecord> choose(int count, boolean aliveOnly, Predicate<ActorId> eligible) {

@@ -2,11 +2,13 @@ package dev.corrosion.membership;
 
 import dev.corrosion.ActorId;
 import dev.corrosion.Member;
+import dev.corrosion.internal.BoundedMap;
 import dev.corrosion.protocol.membership.MemberRecord;
 import dev.corrosion.protocol.membership.SwimPacket.Ack;
 import dev.corrosion.protocol.membership.SwimPacket.Nack;
 import dev.corrosion.protocol.membership.SwimPacket.Ping;
 import dev.corrosion.protocol.membership.SwimPacket.PingRequest;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -37,7 +39,7 @@ final class Prober {
     private static final class Probe {
         private final long number;
         private final MemberRecord target;
-        private final long began;
+
         private final Set<ActorId> helpers = new HashSet<>();
         private final Set<ActorId> nacks = new LinkedHashSet<>();
         private int attempts;
@@ -51,10 +53,9 @@ final class Prober {
 
         private long due;
 
-        Probe(long number, MemberRecord target, long began) {
+        Probe(long number, MemberRecord target) {
             this.number = number;
             this.target = target;
-            this.began = began;
         }
     }
 
@@ -64,12 +65,19 @@ final class Prober {
     private final Suspicions suspicions;
     private final MembershipUpdates news;
     private final LocalHealth health;
+    private final RepairBudget budget;
     private final RoundTrips roundTrips;
     private final EffectCollector outbox;
     private final Map<ActorId, Probe> probes = new HashMap<>();
 
     /** When members have last sent a packet, if that was within about a period. */
     private final Map<ActorId, Long> heard = new HashMap<>();
+
+    /** When the last pings were sent, by their numbers. Each attempt has its own, so that a late ack is told from the ack of a later ping. */
+    private final Map<Long, Long> sent = BoundedMap.fifo(MAX_PROBES);
+
+    /** Members that are alive, although neither this node nor its usual helpers have reached them. */
+    private final Set<ActorId> outOfReach = Collections.newSetFromMap(BoundedMap.fifo(MAX_PROBES));
 
     private long numbers;
     private long periodEnd;
@@ -84,6 +92,7 @@ final class Prober {
             Suspicions suspicions,
             MembershipUpdates news,
             LocalHealth health,
+            RepairBudget budget,
             RoundTrips roundTrips,
             EffectCollector outbox,
             long firstNumber) {
@@ -93,6 +102,7 @@ final class Prober {
         this.suspicions = suspicions;
         this.news = news;
         this.health = health;
+        this.budget = budget;
         this.roundTrips = roundTrips;
         this.outbox = outbox;
         this.numbers = firstNumber;
@@ -105,18 +115,16 @@ final class Prober {
 
     void periodDue(long now) {
         health.late(now - periodEnd);
-        if (health.endPeriod()) { // perhaps only the path to the successor is broken
-            neighbours.choose(1, true).forEach(neighbour -> probe(neighbour, now));
-        }
+
         startPeriod(period(), now);
-        probe(neighbours.successor(suspicions::isConfirmed), now);
+        probe(neighbours.successor(id -> suspicions.isConfirmed(id) || !neighbours.mayProbe(id)), now);
         probeIfSilent(neighbours.predecessor(), now);
         probedAll = false;
         for (ActorId id : suspicions.suspects()) {
             MemberRecord suspect = Objects.requireNonNull(members.get(id));
-            boolean isNeighbour = neighbours.contains(id);
+            boolean isNeighbour = neighbours.contains(id) && !budget.isExhausted();
             if (suspicions.isConfirmed(id) && (isNeighbour || suspicions.accusers(id) < Suspicions.ACCUSERS)) {
-                outbox.send(suspect, new Ping(0, id)); // the suspect may not have heard of the suspicion
+                outbox.send(suspect, ping(id, now)); // the suspect may not have heard of the suspicion
             } else if (isNeighbour) {
                 probe(suspect, now);
             }
@@ -125,15 +133,42 @@ final class Prober {
 
     /** Probes the silent neighbours if a suspicion has been confirmed, at most once in a period. */
     void lookForFurtherFailures(long now) {
-        if (!probedAll && seenConfirmations != suspicions.confirmations()) {
+        if (!probedAll && !budget.isExhausted() && seenConfirmations != suspicions.confirmations()) {
             probedAll = true;
             seenConfirmations = suspicions.confirmations();
             neighbours.all().forEach(neighbour -> probeIfSilent(neighbour, now));
         }
     }
 
+    /** Opens the link to a deferred neighbour if the budget allows it. */
+    void reconnect(long now) {
+        // A probe would need further handshakes, whereas a request to refute takes the links that are open.
+        budget.takeUnanswered()
+                .map(members::get)
+                .ifPresent(silent -> news.hear(silent.with(Member.State.SUSPECT), now));
+        if (!budget.allowsReconnect()) {
+            return;
+        }
+        MemberRecord next = neighbours.nextDeferred();
+        if (next == null) {
+            budget.reconnectedAll();
+        } else {
+            budget.reconnecting(next.id(), roundTrips.nanosTo(next.address()));
+            outbox.send(next, new Ping(0, next.id()));
+        }
+    }
+
+    private Ping ping(ActorId target, long now) {
+        numbers++;
+        if (neighbours.contains(target)) { // the ack of another member is late because of the handshake
+            sent.put(numbers, now);
+        }
+        return new Ping(numbers, target);
+    }
+
+    /** Congestion does not lengthen the period: these probes are no repair, and their acks show when it has ended. */
     private long period() {
-        return health.stretch(config.watchNanos(members.clusterSize()));
+        return (long) (health.lag() * config.watchNanos(members.clusterSize()));
     }
 
     void heard(ActorId member, long now) {
@@ -149,12 +184,14 @@ final class Prober {
     }
 
     void probe(@Nullable MemberRecord target, long now) {
-        // Any member but a neighbour needs a handshake, which a congested network cannot afford.
+
         if (target != null
                 && !isCovered(target.id())
                 && probes.size() < MAX_PROBES
-                && (health.congestion() == 1 || neighbours.contains(target.id()))) {
-            Probe probe = new Probe(++numbers, target, now);
+                && (neighbours.mayProbe(target.id())
+                        || suspicions.isSuspectedSince(
+                                target.id(), now - config.longestSuspicionNanos(members.clusterSize())))) {
+            Probe probe = new Probe(numbers + 1, target);
             probe.announced = suspicions.isOverdue(target.id(), now);
             probes.put(target.id(), probe);
             attempt(probe, now);
@@ -167,11 +204,12 @@ final class Prober {
 
     private void attempt(Probe probe, long now) {
         MemberRecord target = probe.target;
-        Ping ping = new Ping(probe.number, target.id());
+        Ping ping = ping(target.id(), now);
         outbox.send(target, ping);
         probe.attempts++;
         if (probe.attempts == 2) {
-            outbox.add(new SwimEffect.StreamPing(target.address(), outbox.packet(target, ping)));
+            outbox.add(new SwimEffect.StreamPing(
+                    target.address(), outbox.packet(target, new Ping(++numbers, target.id()))));
         }
         List<MemberRecord> helpers = helpers(probe);
         for (MemberRecord helper : helpers) {
@@ -195,20 +233,17 @@ final class Prober {
         if (probe.attempts == 1 || few == 0) {
             return List.of();
         }
-        int count = probe.attempts == 2 ? few : Math.max(few, Neighbours.ON_RINGS);
-        // Other helpers need a handshake, which is too much work while many probes fail.
-        return probe.attempts > 2
-                        && suspicions.suspects().stream().noneMatch(suspicions::isConfirmed)
-                        && !health.isPoor()
+        int count = budget.isExhausted() ? 1 : probe.attempts == 2 ? few : Math.max(few, Neighbours.ON_RINGS);
+        // Other helpers need a handshake each. A short delay must not cause these, since they would prolong it.
+        return probe.attempts > 2 && outOfReach.contains(probe.target.id()) && !health.isPoor()
                 ? neighbours.except(probe.target.id(), count)
                 : neighbours.sharedWith(probe.target.id(), count);
     }
 
     private long attemptNanos(MemberRecord member) {
         // A measured round trip already includes the delays of this node, but lags behind a growing queue.
-        return Math.max(
-                health.stretch(config.attemptNanos(0)),
-                health.congestion() * config.attemptNanos(roundTrips.nanosTo(member.address())));
+        return Math.max(health.stretch(config.attemptNanos(0)), (long)
+                (budget.slowdown() * config.attemptNanos(roundTrips.nanosTo(member.address()))));
     }
 
     private void await(Probe probe, long nanos, long now) {
@@ -231,6 +266,10 @@ final class Prober {
                 || target.incarnation() != probe.target.incarnation()
                 || suspicions.isConfirmed(target.id())) {
             probes.remove(timer.target());
+            if (probe.announced && target != null && target.state() == Member.State.ALIVE) {
+                outOfReach.add(target.id());
+                budget.falseSuspicion();
+            }
         } else if (health.isPause(now - probe.due) && now - probe.due > probe.attemptNanos) {
             health.late(now - probe.due);
             probe.attemptNanos = attemptNanos(target);
@@ -255,18 +294,20 @@ final class Prober {
         List<MemberRecord> all = neighbours.all();
         boolean hasLostMost =
                 3 * all.stream().filter(neighbour -> !isCovered(neighbour.id())).count() <= all.size();
-        for (int i = 0; hasLostMost && i < SEARCH_WIDTH; i++) {
+        for (int i = 0; hasLostMost && !budget.isExhausted() && i < SEARCH_WIDTH; i++) {
             probe(neighbours.after(probe.target.id(), this::isCovered), now);
         }
     }
 
-    void answered(Ack ack, long now) {
-        Probe probe = find(ack.subject(), ack.probe());
-        if (probe != null) {
+    void answered(MemberRecord from, Ack ack, long now) {
+        Long sentAt = from.id().equals(ack.subject()) ? sent.remove(ack.probe()) : null;
+        if (sentAt != null) {
+            outOfReach.remove(from.id());
+            budget.acked(now - sentAt, roundTrips.nanosTo(from.address()));
+        }
+        Probe probe = probes.get(ack.subject());
+        if (probe != null && ack.probe() >= probe.number && ack.probe() <= numbers) {
             probes.remove(ack.subject());
-            if (now - probe.began <= config.options().maxProbeTimeout().toNanos()) {
-                health.answered();
-            }
             outbox.add(new SwimEffect.CancelTimer(timer(probe)));
         }
     }

@@ -11,16 +11,16 @@ final class Refutation {
 
     private final SwimConfig config;
     private final LocalMember self;
-    private final LocalHealth health;
+
     private final EffectCollector outbox;
 
     /** Timeout for a node elsewhere that may have this node's identity; null if no question is pending. */
     private SwimTimer.@Nullable ClaimTimeout claim;
 
-    Refutation(SwimConfig config, LocalMember self, LocalHealth health, EffectCollector outbox) {
+    Refutation(SwimConfig config, LocalMember self, EffectCollector outbox) {
         this.config = config;
         this.self = self;
-        this.health = health;
+
         this.outbox = outbox;
     }
 
@@ -31,7 +31,7 @@ final class Refutation {
         if (said.address().equals(self.address())) {
             if (said.state() != Member.State.ALIVE
                     || said.incarnation() > self.record().incarnation()) {
-                health.falseSuspicion();
+
                 refute(said.incarnation());
             }
             return;

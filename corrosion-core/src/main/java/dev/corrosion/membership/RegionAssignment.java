@@ -54,14 +54,19 @@ final class RegionAssignment {
     }
 
     void measured(InetSocketAddress address, long nanos) {
-        if (nanos > RegionOptions.DEFAULT.radius().toNanos() && nanos < WAITS * health.peakDelay()) {
+        if (nanos > RegionOptions.DEFAULT.radius().toNanos() && nanos < WAITS * health.meanDelay()) {
             finder.repeat(address);
         } else {
             readings.put(address, nanos);
         }
     }
 
-    void periodDue(long now) {
+    /** @param hasRoom false if the network is congested: pings would add to that, and would measure the queue */
+    void periodDue(boolean hasRoom, long now) {
+        if (!hasRoom) {
+            lookAfter(RegionOptions.DEFAULT.period());
+            return;
+        }
         String before = self.record().region();
         RegionFinder.Look look = finder.look(before, members.present(), now);
         readings.clear();

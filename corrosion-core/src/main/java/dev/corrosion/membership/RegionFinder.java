@@ -38,6 +38,12 @@ public final class RegionFinder {
     /** Two regions are equally near if the distance of one is at most twice the other's plus this. */
     private static final long ALIKE_NANOS = Duration.ofMillis(1).toNanos();
 
+    /** Until the regions are found, each version crosses the links between them many times. So a node checks often at first, while that takes few pings. */
+    private static final int QUICK_CHECKS_PER_PERIOD = 5;
+
+    private static final int QUICK_CHECKS = 30;
+    private static final int FEW_REGIONS = 3;
+
     private static final int SETTLED_PERIODS = 3;
 
     private static final long HOUR_NANOS = Duration.ofHours(1).toNanos();
@@ -48,6 +54,7 @@ public final class RegionFinder {
     private final RandomGenerator random;
     private final Deque<Long> changes = new ArrayDeque<>();
     private String intended = "";
+    private int quickChecksLeft = QUICK_CHECKS;
 
     /** Name of the region that this node would create; empty until then. */
     private String newName = "";
@@ -84,14 +91,17 @@ public final class RegionFinder {
             return new Look(region, List.of(), pause(1));
         }
         RegionSurvey survey = samples.survey(others, now);
+        boolean isQuick = region.isEmpty() && survey.regions().size() <= FEW_REGIONS && quickChecksLeft > 0;
+        quickChecksLeft -= isQuick ? 1 : 0;
+        Duration withoutRegion = pause(1).dividedBy(isQuick ? QUICK_CHECKS_PER_PERIOD : 1);
         if (region.isEmpty()
                 && survey.regions().isEmpty()
                 && others.stream().anyMatch(other -> other.id().compareTo(self) < 0)) {
             // The member with the smallest ID creates the first region. Rival regions in one place would need links of
             // their own.
-            return new Look(region, List.of(), pause(1));
+            return new Look(region, List.of(), withoutRegion);
         }
-        String best = best(region, survey);
+        String best = best(region, survey, isQuick);
         // A change must be confirmed by the next check: news of an even better region may be on its way.
         boolean certain = region.isEmpty() || best.equals(intended);
         intended = best;
@@ -99,7 +109,7 @@ public final class RegionFinder {
         if (next.equals(newName)) {
             newName = "";
         }
-        return new Look(next, survey.pings(), pause(next.isEmpty() ? 1 : SETTLED_PERIODS));
+        return new Look(next, survey.pings(), next.isEmpty() ? withoutRegion : pause(SETTLED_PERIODS));
     }
 
     /** Lets the last ping to an address not count, because its round trip says nothing about the distance. */
@@ -107,7 +117,7 @@ public final class RegionFinder {
         samples.repeat(address);
     }
 
-    private String best(String region, RegionSurvey survey) {
+    private String best(String region, RegionSurvey survey, boolean isQuick) {
         Seen own = survey.region(region);
         if (own != null && own.distance() == RoundTrips.UNKNOWN) {
             return region;
@@ -117,7 +127,7 @@ public final class RegionFinder {
                 .filter(seen -> seen.isWithin(seen.equals(own) ? 2 * radius : radius))
                 .toList();
         if (near.isEmpty()) {
-            return lonely(region, own, survey);
+            return lonely(region, own, survey, isQuick);
         }
         long nearest = near.stream().mapToLong(Seen::distance).min().orElseThrow();
         List<Seen> alike = new ArrayList<>(near);
@@ -147,7 +157,7 @@ public final class RegionFinder {
     }
 
     /** Handles the case that no region is near enough to join. */
-    private String lonely(String region, @Nullable Seen own, RegionSurvey survey) {
+    private String lonely(String region, @Nullable Seen own, RegionSurvey survey, boolean isQuick) {
         boolean alone = !region.isEmpty() && own == null;
         if (alone || !survey.isComplete()) {
             return region;
@@ -162,7 +172,9 @@ public final class RegionFinder {
         int waiting = survey.unlabelled() + 1;
         boolean isTurn = waiting == 1
                 || survey.regions().isEmpty()
-                || random.nextInt(Math.max(waiting, NODES_PER_NAMING * NAMINGS_PER_PERIOD)) < NAMINGS_PER_PERIOD;
+                || random.nextInt(Math.max(waiting, NODES_PER_NAMING * NAMINGS_PER_PERIOD)
+                                * (isQuick ? QUICK_CHECKS_PER_PERIOD / 2 : 1))
+                        < NAMINGS_PER_PERIOD;
         if (isTurn && newName.isEmpty()) {
             newName = String.format(Locale.ROOT, "%s%08x", Member.FOUND_REGION, random.nextInt());
         }

@@ -31,18 +31,32 @@ final class Suspicions {
     /** Weighted number of recent refutations. */
     private record Credit(double refutations, long at) {}
 
+    /** Why a member is suspected. */
+    enum Evidence {
+        /** Only one other node says so. The member is shown as alive, and is probed if it does not refute in time. */
+        UNCONFIRMED,
+        /** The same for a member that this node has not seen alive, and so shows as a suspect. */
+        UNCONFIRMED_NEWCOMER,
+        /** The member is only known from the last run of this node. It is down unless it is heard of in time. */
+        REMEMBERED,
+        /** Probes have failed. The member is down unless it refutes in time. */
+        CONFIRMED;
+
+        boolean sufficesForDown() {
+            return this == CONFIRMED || this == REMEMBERED;
+        }
+    }
+
     static final class Case {
         final long began;
         final long timeout;
         final List<ActorId> accusers = new ArrayList<>();
-        boolean confirmed;
-
-        /** Whether the rest of the node sees the member as a suspect. */
-        boolean shown;
+        Evidence evidence;
 
         long due;
 
-        Case(long began, long timeout) {
+        Case(Evidence evidence, long began, long timeout) {
+            this.evidence = evidence;
             this.began = began;
             this.timeout = timeout;
         }
@@ -52,8 +66,8 @@ final class Suspicions {
     private final Map<ActorId, Credit> credits = new HashMap<>();
     private long confirmations;
 
-    Case open(ActorId suspect, long now, long timeout) {
-        Case opened = new Case(now, timeout);
+    Case open(ActorId suspect, Evidence evidence, long now, long timeout) {
+        Case opened = new Case(evidence, now, timeout);
         cases.put(suspect, opened);
         return opened;
     }
@@ -63,8 +77,7 @@ final class Suspicions {
     }
 
     void confirm(Case open) {
-        open.confirmed = true;
-        open.shown = true;
+        open.evidence = Evidence.CONFIRMED;
         confirmations++;
     }
 
@@ -75,13 +88,19 @@ final class Suspicions {
 
     boolean isConfirmed(ActorId member) {
         Case open = cases.get(member);
-        return open != null && open.confirmed;
+        return open != null && open.evidence == Evidence.CONFIRMED;
     }
 
     /** Returns whether a suspect has had its time to refute. */
     boolean isOverdue(ActorId member, long now) {
         Case open = cases.get(member);
         return open != null && now - open.began >= open.timeout;
+    }
+
+    /** Returns whether a member has been suspected without a refutation since before this time. */
+    boolean isSuspectedSince(ActorId member, long time) {
+        Case open = cases.get(member);
+        return open != null && time - open.began >= 0;
     }
 
     boolean isAccusedBy(ActorId member, ActorId accuser) {
@@ -101,7 +120,7 @@ final class Suspicions {
     /** Returns a member as the rest of the node sees it. */
     MemberRecord shown(MemberRecord member) {
         Case open = cases.get(member.id());
-        return open == null || open.shown ? member : member.with(Member.State.ALIVE);
+        return open == null || open.evidence != Evidence.UNCONFIRMED ? member : member.with(Member.State.ALIVE);
     }
 
     void close(ActorId suspect) {

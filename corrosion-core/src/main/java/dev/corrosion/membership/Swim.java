@@ -1,5 +1,6 @@
 package dev.corrosion.membership;
 
+import dev.corrosion.ActorId;
 import dev.corrosion.Member;
 import dev.corrosion.protocol.membership.MemberRecord;
 import dev.corrosion.protocol.membership.PushPull;
@@ -11,6 +12,7 @@ import dev.corrosion.protocol.membership.SwimPacket.Ping;
 import dev.corrosion.protocol.membership.SwimPacket.PingRequest;
 import java.util.Collection;
 import java.util.List;
+import java.util.Set;
 import java.util.random.RandomGenerator;
 
 /**
@@ -19,13 +21,17 @@ import java.util.random.RandomGenerator;
  * <p>States of a member and their transitions:
  *
  * <pre>
- *   ALIVE      -> SUSPECT  did not answer a probe, or is accused by others
- *   SUSPECT    -> ALIVE    refuted with a higher incarnation
- *   SUSPECT    -> DOWN     timeout of a confirmed suspicion
- *   any        -> LEFT     has left the cluster
- *   DOWN       -> LEFT     a node of another cluster has its address
- *   DOWN, LEFT -> ALIVE    only with a higher incarnation: a refutation or a new run
+ *   ALIVE                -> UNCONFIRMED  one other node accuses it or lists it as down; it is still shown as ALIVE
+ *   ALIVE, UNCONFIRMED   -> SUSPECT      a probe of this node has failed, or those of two other nodes have
+ *   UNCONFIRMED, SUSPECT -> ALIVE        refuted with a higher incarnation
+ *   UNCONFIRMED          -> UNCONFIRMED  timeout: this node probes the member itself
+ *   SUSPECT              -> DOWN         timeout
+ *   any                  -> LEFT         has left the cluster
+ *   DOWN                 -> LEFT         a node of another cluster has its address
+ *   DOWN, LEFT           -> ALIVE        only with a higher incarnation: a refutation or a new run
  * </pre>
+ *
+ * <p>On the wire, UNCONFIRMED is SUSPECT too. {@link Suspicions.Evidence} tells them apart.
  *
  * <p>A node that is accused raises its incarnation and announces that it is alive. A node that receives a message from
  * a member that it considers suspect or down tells that member, so that it can refute.
@@ -37,6 +43,7 @@ public final class Swim {
     private final SwimConfig config;
     private final RandomGenerator random;
     private final LocalMember self;
+    private final RepairBudget budget;
     private final LocalHealth health;
     private final MemberTable members;
     private final Suspicions suspicions = new Suspicions();
@@ -57,16 +64,19 @@ public final class Swim {
     Swim(SwimConfig config, Lifeguard lifeguard, MemberRecord record, RoundTrips roundTrips, RandomGenerator random) {
         this.config = config;
         this.random = random;
-        health = new LocalHealth(lifeguard, config.options());
+        members = new MemberTable(random);
+        budget = new RepairBudget(config, lifeguard, () -> members.clusterSize() - 1, random);
+        health = new LocalHealth(lifeguard, config.options(), budget);
         long firstNumber = random.nextLong() >>> Short.SIZE;
         self = new LocalMember(record);
-        members = new MemberTable(random);
-        neighbours = new Neighbours(record.id(), members, random);
+
+        neighbours = new Neighbours(record.id(), members, budget, random);
         outbox = new EffectCollector(config, self, members, neighbours, health);
-        refutation = new Refutation(config, self, health, outbox);
-        news = new MembershipUpdates(config, lifeguard, self, members, suspicions, refutation, health, outbox);
-        probing = new Prober(config, members, neighbours, suspicions, news, health, roundTrips, outbox, firstNumber);
-        relays = new IndirectPings(config, members, roundTrips, outbox, firstNumber);
+        refutation = new Refutation(config, self, outbox);
+        news = new MembershipUpdates(config, lifeguard, self, members, suspicions, refutation, health, budget, outbox);
+        probing = new Prober(
+                config, members, neighbours, suspicions, news, health, budget, roundTrips, outbox, firstNumber);
+        relays = new IndirectPings(config, members, neighbours, roundTrips, outbox, firstNumber);
         views = new ViewExchange(config, self, members, neighbours, news, outbox);
         seeds = new SeedDiscovery(self, members, views, outbox, random);
         regions = new RegionAssignment(self, members, health, outbox, random);
@@ -74,6 +84,7 @@ public final class Swim {
 
     /** Handles an event and returns the effects to carry out, in order. */
     public List<SwimEffect> on(SwimEvent event, long now) {
+        budget.advance(now);
         if (event instanceof SwimEvent.Start start) {
             start(start.remembered(), now);
         } else if (self.hasLeft() || isOfBanned(event)) {
@@ -113,6 +124,7 @@ public final class Swim {
             leave(now);
         }
         probing.lookForFurtherFailures(now);
+        probing.reconnect(now);
         views.compareWhenSettled(now);
         return outbox.drain(now);
     }
@@ -142,7 +154,17 @@ public final class Swim {
 
     /** Returns the members with which this node exchanges probes and rumors. */
     public List<MemberRecord> neighbours() {
-        return neighbours.all();
+        return neighbours.onRings();
+    }
+
+    /** Returns the members that have returned after an outage, and to which the {@link RepairBudget} has not opened a link yet. */
+    public Set<ActorId> deferred() {
+        return budget.deferred();
+    }
+
+    /** Returns whether the network has room for checks that can wait. */
+    public boolean hasRoom() {
+        return budget.hasRoom();
     }
 
     /** Returns the factor by which this node slows down while it is short of processor time or bandwidth, at least 1. */
@@ -161,7 +183,7 @@ public final class Swim {
         neighbours.choose(config.options().indirectProbes(), false).forEach(member -> views.ask(member.address()));
         probing.startPeriod(
                 random.nextLong(1 + config.watchNanos(1)), now); // nodes that start together do not probe in step
-        views.startPeriod();
+        views.startPeriod(random.nextDouble());
         seeds.retryDue();
     }
 
@@ -180,7 +202,7 @@ public final class Swim {
                 outbox.send(from, new Ack(ping.probe(), self.id()));
             }
         } else if (packet.body() instanceof Ack ack) {
-            probing.answered(ack, now);
+            probing.answered(from, ack, now);
             relays.answered(ack);
         } else if (packet.body() instanceof PingRequest request) {
             relays.asked(from, request);
@@ -226,9 +248,12 @@ public final class Swim {
             views.settledDue(now);
         } else if (timer instanceof SwimTimer.PushPullPeriod) {
             views.periodDue(now);
-            seeds.seekOtherParts();
+            if (budget.allowsSearch()) {
+                views.askDownMember();
+                seeds.seekOtherParts();
+            }
         } else if (timer instanceof SwimTimer.RegionPeriod) {
-            regions.periodDue(now);
+            regions.periodDue(budget.hasRoom(), now);
         } else if (timer instanceof SwimTimer.SeedRetry) {
             seeds.retryDue();
         } else if (timer instanceof SwimTimer.ClaimTimeout claim) {
@@ -240,6 +265,6 @@ public final class Swim {
         self.leave();
         outbox.add(new SwimEffect.SelfChanged(self.record()));
         outbox.flood(now);
-        neighbours.all().forEach(member -> outbox.send(member, new SwimPacket.Gossip()));
+        neighbours.onRings().forEach(member -> outbox.send(member, new SwimPacket.Gossip()));
     }
 }

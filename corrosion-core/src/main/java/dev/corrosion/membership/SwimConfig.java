@@ -72,6 +72,10 @@ public record SwimConfig(MembershipOptions options, int maxPacketBytes) {
                 options.minSuspicion().toNanos());
     }
 
+    long longestSuspicionNanos(int members) {
+        return options.suspicionStretch() * suspicionNanos(members);
+    }
+
     /** Returns {@code compareInterval * (log2(n) - 5)} from 64 members on. */
     long pushPullNanos(int members) {
         double log2 = log10(members) / log10(2);

@@ -62,20 +62,24 @@ final class ViewExchange {
     }
 
     void periodDue(long now) {
-        startPeriod();
+        startPeriod(1);
         if (!settling || skipped++ == MAX_SKIPPED) {
             askNeighbour();
-        }
-        // After a partition both sides consider each other down and stop probing: only this exchange reunites them.
-        MemberRecord down = members.chooseDown();
-        if (down != null) {
-            ask(down.address());
         }
         news.forgetGone(now);
     }
 
-    void startPeriod() {
-        outbox.timer(new SwimTimer.PushPullPeriod(), config.pushPullNanos(members.clusterSize()));
+    /** After a partition both sides consider each other down and stop probing: only this exchange reunites them. */
+    void askDownMember() {
+        MemberRecord down = members.chooseDown();
+        if (down != null) {
+            ask(down.address());
+        }
+    }
+
+    /** @param share the part of the period that is left, which keeps nodes that start together out of step */
+    void startPeriod(double share) {
+        outbox.timer(new SwimTimer.PushPullPeriod(), (long) (share * config.pushPullNanos(members.clusterSize())));
     }
 
     /** A node whose neighbours change may miss a rumor, so it compares its view once members have stopped joining and leaving. */

@@ -196,23 +196,36 @@ class LifeguardTest {
     }
 
     @Test
-    void slowsDownWhileItIsAccusedUntilAnyNeighbourAnswers() {
+    void asksOneHelperWhileAcksAreLate() {
         join(10);
-        List<Double> multipliers = new ArrayList<>();
-        for (int period = 0; period < 5; period++) {
-            accuse(swim.self(), member(2).id());
-            firePeriod();
-            multipliers.add(swim.healthMultiplier());
-        }
-        assertThat(multipliers).containsExactly(1.0, 2.0, 4.0, 8.0, 8.0);
+        SwimPacket.Ping late = probe();
+        now += roundTrip + 600 * MILLI;
+        receive(member(1), new SwimPacket.Ack(late.probe(), late.target()));
+        assertThat(swim.healthMultiplier()).isEqualTo(3);
 
-        // The probes of the successor and the predecessor stay unanswered, as between two zones that are apart.
-        for (int period = 0; period < 20; period++) {
-            sent(SwimPacket.Ping.class).stream()
-                    .filter(ping -> !ping.target().equals(member(9).id()))
-                    .forEach(ping -> receive(of(ping.target()), new SwimPacket.Ack(ping.probe(), ping.target())));
-            firePeriod();
+        SwimPacket.Ping ping = probe();
+        assertThat(timer(SwimTimer.ProbeTimeout.class).delay()).isGreaterThan(Duration.ofMillis(400));
+        timeout(ping);
+        assertThat(sent(SwimPacket.PingRequest.class)).hasSize(1);
+
+        for (int period = 0; period < 3; period++) {
+            receive(member(1), new SwimPacket.Ack(ping.probe(), ping.target()));
+            ping = probe();
         }
+        timeout(ping);
+        assertThat(sent(SwimPacket.PingRequest.class)).hasSize(3);
+    }
+
+    @Test
+    void doesNotTakeALostPingForALateAck() {
+        join(10);
+        probe();
+        IntStream.range(0, 3).forEach(attempt -> fire(timer(SwimTimer.ProbeTimeout.class)));
+        SwimPacket.Ping last = sent(SwimPacket.Ping.class).get(0);
+
+        receive(member(1), new SwimPacket.Ack(last.probe(), last.target()));
+
+        assertThat(of(SwimEffect.CancelTimer.class)).hasSize(1);
         assertThat(swim.healthMultiplier()).isOne();
     }
 

@@ -97,8 +97,10 @@ class ConnectivityTest {
         contacts.put(helper.address(), Contact.ANSWERED);
         members.put(behind.id(), behind);
         for (int second = 0; second < 10; second++) {
-            node.notice(new SwimEvent.PacketReceived(
-                    new SwimPacket(helper, new SwimPacket.Ack(second, behind.id()), List.of())));
+            node.notice(
+                    new SwimEvent.PacketReceived(
+                            new SwimPacket(helper, new SwimPacket.Ack(second, behind.id()), List.of())),
+                    true);
             run(node, 1, helper);
         }
         assertThat(node.warnings()).singleElement().asString().startsWith("behind (");
@@ -273,9 +275,10 @@ class ConnectivityTest {
             now += Duration.ofMillis(500).toNanos();
             for (MemberRecord member : senders) {
                 members.put(member.id(), member);
-                node.notice(new SwimEvent.PacketReceived(new SwimPacket(member, new SwimPacket.Gossip(), List.of())));
+                node.notice(
+                        new SwimEvent.PacketReceived(new SwimPacket(member, new SwimPacket.Gossip(), List.of())), true);
             }
-            node.notice(new SwimEvent.TimerFired(new SwimTimer.ProbePeriod()));
+            node.notice(new SwimEvent.TimerFired(new SwimTimer.ProbePeriod()), true);
         }
     }
 

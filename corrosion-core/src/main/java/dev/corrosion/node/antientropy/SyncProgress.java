@@ -335,7 +335,10 @@ public final class SyncProgress {
                 && !asking.present().isEmpty()) {
             Neighbourhood neighbourhood = members.neighbourhood();
             List<ActorId> peers = List.copyOf(neighbourhood.members());
-            asking.lacking(peers.get(ticks / COMPARE_TICKS % peers.size()));
+            ActorId next = peers.get(ticks / COMPARE_TICKS % peers.size());
+            if (neighbourhood.hasLinkTo(next)) {
+                asking.lacking(next);
+            }
             if (context.self().equals(neighbourhood.coordinator())
                     && peers.stream().noneMatch(machine::awaits)) {
                 // New nodes begin a cluster only if no member has data. The coordinator finds that out, and is then the

@@ -28,6 +28,8 @@ final class AddressCheck {
     /** How long an address may be silent while its member is alive: some packets are lost. */
     private static final long PATIENCE = Duration.ofSeconds(6).toNanos();
 
+    private static final int MIN_UNANSWERED = 3;
+
     /** How long a member counts as alive after its last message, whatever others say. */
     private static final long MEMORY = Duration.ofMinutes(1).toNanos();
 
@@ -60,6 +62,7 @@ final class AddressCheck {
         private boolean silent;
         private long firstAsked;
         private long lastAsked;
+        private int unanswered;
 
         Claim(MemberRecord member, long now) {
             this.member = member;
@@ -117,7 +120,9 @@ final class AddressCheck {
         Claim claim = claim(member, now);
         if (claim != null) {
             claim.there = now;
-            if (claim.reached) {
+            // On a full link, the ack of a helper often overtakes that of the member. A probe of 1200 bytes would make
+            // it fuller.
+            if (claim.reached && now - claim.spoke > PATIENCE) {
                 claim.reached = false;
                 claim.firstAsked = now;
             }
@@ -155,7 +160,7 @@ final class AddressCheck {
 
     /** Probes the addresses that are due. Called every few seconds. */
     @SuppressWarnings("FutureReturnValueIgnored") // a probe does not fail
-    void check() {
+    void check(boolean mayProbe) {
         long now = loop.now();
         for (Claim claim : new ArrayList<>(claims.values())) {
             MemberRecord known = members.find(claim.member.id());
@@ -167,7 +172,7 @@ final class AddressCheck {
         }
         findShared();
         List<Claim> asked = claims.values().stream()
-                .filter(claim -> claim.isToBeAsked(now))
+                .filter(claim -> mayProbe && claim.isToBeAsked(now))
                 .limit(MAX_ASKED)
                 .toList();
         for (Claim claim : asked) {
@@ -195,8 +200,11 @@ final class AddressCheck {
             reached(claim);
             return;
         }
+        claim.unanswered++;
         boolean certain = contact == Contact.SELF
-                || (loop.now() - claim.firstAsked >= PATIENCE && claim.there - claim.firstAsked >= PATIENCE / 2);
+                || (claim.unanswered >= MIN_UNANSWERED
+                        && loop.now() - claim.firstAsked >= PATIENCE
+                        && claim.there - claim.firstAsked >= PATIENCE / 2);
         if (certain
                 && claims.get(claim.member.id()) == claim
                 && !claim.reached
@@ -209,6 +217,7 @@ final class AddressCheck {
     private void reached(Claim claim) {
         claim.reached = true;
         claim.silent = false;
+        claim.unanswered = 0;
         if (claims.get(claim.member.id()) == claim) {
             warnings.end(claim.member.id());
         }

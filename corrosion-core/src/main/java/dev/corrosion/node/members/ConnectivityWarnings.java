@@ -64,8 +64,12 @@ public final class ConnectivityWarnings {
         this.lastCheck = loop.now();
     }
 
-    /** Records what an event says about its sender, and runs the periodic checks. On the event loop. */
-    public void notice(SwimEvent event) {
+    /**
+     * Records what an event says about its sender, and runs the periodic checks. On the event loop.
+     *
+     * @param mayProbe whether the network has room for probes of members' addresses
+     */
+    public void notice(SwimEvent event, boolean mayProbe) {
         if (event instanceof SwimEvent.PacketReceived received) {
             heard(received.packet());
         } else if (event instanceof SwimEvent.StreamPinged pinged) {
@@ -78,7 +82,7 @@ public final class ConnectivityWarnings {
         long now = loop.now();
         if (now - lastCheck >= INTERVAL) {
             lastCheck = now;
-            check(now);
+            check(now, mayProbe);
         }
     }
 
@@ -93,13 +97,13 @@ public final class ConnectivityWarnings {
         }
     }
 
-    private void check(long now) {
+    private void check(long now, boolean mayProbe) {
         for (Map.Entry<Refusal, Long> refusal : List.copyOf(refusals.entrySet())) {
             if (now - refusal.getValue() > REFUSAL) {
                 accepted(refusal.getKey());
             }
         }
-        addresses.check();
+        addresses.check(mayProbe);
         clocks.check(members.all());
         bootstrap.check(members.all().stream().noneMatch(member -> member.state() == Member.State.ALIVE));
     }

@@ -373,7 +373,7 @@ public final class Membership implements MemberView {
 
     private void process(
             SwimEvent event, @Nullable Peer from, UnaryOperator<Message> complete, @Nullable ExchangeResponder asker) {
-        connectivity.notice(event);
+        connectivity.notice(event, swim.hasRoom());
         ExchangeResponder unanswered = asker;
         for (SwimEffect effect : swim.on(event, loop.now())) {
             if (effect instanceof SwimEffect.Answer answer && unanswered != null && from != null) {
@@ -559,16 +559,20 @@ public final class Membership implements MemberView {
     /** Publishes all changes of one event at once, then notifies the listeners. */
     private void publish() {
         // After leaving, the stream of members is complete, but a late packet may still tell the software of a member.
-        if (!stale || self.state() == Member.State.LEFT) {
+        boolean reconnected = !links.defers(swim.deferred());
+        if (!(stale || reconnected) || self.state() == Member.State.LEFT) {
             return;
         }
-        stale = false;
         members = shown.records();
         view = shown.members();
-        if (untold.stream().anyMatch(change -> NeighbourLinks.isAffectedBy(change.before(), change.after()))) {
-            links.update(self, members, swim.neighbours());
+        if (reconnected
+                || untold.stream().anyMatch(change -> NeighbourLinks.isAffectedBy(change.before(), change.after()))) {
+            links.update(self, members, swim.neighbours(), swim.deferred());
         }
-        published.tryEmitNext(view).orThrow();
+        if (stale) {
+            stale = false;
+            published.tryEmitNext(view).orThrow();
+        }
         List<SwimEffect.MemberChanged> news = List.copyOf(untold);
         untold.clear();
         news.forEach(change -> listeners.forEach(listener -> listener.memberChanged(change.before(), change.after())));

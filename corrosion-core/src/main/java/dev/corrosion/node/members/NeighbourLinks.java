@@ -13,9 +13,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -32,6 +34,7 @@ final class NeighbourLinks {
     private Topology topology = Topology.empty(BroadcastOptions.DEFAULT);
 
     private List<InetSocketAddress> kept = List.of();
+    private Set<ActorId> deferredByMembership = Set.of();
     private boolean ticking;
     private volatile Neighbourhood current;
 
@@ -39,11 +42,16 @@ final class NeighbourLinks {
     NeighbourLinks(ActorId self, EventLoop loop, Consumer<InetSocketAddress> keepAlive) {
         this.loop = loop;
         this.keepAlive = keepAlive;
-        this.current = new Neighbourhood(Set.of(), topology.routesOf(self), null);
+        this.current = new Neighbourhood(Set.of(), Set.of(), topology.routesOf(self), null);
     }
 
     Neighbourhood current() {
         return current;
+    }
+
+    /** Returns whether the last update had these deferred members. */
+    boolean defers(Set<ActorId> members) {
+        return deferredByMembership.equals(members);
     }
 
     void addListener(Consumer<Neighbourhood> listener) {
@@ -58,8 +66,11 @@ final class NeighbourLinks {
                 || !before.address().equals(after.address());
     }
 
-    /** @param ofMembership the members with which this node exchanges probes and rumors */
-    void update(MemberRecord self, List<MemberRecord> members, List<MemberRecord> ofMembership) {
+    /**
+     * @param ofMembership the members with which this node exchanges probes and rumors
+     * @param toDefer the members to which membership has not reconnected yet
+     */
+    void update(MemberRecord self, List<MemberRecord> members, List<MemberRecord> ofMembership, Set<ActorId> toDefer) {
         List<BroadcastPeer> now = Stream.concat(members.stream().filter(MemberRecord::isPresent), Stream.of(self))
                 .map(member -> new BroadcastPeer(member.id(), member.address(), member.region()))
                 .toList();
@@ -72,7 +83,13 @@ final class NeighbourLinks {
         ActorId coordinator = ofMembership.size() < now.size() - 1
                 ? Collections.min(now, Comparator.comparing(BroadcastPeer::id)).id()
                 : null;
-        current = new Neighbourhood(Collections.unmodifiableSet(neighbours.keySet()), routes, coordinator);
+        deferredByMembership = Set.copyOf(toDefer);
+        Set<ActorId> deferred = new HashSet<>(toDefer);
+        routes.essential().forEach(peer -> deferred.remove(peer.id()));
+        routes.leaveOut(deferred);
+        current = new Neighbourhood(
+                Collections.unmodifiableSet(new TreeSet<>(neighbours.keySet())), deferred, routes, coordinator);
+        neighbours.keySet().removeAll(deferred);
         // Being neighbours is mutual, so one end of each link suffices.
         kept = List.copyOf(neighbours.tailMap(self.id()).values());
         scheduleKeepAlive();

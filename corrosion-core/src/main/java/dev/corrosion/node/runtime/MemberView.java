@@ -66,6 +66,13 @@ public interface MemberView {
                 .toList();
     }
 
+    /** Returns the neighbours in the region of this node. On the event loop. */
+    default List<MemberRecord> nearby() {
+        return neighbours().stream()
+                .filter(member -> !neighbourhood().routes().isFar(member.id()))
+                .toList();
+    }
+
     default Optional<MemberRecord> find(ActorId id) {
         return members().stream().filter(member -> member.id().equals(id)).findFirst();
     }

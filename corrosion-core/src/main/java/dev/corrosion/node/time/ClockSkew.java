@@ -115,9 +115,12 @@ public final class ClockSkew {
                 forget(member);
             }
         }
-        if (!present.isEmpty()) {
+        List<MemberRecord> linked = present.stream()
+                .filter(member -> members.neighbourhood().hasLinkTo(member.id()))
+                .toList();
+        if (!linked.isEmpty()) {
             // Each node begins at another member.
-            measure(present.get(Math.floorMod(context.self().hashCode() + turn++, present.size())));
+            measure(linked.get(Math.floorMod(context.self().hashCode() + turn++, linked.size())));
         }
         context.loop().schedule(INTERVAL, this::tick);
     }
