@@ -4,13 +4,15 @@ import dev.corrosion.ActorId;
 import dev.corrosion.broadcast.BroadcastEffect.Deliver;
 import dev.corrosion.broadcast.BroadcastEffect.FlushSoon;
 import dev.corrosion.broadcast.BroadcastEffect.StartTimer;
+import dev.corrosion.ledger.RangeSet;
+import dev.corrosion.protocol.broadcast.Announcement;
 import dev.corrosion.protocol.broadcast.Changes;
-import dev.corrosion.protocol.broadcast.Have;
 import dev.corrosion.protocol.broadcast.VersionHead;
 import dev.corrosion.protocol.broadcast.VersionId;
 import dev.corrosion.protocol.broadcast.VersionPart;
 import dev.corrosion.protocol.broadcast.Want;
 import dev.corrosion.protocol.message.Message;
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -21,8 +23,9 @@ import java.util.Map;
 /**
  * Broadcasts versions along trees that every node computes from its view of the members. A version spreads in the
  * region of its origin, crosses the bridges to the other regions, and spreads there. Nothing is learned or negotiated. Lost messages are
- * detected with digests: every node informs a few neighbours shortly after new versions, and they request what they lack. Anything older than the
- * window of remembered versions is left to anti-entropy. In a small cluster, the tree has one level: the origin sends to everybody.
+ * detected with announcements: every node informs a few neighbours shortly after new versions, and they request what they lack. Anything older than the
+ * window of remembered versions is left to anti-entropy. In a small cluster, the tree has one level: the origin sends to everybody,
+ * except that a large version goes to one member of each other region, which passes it on.
  *
  * <p>For a version that is too large to be pushed, only the head is broadcast. A node forwards a head once it has
  * applied the version, so that the nodes below can fetch it from a node that has it.
@@ -40,7 +43,7 @@ public final class Broadcast {
     private static final long FAR_RETRY_NANOS = Duration.ofMillis(500).toNanos();
 
     /** By then, a version has reached most of the world. Earlier announcements to other regions would compete with it for CPU. */
-    private static final Duration FAR_DIGEST_DELAY = Duration.ofMillis(120);
+    private static final Duration FAR_ANNOUNCEMENT_DELAY = Duration.ofMillis(120);
 
     /** Heads that wait to be forwarded; further ones are left to anti-entropy. */
     private static final int MAX_HEADS = 256;
@@ -55,11 +58,12 @@ public final class Broadcast {
     private final BroadcastOptions options;
     private final AppliedVersions holdings;
     private final RecentVersions recent;
-    private final MissingVersions missing = new MissingVersions();
+    private final PushStreams streams = new PushStreams();
+    private final MissingVersions missing = new MissingVersions(streams);
     private final SendQueues outbox;
     private final Map<VersionId, Long> heads = new LinkedHashMap<>();
-    private final DigestSender digests;
-    private final DigestSender farDigests;
+    private final Announcements announcements;
+    private final Announcements farAnnouncements;
     private List<BroadcastEffect> effects = new ArrayList<>();
     private Routes routes;
     private long headsAt = MissingVersions.NEVER;
@@ -74,8 +78,8 @@ public final class Broadcast {
         this.holdings = holdings;
         this.recent = new RecentVersions(options.recentVersions(), options.recentBytes());
         this.outbox = new SendQueues(options);
-        this.digests = new DigestSender(options.digestDelay());
-        this.farDigests = new DigestSender(FAR_DIGEST_DELAY);
+        this.announcements = new Announcements(options.announcementDelay());
+        this.farAnnouncements = new Announcements(FAR_ANNOUNCEMENT_DELAY);
         this.routes = Topology.empty(options).routesOf(self);
     }
 
@@ -104,6 +108,11 @@ public final class Broadcast {
         return outbox.maxQueuedBytes();
     }
 
+    /** Returns those versions of an origin that are not queued behind the ones that have just been pushed to this node. */
+    public RangeSet notOnTheirWay(ActorId origin, RangeSet versions, long now) {
+        return streams.notOnTheirWay(origin, versions, now);
+    }
+
     /** Handles an event and returns the effects to carry out. */
     public List<BroadcastEffect> on(BroadcastEvent event, long now) {
         effects = new ArrayList<>(2);
@@ -120,12 +129,13 @@ public final class Broadcast {
             committed(new OutgoingVersion(new VersionId(self, large.version())), now);
         } else if (event instanceof BroadcastEvent.ViewChanged changed) {
             routes = changed.routes();
+            outbox.retain(this::isPeer);
         } else if (event instanceof BroadcastEvent.ContentReplaced) {
             recent.clear();
             outbox.clear();
         } else if (event instanceof BroadcastEvent.HorizonMoved) {
             recent.clear();
-        } else if (event instanceof BroadcastEvent.Shed shed) {
+        } else if (event instanceof BroadcastEvent.Shed shed && isPeer(shed.to())) {
             outbox.shed(shed.to(), recent.newest(MAX_PERHAPS_MISSED), now);
         }
         if (outbox.isTouched() && !flushing) {
@@ -136,9 +146,13 @@ public final class Broadcast {
         return effects;
     }
 
+    private boolean isPeer(InetSocketAddress address) {
+        return routes.peers().stream().anyMatch(peer -> peer.address().equals(address));
+    }
+
     private void committed(OutgoingVersion item, long now) {
         recent.add(item, now);
-        List<BroadcastPeer> targets = routes.targets(self);
+        List<BroadcastPeer> targets = routes.targets(self, item.bytes());
         targets.forEach(place -> outbox.own(place.address(), item));
         tell(item.id(), targets, now);
     }
@@ -146,11 +160,11 @@ public final class Broadcast {
     private void received(BroadcastEvent.Received received, long now) {
         Message message = received.message();
         if (message instanceof Changes changes) {
-            changes(received.from(), changes, now);
+            changes(received.from(), received.address(), changes, now);
         } else if (message instanceof VersionHead head) {
-            head(received.from(), head, now);
-        } else if (message instanceof Have have) {
-            announced(received, have, now);
+            head(received.from(), received.address(), head, now);
+        } else if (message instanceof Announcement announcement) {
+            announced(received, announcement, now);
         } else if (message instanceof Want want) {
             for (VersionId id : want.versions()) {
                 recent.find(id).ifPresent(item -> outbox.own(received.address(), item));
@@ -158,7 +172,7 @@ public final class Broadcast {
         }
     }
 
-    private void changes(ActorId from, Changes changes, long now) {
+    private void changes(ActorId from, InetSocketAddress address, Changes changes, long now) {
         List<VersionPart> fresh = new ArrayList<>(changes.parts().size());
         for (VersionPart part : changes.parts()) {
             if (part.actor().equals(self) || !part.isWhole()) {
@@ -166,6 +180,10 @@ public final class Broadcast {
                 continue;
             }
             VersionId id = new VersionId(part.actor(), part.version());
+            OutgoingVersion item = new OutgoingVersion(id, part);
+            if (!missing.arrived(id, address)) {
+                streams.arrived(id, item.bytes(), now);
+            }
             boolean known = isKnown(id);
             if (known) {
                 duplicates++;
@@ -173,9 +191,7 @@ public final class Broadcast {
                     continue;
                 }
             }
-            OutgoingVersion item = new OutgoingVersion(id, part);
             recent.add(item, now);
-            missing.arrived(id);
             if (!known) {
                 fresh.add(part);
             }
@@ -186,7 +202,7 @@ public final class Broadcast {
         }
     }
 
-    private void head(ActorId from, VersionHead head, long now) {
+    private void head(ActorId from, InetSocketAddress address, VersionHead head, long now) {
         VersionId id = new VersionId(head.actor(), head.version());
         if (head.actor().equals(self)) {
             refused++;
@@ -194,7 +210,7 @@ public final class Broadcast {
             duplicates++;
         } else {
             recent.add(new OutgoingVersion(id), now);
-            missing.arrived(id);
+            missing.arrived(id, address);
             effects.add(new Deliver(from, head));
             if (heads.size() < MAX_HEADS) {
                 heads.put(id, now + HEAD_LIFE_NANOS);
@@ -218,7 +234,7 @@ public final class Broadcast {
     /** Forwards a version and announces it. */
     private void spread(OutgoingVersion item, ActorId from, long now) {
         ActorId origin = item.id().actor();
-        List<BroadcastPeer> targets = routes.targets(origin);
+        List<BroadcastPeer> targets = routes.targets(origin, item.bytes());
         for (BroadcastPeer peer : targets) {
             if (!peer.id().equals(origin) && !peer.id().equals(from)) {
                 outbox.relay(peer.address(), item);
@@ -230,26 +246,32 @@ public final class Broadcast {
     private void tell(VersionId id, List<BroadcastPeer> targets, long now) {
         for (BroadcastPeer peer : routes.announced()) {
             if (!targets.contains(peer) && !peer.id().equals(id.actor())) {
-                digestsFor(peer.id()).add(peer.address(), id, now);
+                announcementsFor(peer.id()).add(peer.address(), id, now);
             }
         }
     }
 
-    private DigestSender digestsFor(ActorId peer) {
-        return routes.isNear(peer) ? digests : farDigests;
+    private Announcements announcementsFor(ActorId peer) {
+        return routes.isNear(peer) ? announcements : farAnnouncements;
     }
 
-    private void announced(BroadcastEvent.Received received, Have have, long now) {
-        digestsFor(received.from()).knownBy(received.address(), have.versions());
+    private void announced(BroadcastEvent.Received received, Announcement announcement, long now) {
+        announcementsFor(received.from()).knownBy(received.address(), announcement.versions());
         boolean near = routes.isNear(received.from());
-        for (VersionId id : have.versions()) {
+        for (VersionId id : announcement.versions()) {
             if (id.actor().equals(self) || isKnown(id)) {
                 continue;
             }
             long patience =
                     near ? options.patience().toNanos() : options.farPatience().toNanos();
 
-            missing.announced(id, received.address(), !near, patience, near ? RETRY_NANOS : FAR_RETRY_NANOS, now);
+            missing.announced(
+                    id,
+                    received.address(),
+                    routes.isFar(received.from()),
+                    patience,
+                    near ? RETRY_NANOS : FAR_RETRY_NANOS,
+                    now);
         }
         missing.ask(outbox, now);
     }
@@ -258,8 +280,8 @@ public final class Broadcast {
         if (now >= armed) {
             armed = MissingVersions.NEVER;
         }
-        digests.tell(outbox, now);
-        farDigests.tell(outbox, now);
+        announcements.tell(outbox, now);
+        farAnnouncements.tell(outbox, now);
         missing.ask(outbox, now);
         if (now >= headsAt) {
             passOnHeads(now);
@@ -286,8 +308,8 @@ public final class Broadcast {
     }
 
     private void arm(long now) {
-        long digestsAt = Math.min(digests.wake(), farDigests.wake());
-        long wake = Math.min(Math.min(digestsAt, headsAt), Math.min(missing.wake(), outbox.wake()));
+        long announcementsAt = Math.min(announcements.wake(), farAnnouncements.wake());
+        long wake = Math.min(Math.min(announcementsAt, headsAt), Math.min(missing.wake(), outbox.wake()));
         if (wake < armed) {
             armed = wake;
             effects.add(new StartTimer(Duration.ofNanos(Math.max(0, wake - now))));

@@ -17,7 +17,7 @@ public sealed interface BroadcastEvent {
     /** A local version was committed that is too large to be pushed. */
     record CommittedLarge(long version) implements BroadcastEvent {}
 
-    /** A frame was received: changes, a head, a digest or a request. */
+    /** A frame was received: changes, a head, an announcement or a request. */
     record Received(ActorId from, InetSocketAddress address, Message message) implements BroadcastEvent {}
 
     /** The transport dropped a frame to this peer. */

@@ -9,7 +9,7 @@ import java.time.Duration;
  *
  * @param directMembers cluster size up to which the origin sends to everybody
  * @param bridges most links between two regions
- * @param digestDelay delay after new versions until neighbours in the region are informed
+ * @param announcementDelay delay after new versions until neighbours in the region are informed
  * @param patience time for an announced version to arrive before it is requested, within the region
  * @param farPatience the same for versions announced by another region
  * @param bytesPerSecond limit of the changes sent by this node
@@ -22,7 +22,7 @@ import java.time.Duration;
 public record BroadcastOptions(
         int directMembers,
         int bridges,
-        Duration digestDelay,
+        Duration announcementDelay,
         Duration patience,
         Duration farPatience,
         long bytesPerSecond,
@@ -64,7 +64,7 @@ public record BroadcastOptions(
         return new BroadcastOptions(
                 directMembers,
                 bridges,
-                digestDelay,
+                announcementDelay,
                 patience,
                 farPatience,
                 rate,
@@ -79,7 +79,7 @@ public record BroadcastOptions(
         return new BroadcastOptions(
                 directMembers,
                 bridges,
-                digestDelay,
+                announcementDelay,
                 patience,
                 farPatience,
                 bytesPerSecond,

@@ -12,20 +12,20 @@ import java.util.Map;
 
 /**
  * Versions that were announced but have not arrived. Each gets some time to arrive, then the announcing peers are asked
- * in turn; after {@link #MAX_ATTEMPTS}, and one for each peer, it is left to anti-entropy.
+ * in turn, and then it is left to anti-entropy. No peer is asked twice: streams repeat what is lost, so its answer is only late.
  */
 final class MissingVersions {
 
     /** Maximum number of versions; further ones are left to anti-entropy. */
     static final int MAX_VERSIONS = 1024;
 
-    static final int MAX_ATTEMPTS = 4;
-
     /** Two for each ring, since most of them may be on a failing network. */
     private static final int MAX_ANNOUNCERS = 2 * Rings.COUNT;
 
     /** How long a version is then left to anti-entropy, unless a further peer announces it. */
     private static final long GIVEN_UP_NANOS = Duration.ofSeconds(5).toNanos();
+
+    private static final long RECHECK_NANOS = Duration.ofMillis(20).toNanos();
 
     /** No time. */
     static final long NEVER = Long.MAX_VALUE;
@@ -36,19 +36,21 @@ final class MissingVersions {
         private final List<Announcer> announcers = new ArrayList<>(1);
         private long due = NEVER;
 
-        /** Requests so far. A further announcer does not set it back, since each may still be answered. */
-        private int attempts;
-
-        /** Position in the rounds through the announcers. */
+        /** Index of the announcer that is asked next. */
         private int turn;
 
         boolean isGivenUp() {
-            return attempts >= MAX_ATTEMPTS && turn >= announcers.size();
+            return turn >= announcers.size();
         }
     }
 
     private final Map<VersionId, Entry> entries = new LinkedHashMap<>();
+    private final PushStreams streams;
     private long wake = NEVER;
+
+    MissingVersions(PushStreams streams) {
+        this.streams = streams;
+    }
 
     /**
      * Records that a peer has the version.
@@ -86,11 +88,12 @@ final class MissingVersions {
         }
     }
 
-    /** Removes a version that has arrived. */
-    void arrived(VersionId id) {
-        if (!entries.isEmpty()) {
-            entries.remove(id);
-        }
+    /** Removes a version that has arrived, and returns whether it was requested from this peer. */
+    boolean arrived(VersionId id, InetSocketAddress from) {
+        Entry entry = entries.isEmpty() ? null : entries.remove(id);
+        return entry != null
+                && entry.announcers.stream().limit(entry.turn).anyMatch(asked -> asked.address()
+                        .equals(from));
     }
 
     /** Requests the versions that are due. */
@@ -102,15 +105,17 @@ final class MissingVersions {
         for (Iterator<Map.Entry<VersionId, Entry>> all = entries.entrySet().iterator(); all.hasNext(); ) {
             Map.Entry<VersionId, Entry> next = all.next();
             Entry entry = next.getValue();
-            if (entry.due <= now) {
+            if (entry.due <= now && streams.isOnItsWay(next.getKey(), now)) {
+                entry.due = now + RECHECK_NANOS;
+            } else if (entry.due <= now) {
                 if (entry.isGivenUp()) {
                     all.remove();
                     continue;
                 }
-                Announcer asked = entry.announcers.get(entry.turn % entry.announcers.size());
+                Announcer asked = entry.announcers.get(entry.turn);
                 outbox.want(asked.address(), next.getKey());
                 entry.turn++;
-                entry.attempts++;
+
                 entry.due = now + pause(entry, asked.retryNanos());
             }
             wake = Math.min(wake, entry.due);
@@ -118,8 +123,8 @@ final class MissingVersions {
     }
 
     /**
-     * Returns the pause after a request. The second request follows at once, since single messages are lost now and
-     * then; the pauses then grow, because slow answers are more likely, and further requests would slow them down more.
+     * Returns the pause after a request. The second request follows at once, since the first peer may have
+     * failed. The pauses then grow, because slow answers are more likely, and further requests would slow them down more.
      */
     private static long pause(Entry entry, long retry) {
         return entry.isGivenUp() ? GIVEN_UP_NANOS : retry << Math.max(0, entry.turn - 2);

@@ -1,8 +1,8 @@
 package dev.corrosion.broadcast;
 
 import dev.corrosion.broadcast.BroadcastEffect.Send;
+import dev.corrosion.protocol.broadcast.Announcement;
 import dev.corrosion.protocol.broadcast.Changes;
-import dev.corrosion.protocol.broadcast.Have;
 import dev.corrosion.protocol.broadcast.VersionHead;
 import dev.corrosion.protocol.broadcast.VersionId;
 import dev.corrosion.protocol.broadcast.VersionPart;
@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /**
  * Queues of outgoing versions by peer. Everything added between two flushes shares frames, and identical content for
@@ -42,7 +43,7 @@ final class SendQueues {
     private static final class Peer {
         private final Deque<OutgoingVersion> own = new ArrayDeque<>(2);
         private final Deque<OutgoingVersion> relayed = new ArrayDeque<>(2);
-        private final List<VersionId> haves = new ArrayList<>(2);
+        private final List<VersionId> announced = new ArrayList<>(2);
         private final List<VersionId> wants = new ArrayList<>(2);
         private final Set<VersionId> dropped = new LinkedHashSet<>(2);
         private long bytes;
@@ -90,18 +91,18 @@ final class SendQueues {
         }
     }
 
-    void have(InetSocketAddress to, Collection<VersionId> ids) {
-        List<VersionId> haves = peer(to).haves;
+    void announce(InetSocketAddress to, Collection<VersionId> ids) {
+        List<VersionId> announced = peer(to).announced;
         for (VersionId id : ids) {
-            if (haves.size() < Have.MAX_VERSIONS) {
-                haves.add(id);
+            if (announced.size() < Announcement.MAX_VERSIONS) {
+                announced.add(id);
             }
         }
     }
 
     void want(InetSocketAddress to, VersionId id) {
         List<VersionId> wants = peer(to).wants;
-        if (wants.size() < Have.MAX_VERSIONS) {
+        if (wants.size() < Announcement.MAX_VERSIONS) {
             wants.add(id);
         }
     }
@@ -117,6 +118,15 @@ final class SendQueues {
         peer.restUntil = now + REST_NANOS;
         perhapsMissed.forEach(id -> drop(peer, id));
         wake = Math.min(wake, peer.restUntil);
+    }
+
+    /** Stops telling former peers what they have missed. Each attempt would begin a handshake with a member that is gone. */
+    void retain(Predicate<InetSocketAddress> isPeer) {
+        peers.forEach((address, peer) -> {
+            if (!peer.dropped.isEmpty() && !isPeer.test(address)) {
+                peer.dropped.clear();
+            }
+        });
     }
 
     /** Leaves all waiting versions to anti-entropy. */
@@ -255,16 +265,16 @@ final class SendQueues {
     private static void tell(Map<Object, Send> sends, InetSocketAddress to, Peer peer) {
         if (!peer.hasChanges() && !peer.dropped.isEmpty()) {
             for (VersionId id : peer.dropped) {
-                if (peer.haves.size() < Have.MAX_VERSIONS) {
-                    peer.haves.add(id);
+                if (peer.announced.size() < Announcement.MAX_VERSIONS) {
+                    peer.announced.add(id);
                 }
             }
             peer.dropped.clear();
         }
-        if (!peer.haves.isEmpty()) {
-            Have have = new Have(peer.haves);
-            to(sends, have, have, to);
-            peer.haves.clear();
+        if (!peer.announced.isEmpty()) {
+            Announcement announcement = new Announcement(peer.announced);
+            to(sends, announcement, announcement, to);
+            peer.announced.clear();
         }
         if (!peer.wants.isEmpty()) {
             Want want = new Want(peer.wants);
@@ -303,7 +313,7 @@ final class SendQueues {
         if (peer.rests > MAX_RESTS) {
             return;
         }
-        if (peer.dropped.size() == Have.MAX_VERSIONS) {
+        if (peer.dropped.size() == Announcement.MAX_VERSIONS) {
             Iterator<VersionId> oldest = peer.dropped.iterator();
             oldest.next();
             oldest.remove();

@@ -72,9 +72,25 @@ public record Feature(int number) {
     /** Adds the request by which a node that stops has a peer fetch its versions, and learns whether that peer stays. */
     public static final Feature HAND_OVER = new Feature(9);
 
+    /** Adds the compressed form of changes. */
+    public static final Feature COMPRESSION = new Feature(10);
+
+    /** Adds the notice by which the members of a region fetch large versions from another region only once. */
+    public static final Feature FETCH_NOTICES = new Feature(11);
+
     /** Features that this version supports. */
     public static final Set<Feature> SUPPORTED = Set.of(
-            MEMBER_SOFTWARE, FORGETTING, KEPT_TABLES, WHOLE_ROWS, SYNC_PHASE, CLOCKS, QUORUM, NEIGHBOURS, HAND_OVER);
+            MEMBER_SOFTWARE,
+            FORGETTING,
+            KEPT_TABLES,
+            WHOLE_ROWS,
+            SYNC_PHASE,
+            CLOCKS,
+            QUORUM,
+            NEIGHBOURS,
+            HAND_OVER,
+            COMPRESSION,
+            FETCH_NOTICES);
 
     /** Highest feature number. */
     public static final int MAX_NUMBER = 0xFFFF;

@@ -11,6 +11,7 @@ import dev.corrosion.protocol.membership.PushPull;
 import dev.corrosion.protocol.membership.SwimPacket;
 import dev.corrosion.protocol.message.ClockReading;
 import dev.corrosion.protocol.message.Message;
+import dev.corrosion.protocol.sync.FetchNotice;
 import dev.corrosion.protocol.sync.HandOverRequest;
 import dev.corrosion.protocol.sync.SyncMessage;
 import dev.corrosion.protocol.sync.VerifyMessage;
@@ -51,7 +52,10 @@ final class PeerMessageRouter implements TransportListener {
     @Override
     public CompletionStage<?> onFrame(Peer from, byte[] frame) {
         try {
-            return parts.replication().broadcaster().onFrame(from, Wire.decode(frame));
+            Message message = Wire.decode(frame);
+            return message instanceof FetchNotice notice
+                    ? parts.antiEntropy().client().onNotice(from.actorId(), notice)
+                    : parts.replication().broadcaster().onFrame(from, message);
         } catch (ProtocolException e) {
             reject(from, e);
             return CompletableFuture.completedFuture(null);

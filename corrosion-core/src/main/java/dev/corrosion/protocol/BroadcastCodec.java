@@ -1,7 +1,7 @@
 package dev.corrosion.protocol;
 
 import dev.corrosion.ActorId;
-import dev.corrosion.protocol.broadcast.Have;
+import dev.corrosion.protocol.broadcast.Announcement;
 import dev.corrosion.protocol.broadcast.VersionId;
 import dev.corrosion.protocol.broadcast.Want;
 import java.util.ArrayList;
@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** Encodes {@link Have} and {@link Want}. An actor is written once, consecutive versions as a run. */
+/** Encodes {@link Announcement} and {@link Want}. An actor is written once, consecutive versions as a run. */
 final class BroadcastCodec {
 
     private static final int MIN_ACTOR_BYTES = ActorId.BYTES + 3;
@@ -38,8 +38,9 @@ final class BroadcastCodec {
         List<VersionId> versions = new ArrayList<>();
         Set<ActorId> seen = new HashSet<>();
         int count = in.count(MIN_ACTOR_BYTES);
-        if (count > Have.MAX_VERSIONS) {
-            throw new ProtocolException(count + " actors, but at most " + Have.MAX_VERSIONS + " versions are allowed");
+        if (count > Announcement.MAX_VERSIONS) {
+            throw new ProtocolException(
+                    count + " actors, but at most " + Announcement.MAX_VERSIONS + " versions are allowed");
         }
         for (int actors = count; actors > 0; actors--) {
             ActorId actor = in.actor();
@@ -49,8 +50,9 @@ final class BroadcastCodec {
             for (int runs = in.count(MIN_RUN_BYTES); runs > 0; runs--) {
                 long first = in.number();
                 long length = in.number();
-                if (first < 1 || length < 1 || length > Have.MAX_VERSIONS - versions.size()) {
-                    throw new ProtocolException("more than " + Have.MAX_VERSIONS + " versions, or a version below 1");
+                if (first < 1 || length < 1 || length > Announcement.MAX_VERSIONS - versions.size()) {
+                    throw new ProtocolException(
+                            "more than " + Announcement.MAX_VERSIONS + " versions, or a version below 1");
                 }
                 if (first + length - 1 > ByteReader.MAX_NUMBER) {
                     throw new ProtocolException("a run of versions is out of bounds");

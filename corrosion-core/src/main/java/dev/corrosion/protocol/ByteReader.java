@@ -101,7 +101,12 @@ final class ByteReader {
      * overflow.
      */
     long number() {
-        long value = varint();
+        return numberAfter(0);
+    }
+
+    /** Reads a {@link #number} that is written as its difference to another one. */
+    long numberAfter(long base) {
+        long value = base + varint();
         if (value < 0 || value > MAX_NUMBER) {
             throw new ProtocolException("number out of bounds: " + Long.toUnsignedString(value));
         }

@@ -4,6 +4,7 @@ import dev.corrosion.ActorId;
 import dev.corrosion.crdt.Change;
 import dev.corrosion.feature.Feature;
 import dev.corrosion.protocol.broadcast.VersionPart;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -12,6 +13,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Encodes changes. Names and timestamps are written once, in a dictionary at the start. Changes do not repeat the actor
  * and version of their part.
+ *
+ * <p>For compression, keys and values go to sections of their own, and sequence numbers are relative. The rest then repeats from row to row.
  */
 final class ChangeCodec {
 
@@ -30,9 +33,40 @@ final class ChangeCodec {
     /** Minimum bytes of a word and of its share of a change: one word may be empty, and each change refers to three. */
     private static final int MIN_WORD_BYTES = 2 + MIN_CHANGE_BYTES / 3;
 
+    /** The key and the value take one byte each. */
+    private static final int MIN_CHANGE_BYTES_IN_SECTIONS = MIN_CHANGE_BYTES - 2;
+
+    /** Where the pieces of a change are. Unless they are separate, all three are the message itself. */
+    private record Sections<T>(T rest, T keys, T values, boolean separate) {}
+
     private ChangeCodec() {}
 
     static void write(ByteWriter out, List<VersionPart> parts) {
+        write(new Sections<>(out, out, out, false), parts);
+        if (parts.stream().anyMatch(part -> flags(part) != 0)) {
+            out.field(Feature.WHOLE_ROWS, field -> parts.forEach(part -> field.u8(flags(part))));
+        }
+    }
+
+    /** Returns the keys and the values, each length-prefixed, and then the flags of the parts with the rest. */
+    static byte[][] writeSections(List<VersionPart> parts) {
+        Sections<ByteWriter> out =
+                new Sections<>(new ByteWriter(1024), new ByteWriter(1024), new ByteWriter(1024), true);
+        out.rest().list(parts, part -> out.rest().u8(flags(part)));
+        write(out, parts);
+        return new byte[][] {
+            withLength(out.keys()), withLength(out.values()), out.rest().toBytes()
+        };
+    }
+
+    private static byte[] withLength(ByteWriter section) {
+        ByteWriter out = new ByteWriter(section.size() + 8);
+        out.blob(section.toBytes());
+        return out.toBytes();
+    }
+
+    private static void write(Sections<ByteWriter> sections, List<VersionPart> parts) {
+        ByteWriter out = sections.rest();
         Map<String, Integer> words = new LinkedHashMap<>();
         for (VersionPart part : parts) {
             for (Change change : part.changes()) {
@@ -48,11 +82,13 @@ final class ChangeCodec {
             out.varint(part.fromSeq());
             out.varint(part.toSeq());
             out.bool(part.last());
-            out.list(part.changes(), change -> write(out, change, words));
+            out.varint(part.changes().size());
+            long base = 0;
+            for (Change change : part.changes()) {
+                write(sections, change, words, base);
+                base = sections.separate() ? change.seq() : 0;
+            }
         });
-        if (parts.stream().anyMatch(part -> flags(part) != 0)) {
-            out.field(Feature.WHOLE_ROWS, field -> parts.forEach(part -> field.u8(flags(part))));
-        }
     }
 
     private static int flags(VersionPart part) {
@@ -60,41 +96,63 @@ final class ChangeCodec {
     }
 
     static List<VersionPart> read(ByteReader in) {
-        List<String> words = in.list(MIN_WORD_BYTES, in::text);
-        ByteReader flags = in.field(Feature.WHOLE_ROWS);
-        return in.list(MIN_PART_BYTES, () -> readPart(in, words, flags == null ? 0 : flags.u8()));
+        return read(new Sections<>(in, in, in, false), in.field(Feature.WHOLE_ROWS));
     }
 
-    private static VersionPart readPart(ByteReader in, List<String> words, int flags) {
+    static List<VersionPart> readSections(ByteReader in) {
+        ByteReader keys = new ByteReader(in.blob());
+        ByteReader values = new ByteReader(in.blob());
+        ByteReader flags = new ByteReader(in.blob());
+        List<VersionPart> parts = read(new Sections<>(in, keys, values, true), flags);
+        List.of(in, keys, values, flags).forEach(ByteReader::end);
+        return parts;
+    }
+
+    private static List<VersionPart> read(Sections<ByteReader> sections, @Nullable ByteReader flags) {
+        ByteReader in = sections.rest();
+        List<String> words = in.list(MIN_WORD_BYTES, in::text);
+        return in.list(MIN_PART_BYTES, () -> readPart(sections, words, flags == null ? 0 : flags.u8()));
+    }
+
+    private static VersionPart readPart(Sections<ByteReader> sections, List<String> words, int flags) {
+        ByteReader in = sections.rest();
         ActorId actor = in.actor();
         long version = in.number();
         long fromSeq = in.number();
         long toSeq = in.number();
         boolean last = in.bool();
-        List<Change> changes = in.list(MIN_CHANGE_BYTES, () -> readChange(in, words, actor, version));
+        int count = in.count(sections.separate() ? MIN_CHANGE_BYTES_IN_SECTIONS : MIN_CHANGE_BYTES);
+        List<Change> changes = new ArrayList<>(count);
+        for (int i = 0; i < count; i++) {
+            long base = sections.separate() && i > 0 ? changes.get(i - 1).seq() : 0;
+            changes.add(readChange(sections, words, actor, version, base));
+        }
         return new VersionPart(
                 actor, version, fromSeq, toSeq, last, changes, (flags & FILLS_CELLS) != 0, (flags & INTACT) != 0);
     }
 
-    private static void write(ByteWriter out, Change change, Map<String, Integer> words) {
+    private static void write(Sections<ByteWriter> sections, Change change, Map<String, Integer> words, long baseSeq) {
+        ByteWriter out = sections.rest();
         out.varint(index(words, change.table()));
-        out.blob(change.pk());
+        sections.keys().blob(change.pk());
         out.varint(index(words, change.cid()));
-        writeValue(out, change.val());
+        writeValue(sections.values(), change.val());
         out.varint(change.colVersion());
         out.varint(change.cl());
-        out.varint(change.seq());
+        out.varint(change.seq() - baseSeq);
         out.varint(index(words, change.ts()));
     }
 
-    private static Change readChange(ByteReader in, List<String> words, ActorId actor, long version) {
+    private static Change readChange(
+            Sections<ByteReader> sections, List<String> words, ActorId actor, long version, long baseSeq) {
+        ByteReader in = sections.rest();
         String table = word(in, words);
-        byte[] pk = in.blob();
+        byte[] pk = sections.keys().blob();
         String cid = word(in, words);
-        Object value = readValue(in);
+        Object value = readValue(sections.values());
         long colVersion = in.number();
         long cl = in.number();
-        long seq = in.number();
+        long seq = in.numberAfter(baseSeq);
         return new Change(table, pk, cid, value, colVersion, version, actor, cl, seq, word(in, words));
     }
 

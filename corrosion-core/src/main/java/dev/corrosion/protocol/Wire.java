@@ -1,13 +1,15 @@
 package dev.corrosion.protocol;
 
+import dev.corrosion.ActorId;
 import dev.corrosion.feature.Feature;
 import dev.corrosion.feature.Payload;
 import dev.corrosion.feature.Software;
+import dev.corrosion.ledger.RangeSet;
 import dev.corrosion.ledger.VersionRange;
+import dev.corrosion.protocol.broadcast.Announcement;
 import dev.corrosion.protocol.broadcast.AwaitVersion;
 import dev.corrosion.protocol.broadcast.Changes;
 import dev.corrosion.protocol.broadcast.EmptyVersions;
-import dev.corrosion.protocol.broadcast.Have;
 import dev.corrosion.protocol.broadcast.VersionHead;
 import dev.corrosion.protocol.broadcast.VersionHeld;
 import dev.corrosion.protocol.broadcast.Want;
@@ -15,6 +17,7 @@ import dev.corrosion.protocol.membership.PushPull;
 import dev.corrosion.protocol.membership.SwimPacket;
 import dev.corrosion.protocol.message.ClockReading;
 import dev.corrosion.protocol.message.Message;
+import dev.corrosion.protocol.sync.FetchNotice;
 import dev.corrosion.protocol.sync.HandOverReply;
 import dev.corrosion.protocol.sync.HandOverRequest;
 import dev.corrosion.protocol.sync.SyncMessage;
@@ -56,6 +59,12 @@ public final class Wire {
 
     /** Encodes a message for peers of any version. */
     public static Payload payload(Message message) {
+        return message instanceof Changes changes && CompressedChanges.suits(changes)
+                ? new CompressedChanges(changes)
+                : uncompressed(message);
+    }
+
+    static Payload uncompressed(Message message) {
         ByteWriter out = new ByteWriter(256);
         out.u8(VERSION);
         if (message instanceof SwimPacket packet) {
@@ -99,9 +108,15 @@ public final class Wire {
         } else if (message instanceof ClockReading clock) {
             out.type(MessageType.CLOCK_READING);
             out.varint(Math.max(0, clock.millis()));
-        } else if (message instanceof Have have) {
-            out.type(MessageType.HAVE);
-            BroadcastCodec.write(out, have.versions());
+        } else if (message instanceof Announcement announcement) {
+            out.type(MessageType.ANNOUNCEMENT);
+            BroadcastCodec.write(out, announcement.versions());
+        } else if (message instanceof FetchNotice notice) {
+            out.type(MessageType.FETCH_NOTICE);
+            out.map(notice.versions(), (actor, versions) -> {
+                out.actor(actor);
+                writeRanges(out, versions.ranges());
+            });
         } else if (message instanceof Want want) {
             out.type(MessageType.WANT);
             BroadcastCodec.write(out, want.versions());
@@ -142,6 +157,9 @@ public final class Wire {
                     case SWIM -> SwimCodec.readPacket(in);
                     case PUSH_PULL -> SwimCodec.readView(in);
                     case CHANGES -> new Changes(ChangeCodec.read(in));
+                    case COMPRESSED_CHANGES -> CompressedChanges.read(in);
+                    case FETCH_NOTICE ->
+                        new FetchNotice(in.map(ActorId.BYTES + 1, in::actor, () -> RangeSet.of(readRanges(in))));
                     case EMPTY_VERSIONS -> new EmptyVersions(in.actor(), readRanges(in));
                     case VERSION_HEAD -> new VersionHead(in.actor(), in.number());
                     case AWAIT_VERSION -> new AwaitVersion(in.actor(), in.number(), in.number());
@@ -150,7 +168,7 @@ public final class Wire {
                     case HAND_OVER_REPLY -> new HandOverReply(in.bool(), in.bool());
                     case KNOWN_TABLES -> KnownTables.read(in);
                     case CLOCK_READING -> new ClockReading(in.number());
-                    case HAVE -> new Have(BroadcastCodec.read(in));
+                    case ANNOUNCEMENT -> new Announcement(BroadcastCodec.read(in));
                     case WANT -> new Want(BroadcastCodec.read(in));
                     default -> SyncCodec.read(type, in);
                 };

@@ -22,9 +22,15 @@ final class ChunkSize {
         return versions;
     }
 
-    /** Adapts to the duration of a completed request. */
-    void took(long nanos) {
-        if (nanos > 2 * TARGET.toNanos()) {
+    /**
+     * Adapts to the duration of a completed request.
+     *
+     * @param large false if it brought few bytes. Its time was then that of the round trips, and smaller requests would only need more of these
+     */
+    void took(long nanos, boolean large) {
+        if (!large) {
+            versions = Math.min(MAX, versions * 8);
+        } else if (nanos > 2 * TARGET.toNanos()) {
             versions = Math.max(MIN, versions / 2);
         } else if (nanos < TARGET.toNanos() / 2) {
             versions = Math.min(MAX, versions * 2);

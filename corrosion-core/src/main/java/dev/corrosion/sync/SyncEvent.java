@@ -21,6 +21,12 @@ public sealed interface SyncEvent {
     /** Only these members are compared with from now on, unless there is a reason to ask another. */
     record NeighboursChanged(Predicate<ActorId> neighbours) implements SyncEvent {}
 
+    /** These members are in other regions from now on. */
+    record RegionsChanged(Predicate<ActorId> far) implements SyncEvent {}
+
+    /** Nearby members are fetching these versions, so they are not fetched from other regions. Replaces the last such event. */
+    record FetchedNearby(Map<ActorId, RangeSet> versions) implements SyncEvent {}
+
     /** A member is gone. */
     record PeerGone(ActorId peer) implements SyncEvent {}
 
@@ -43,8 +49,9 @@ public sealed interface SyncEvent {
      *
      * @param task task of {@link SyncEffect.Fetch}
      * @param left requested versions that are still missing; without empty entries
+     * @param large whether its changes took more than a few packets
      */
-    record Fetched(long task, ActorId peer, Map<ActorId, RangeSet> left) implements SyncEvent {}
+    record Fetched(long task, ActorId peer, Map<ActorId, RangeSet> left, boolean large) implements SyncEvent {}
 
     /** A comparison or fetch has failed. */
     record Failed(long task, ActorId peer) implements SyncEvent {}

@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -26,6 +27,8 @@ import org.jspecify.annotations.Nullable;
  * has arrived for {@link #STALLED}; versions not received are then free for others. If more is missing than a chunk,
  * further peers are compared with, so that up to {@link #MAX_CONCURRENT} of them send at the same time. A peer that
  * failed is skipped for an interval, then for two, four, eight, and another one is tried at once.
+ *
+ * <p>A version is not fetched from another region while a member of this region offers it or is fetching it.
  *
  * <p>Not thread-safe. Time is in nanoseconds of any origin.
  */
@@ -43,6 +46,12 @@ public final class SyncScheduler {
     private final RandomGenerator random;
     private final Map<ActorId, SyncPeer> peers = new LinkedHashMap<>();
     private Predicate<ActorId> neighbours = peer -> true;
+    private Predicate<ActorId> far = peer -> false;
+    private Map<ActorId, RangeSet> fetchedNearby = Map.of();
+
+    /** Versions that a member of this region has offered but not delivered, as when the write rules allow only their author. */
+    private final Map<ActorId, RangeSet> failedNearby = new TreeMap<>();
+
     private long lastTask;
 
     public SyncScheduler(Duration interval, RandomGenerator random) {
@@ -62,6 +71,11 @@ public final class SyncScheduler {
             }
         } else if (event instanceof SyncEvent.NeighboursChanged changed) {
             neighboursChanged(changed.neighbours());
+        } else if (event instanceof SyncEvent.RegionsChanged changed) {
+            far = changed.far();
+        } else if (event instanceof SyncEvent.FetchedNearby nearby) {
+            fetchedNearby = nearby.versions();
+            cancelFarFetches(effects);
         } else if (event instanceof SyncEvent.PeerGone gone) {
             drop(peers.remove(gone.peer()), effects);
         } else if (event instanceof SyncEvent.LackNoticed noticed) {
@@ -78,6 +92,9 @@ public final class SyncScheduler {
         } else if (event instanceof SyncEvent.CopyBegun) {
             peers.values().forEach(peer -> stopFetching(peer, effects));
         } else if (event instanceof SyncEvent.Tick) {
+            if (peers.values().stream().allMatch(peer -> peer.offers.isEmpty())) {
+                failedNearby.clear();
+            }
             recruit(1, now);
             effects.add(nextTick());
         } else {
@@ -93,17 +110,28 @@ public final class SyncScheduler {
         return peer != null && (peer.isBusy() || !peer.offers.isEmpty() || (peer.wanted && peer.failures == 0));
     }
 
+    /** Returns the versions that are being fetched, with those that the same peers will send next. */
+    public Map<ActorId, RangeSet> fetching() {
+        Map<ActorId, RangeSet> versions = new TreeMap<>();
+        peers.values().stream()
+                .filter(peer -> peer.phase == Phase.FETCHING)
+                .forEach(peer -> VersionSets.add(versions, peer.offers));
+        return versions;
+    }
+
     /** Handles an event of a task, unless the peer has another task by now. */
     private void onTask(SyncEvent event, long now, List<SyncEffect> effects) {
         if (event instanceof SyncEvent.Compared compared) {
             SyncPeer peer = at(compared.peer(), compared.task());
             if (peer != null) {
                 compared(peer, compared.offered(), now);
+                cancelFarFetches(effects);
             }
         } else if (event instanceof SyncEvent.Fetched fetched) {
             SyncPeer peer = at(fetched.peer(), fetched.task());
             if (peer != null) {
-                fetched(peer, fetched.left(), now);
+                peer.chunk.took(now - peer.begunAt, fetched.large());
+                fetched(peer, fetched.left());
             }
         } else if (event instanceof SyncEvent.Failed failed) {
             SyncPeer peer = at(failed.peer(), failed.task());
@@ -157,6 +185,28 @@ public final class SyncScheduler {
         }
     }
 
+    /** Cancels the fetches from other regions of which at least half can be had nearby. */
+    private void cancelFarFetches(List<SyncEffect> effects) {
+        for (SyncPeer peer : peers.values()) {
+            if (peer.phase == Phase.FETCHING
+                    && far.test(peer.id)
+                    && 2 * VersionSets.size(notNearby(peer.claim)) <= VersionSets.size(peer.claim)) {
+                effects.add(new Cancel(peer.task));
+                peer.end();
+            }
+        }
+    }
+
+    private Map<ActorId, RangeSet> notNearby(Map<ActorId, RangeSet> versions) {
+        Map<ActorId, RangeSet> nearby = new TreeMap<>(fetchedNearby);
+        for (SyncPeer peer : peers.values()) {
+            if (!peer.offers.isEmpty() && !far.test(peer.id)) {
+                VersionSets.add(nearby, peer.offers);
+            }
+        }
+        return VersionSets.minus(versions, VersionSets.minus(nearby, failedNearby));
+    }
+
     private void compared(SyncPeer peer, Map<ActorId, RangeSet> offered, long now) {
         peer.offers.clear();
         peer.offers.putAll(offered);
@@ -166,15 +216,17 @@ public final class SyncScheduler {
         recruit((int) Math.min(more, MAX_CONCURRENT - 1), now);
     }
 
-    private void fetched(SyncPeer peer, Map<ActorId, RangeSet> left, long now) {
-        peer.chunk.took(now - peer.begunAt);
+    private void fetched(SyncPeer peer, Map<ActorId, RangeSet> left) {
+
         Map<ActorId, RangeSet> received = VersionSets.minus(peer.claim, left);
         if (received.isEmpty()) {
             // The peer does not have these versions after all, or they do not fit here: not again before the next
             // comparison.
             peer.forget(peer.claim);
+            notDelivered(peer);
         }
         peers.values().forEach(other -> other.forget(received));
+        VersionSets.subtract(failedNearby, received);
         peer.failures = 0;
         ended(peer);
     }
@@ -186,7 +238,14 @@ public final class SyncScheduler {
         peers.put(peer.id, peer);
     }
 
+    private void notDelivered(SyncPeer peer) {
+        if (!far.test(peer.id)) {
+            VersionSets.add(failedNearby, peer.claim);
+        }
+    }
+
     private void failed(SyncPeer peer, long now) {
+        notDelivered(peer);
         ended(peer);
         peer.chunk.failed();
         peer.offers.clear();
@@ -251,7 +310,7 @@ public final class SyncScheduler {
     }
 
     private Map<ActorId, RangeSet> unclaimed(SyncPeer peer) {
-        Map<ActorId, RangeSet> free = peer.offers;
+        Map<ActorId, RangeSet> free = far.test(peer.id) ? notNearby(peer.offers) : peer.offers;
         for (SyncPeer other : peers.values()) {
             free = other.claim.isEmpty() ? free : VersionSets.minus(free, other.claim);
         }

@@ -15,8 +15,8 @@ import dev.corrosion.broadcast.BroadcastEvent.Shed;
 import dev.corrosion.broadcast.BroadcastEvent.Tick;
 import dev.corrosion.broadcast.BroadcastEvent.ViewChanged;
 import dev.corrosion.crdt.Change;
+import dev.corrosion.protocol.broadcast.Announcement;
 import dev.corrosion.protocol.broadcast.Changes;
-import dev.corrosion.protocol.broadcast.Have;
 import dev.corrosion.protocol.broadcast.VersionHead;
 import dev.corrosion.protocol.broadcast.VersionId;
 import dev.corrosion.protocol.broadcast.VersionPart;
@@ -134,16 +134,16 @@ class BroadcastTest {
     @Test
     void asksNearAnnouncerWithoutWaitingForFarOne() {
         view(LARGE);
-        Have have = new Have(List.of(new VersionId(actor(1), 1)));
+        Announcement announcement = new Announcement(List.of(new VersionId(actor(1), 1)));
         int far = IntStream.range(1, LARGE)
                 .filter(node -> !routes(LARGE).isNear(actor(node)))
                 .findFirst()
                 .orElseThrow();
-        sends(received(far, have));
+        sends(received(far, announcement));
         now += options.farPatience().toNanos();
         assertThat(sends(new Tick())).flatMap(Send::to).containsExactly(address(far));
 
-        sends(received(sameRegion(1), have));
+        sends(received(sameRegion(1), announcement));
         now += options.patience().toNanos();
 
         assertThat(sends(new Tick())).flatMap(Send::to).containsExactly(address(sameRegion(1)));
@@ -174,8 +174,8 @@ class BroadcastTest {
     void announcesNothingToPeersThatHaveAnnouncedTheVersionFirst() {
         view(LARGE);
         sends(received(1, new Changes(List.of(part(1, 1, 10)))));
-        Have have = new Have(List.of(new VersionId(actor(1), 1)));
-        routes(LARGE).announced().forEach(peer -> sends(new Received(peer.id(), peer.address(), have)));
+        Announcement announcement = new Announcement(List.of(new VersionId(actor(1), 1)));
+        routes(LARGE).announced().forEach(peer -> sends(new Received(peer.id(), peer.address(), announcement)));
 
         now += Duration.ofSeconds(1).toNanos();
 
@@ -210,7 +210,7 @@ class BroadcastTest {
             announced.addAll(sends(new Tick()));
         }
         assertThat(announced).isNotEmpty().allSatisfy(send -> assertThat(send.message())
-                .isEqualTo(new Have(List.of(new VersionId(actor(1), 1)))));
+                .isEqualTo(new Announcement(List.of(new VersionId(actor(1), 1)))));
         List<BroadcastPeer> expected = new ArrayList<>(routes(LARGE).announced());
         expected.removeAll(routes(LARGE).targets(actor(1)));
         expected.removeIf(peer -> peer.id().equals(actor(1)));
@@ -222,13 +222,13 @@ class BroadcastTest {
     }
 
     @Test
-    void requestsMissingVersionFromEachAnnouncerTwice() {
+    void requestsMissingVersionFromEachAnnouncerOnce() {
         view(LARGE);
         VersionId id = new VersionId(actor(1), 1);
         int near = sameRegion(1);
         int other = sameRegion(2);
-        assertThat(sends(received(near, new Have(List.of(id))))).isEmpty();
-        assertThat(sends(received(other, new Have(List.of(id))))).isEmpty();
+        assertThat(sends(received(near, new Announcement(List.of(id))))).isEmpty();
+        assertThat(sends(received(other, new Announcement(List.of(id))))).isEmpty();
         List<InetSocketAddress> requested = new ArrayList<>();
         for (int i = 0; i < 30; i++) {
             now += options.patience().toNanos();
@@ -237,35 +237,72 @@ class BroadcastTest {
                 requested.addAll(send.to());
             }
         }
-        assertThat(requested).containsExactly(address(near), address(other), address(near), address(other));
+        assertThat(requested).containsExactly(address(near), address(other));
+    }
+
+    @Test
+    void requestsNothingThatIsQueuedBehindArrivingVersions() {
+        view(SMALL);
+        VersionId last = new VersionId(actor(1), 9);
+        sends(received(2, new Announcement(List.of(last))));
+        for (int version = 1; version <= 3; version++) {
+            sends(received(1, new Changes(List.of(part(1, version, 50_000)))));
+            now += Duration.ofSeconds(1).toNanos();
+            assertThat(sends(new Tick())).noneMatch(send -> send.message() instanceof Want);
+        }
+
+        now += Duration.ofSeconds(1).toNanos();
+
+        assertThat(sends(new Tick())).extracting(Send::message).containsExactly(new Want(List.of(last)));
+    }
+
+    @Test
+    void sendsLargeVersionToOneMemberOfAnotherRegionInSmallCluster() {
+        view(SMALL);
+
+        assertThat(sends(new Committed(part(SELF, 1, Routes.LARGE_BYTES))))
+                .flatMap(Send::to)
+                .hasSize(3)
+                .contains(address(2), address(4));
+    }
+
+    @Test
+    void announcesNothingToMembersThatAreGone() {
+        view(SMALL);
+        sends(new Committed(part(SELF, 1, 10)));
+        sends(new BroadcastEvent.Shed(address(3)));
+        view(3);
+        sends(new BroadcastEvent.Shed(address(4)));
+
+        now += SendQueues.REST_NANOS;
+
+        assertThat(sends(new Tick())).isEmpty();
     }
 
     @Test
     void asksEachLateAnnouncerOnce() {
         view(LARGE);
-        Have have = new Have(List.of(new VersionId(actor(1), 1)));
+        Announcement announcement = new Announcement(List.of(new VersionId(actor(1), 1)));
         int[] far = IntStream.range(1, LARGE)
                 .filter(node -> !routes(LARGE).isNear(actor(node)))
                 .toArray();
         List<InetSocketAddress> asked = new ArrayList<>();
         for (int announcer : List.of(far[0], far[1], sameRegion(1), sameRegion(2))) {
-            sends(received(announcer, have));
+            sends(received(announcer, announcement));
             for (int i = 0; i < 300; i++) {
                 now += Duration.ofMillis(10).toNanos();
                 sends(new Tick()).forEach(send -> asked.addAll(send.to()));
             }
         }
 
-        assertThat(asked)
-                .hasSize(MissingVersions.MAX_ATTEMPTS + 3)
-                .endsWith(address(far[1]), address(sameRegion(1)), address(sameRegion(2)));
+        assertThat(asked).hasSize(4).endsWith(address(far[1]), address(sameRegion(1)), address(sameRegion(2)));
     }
 
     @Test
     void doesNotRequestVersionThatArrivesInTime() {
         view(LARGE);
         VersionId id = new VersionId(actor(1), 1);
-        sends(received(sameRegion(1), new Have(List.of(id))));
+        sends(received(sameRegion(1), new Announcement(List.of(id))));
         int origin = (int) id.actor().value().getLeastSignificantBits();
         broadcast.on(received(origin, new Changes(List.of(part(origin, 1, 10)))), now);
         now += Duration.ofSeconds(1).toNanos();
@@ -301,7 +338,7 @@ class BroadcastTest {
         now += Duration.ofSeconds(1).toNanos();
 
         assertThat(sends(new Tick()))
-                .containsExactly(new Send(new Have(List.of(new VersionId(actor(1), 1))), List.of(address(2))));
+                .containsExactly(new Send(new Announcement(List.of(new VersionId(actor(1), 1))), List.of(address(2))));
     }
 
     @Test
@@ -367,7 +404,7 @@ class BroadcastTest {
             all.addAll(sends(new Tick()));
         }
         assertThat(all.get(all.size() - 1).message())
-                .isEqualTo(new Have(IntStream.rangeClosed(3, 10)
+                .isEqualTo(new Announcement(IntStream.rangeClosed(3, 10)
                         .mapToObj(version -> new VersionId(actor(SELF), version))
                         .toList()));
     }
@@ -436,7 +473,7 @@ class BroadcastTest {
         now += SendQueues.REST_NANOS;
         assertThat(sends(new Tick()))
                 .containsExactly(new Send(
-                        new Have(List.of(new VersionId(actor(SELF), 1), new VersionId(actor(SELF), 2))),
+                        new Announcement(List.of(new VersionId(actor(SELF), 1), new VersionId(actor(SELF), 2))),
                         List.of(address(1))));
     }
 
@@ -494,7 +531,7 @@ class BroadcastTest {
         return new BroadcastOptions(
                 defaults.directMembers(),
                 defaults.bridges(),
-                defaults.digestDelay(),
+                defaults.announcementDelay(),
                 defaults.patience(),
                 defaults.farPatience(),
                 bytesPerSecond,

@@ -18,10 +18,10 @@ import dev.corrosion.ledger.Fingerprint;
 import dev.corrosion.ledger.Horizon;
 import dev.corrosion.ledger.RangeSet;
 import dev.corrosion.ledger.VersionRange;
+import dev.corrosion.protocol.broadcast.Announcement;
 import dev.corrosion.protocol.broadcast.AwaitVersion;
 import dev.corrosion.protocol.broadcast.Changes;
 import dev.corrosion.protocol.broadcast.EmptyVersions;
-import dev.corrosion.protocol.broadcast.Have;
 import dev.corrosion.protocol.broadcast.VersionHead;
 import dev.corrosion.protocol.broadcast.VersionHeld;
 import dev.corrosion.protocol.broadcast.VersionId;
@@ -32,6 +32,7 @@ import dev.corrosion.protocol.membership.PushPull;
 import dev.corrosion.protocol.membership.Rumor;
 import dev.corrosion.protocol.membership.SwimPacket;
 import dev.corrosion.protocol.message.Message;
+import dev.corrosion.protocol.sync.FetchNotice;
 import dev.corrosion.protocol.sync.HorizonMismatch;
 import dev.corrosion.protocol.sync.RowsConfirmed;
 import dev.corrosion.protocol.sync.RowsIncomplete;
@@ -102,9 +103,11 @@ class WireTest {
                 new PushPull(OTHER, 0, List.of()),
                 new EmptyVersions(A, List.of(new VersionRange(1, 1), new VersionRange(5, ByteReader.MAX_NUMBER))),
                 new VersionHead(B, 1L << 40),
-                new Have(List.of(new VersionId(A, 1), new VersionId(A, 2), new VersionId(A, 9), new VersionId(B, 1))),
+                new Announcement(
+                        List.of(new VersionId(A, 1), new VersionId(A, 2), new VersionId(A, 9), new VersionId(B, 1))),
                 new Want(List.of(new VersionId(B, 1L << 40))),
                 new SyncDigest(new Fingerprint(-1, 1), new Fingerprint(Long.MIN_VALUE, 7)),
+                new FetchNotice(Map.of(A, RangeSet.EMPTY.plus(3, 4))),
                 new SyncEqual(),
                 new KnownTables(
                         List.of(-1L),
@@ -252,7 +255,7 @@ class WireTest {
 
     @Test
     void rejectsRunWithTooManyVersions() {
-        byte[] bytes = Wire.encode(new Have(List.of(new VersionId(A, 1))));
+        byte[] bytes = Wire.encode(new Announcement(List.of(new VersionId(A, 1))));
         byte[] longer = Arrays.copyOf(bytes, bytes.length + 1);
         longer[bytes.length - 1] = (byte) 0x81;
         longer[bytes.length] = 0x04;

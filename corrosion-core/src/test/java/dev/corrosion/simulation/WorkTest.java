@@ -9,8 +9,8 @@ import dev.corrosion.SubscriptionEvent;
 import dev.corrosion.SubscriptionOptions;
 import dev.corrosion.node.SimulatedNode;
 import dev.corrosion.protocol.Wire;
+import dev.corrosion.protocol.broadcast.Announcement;
 import dev.corrosion.protocol.broadcast.Changes;
-import dev.corrosion.protocol.broadcast.Have;
 import dev.corrosion.protocol.message.Message;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -132,7 +132,7 @@ class WorkTest {
         // Receivers announce several versions in one frame, and nobody needs to request one.
         assertThat(frames)
                 .filteredOn(frame -> !(frame instanceof Changes))
-                .hasOnlyElementsOfType(Have.class)
+                .hasOnlyElementsOfType(Announcement.class)
                 .hasSizeLessThan(writes * (MACHINES - 1));
         // writer, flush, event loop
         assertThat(Steps.of(from).each(start[0], idle[0], writes)).isEqualTo(new Steps(3, 1, 1));

@@ -176,7 +176,7 @@ class SyncSchedulerTest {
         List<SyncEffect> effects = on(new CheckProgress(stalled.task(), actor(1)));
         assertThat(effects).contains(new Cancel(stalled.task()));
         assertThat(only(effects).peer()).isEqualTo(actor(2));
-        assertThat(on(new Fetched(stalled.task(), actor(1), Map.of()))).isEmpty();
+        assertThat(on(new Fetched(stalled.task(), actor(1), Map.of(), true))).isEmpty();
     }
 
     @Test
@@ -257,6 +257,50 @@ class SyncSchedulerTest {
         }
     }
 
+    @Test
+    void waitsForANearbyMemberThatIsFetchingTheSameVersions() {
+        on(new SyncEvent.RegionsChanged(actor(1)::equals));
+        up(1);
+        Fetch begun = only(offer(1, Map.of(X, range(1, 10))));
+
+        List<SyncEffect> effects = on(new SyncEvent.FetchedNearby(Map.of(X, range(1, 9))));
+
+        assertThat(effects).contains(new SyncEffect.Cancel(begun.task()));
+        assertThat(only(effects).wanted()).isEqualTo(Map.of(X, range(10, 10)));
+        assertThat(fetches(received(1))).isEmpty();
+        assertThat(only(on(new SyncEvent.FetchedNearby(Map.of()))).wanted()).isEqualTo(Map.of(X, range(1, 9)));
+    }
+
+    /** Each node that has crashed leaves thousands of empty versions. */
+    @Test
+    void fetchesEmptyVersionsInFewRoundsOnASlowLink() {
+        up(1);
+        int rounds = 0;
+        for (List<SyncEffect> effects = offer(1, Map.of(X, range(1, 50_000)));
+                !fetches(effects).isEmpty();
+                rounds++) {
+            now += Duration.ofSeconds(2).toNanos();
+            effects = on(new Fetched(task(1), actor(1), Map.of(), false));
+        }
+        assertThat(rounds).isEqualTo(3);
+    }
+
+    /** Write rules may allow only the far member to deliver the versions. */
+    @Test
+    void prefersANearbyMemberOnlyUntilItHasFailedToDeliver() {
+        Map<ActorId, RangeSet> versions = Map.of(X, range(1, 10));
+        on(new SyncEvent.RegionsChanged(actor(1)::equals));
+        up(1);
+        up(2);
+        offer(1, versions);
+        assertThat(only(offer(2, versions)).peer()).isEqualTo(actor(2));
+        assertThat(only(fetched(2, versions)).peer()).isEqualTo(actor(1));
+
+        on(new LackNoticed(actor(2)));
+
+        assertThat(offer(2, versions)).isEmpty();
+    }
+
     private List<SyncEffect> up(int peer) {
         return on(new PeerUp(actor(peer), InetSocketAddress.createUnresolved("peer", peer)));
     }
@@ -274,7 +318,7 @@ class SyncSchedulerTest {
     }
 
     private List<SyncEffect> fetched(int peer, Map<ActorId, RangeSet> left) {
-        return on(new Fetched(task(peer), actor(peer), left));
+        return on(new Fetched(task(peer), actor(peer), left, true));
     }
 
     private List<SyncEffect> failed(int peer) {

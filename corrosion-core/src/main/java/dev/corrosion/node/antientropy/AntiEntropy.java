@@ -84,8 +84,8 @@ public final class AntiEntropy implements Replication.MissingVersionListener {
         replication.applier().saveReplacedRowsWith(recovery::save);
         this.client = new SyncClient(
                 context,
-                replication.queue(),
-                holdBack,
+                members,
+                replication,
                 new RowConfirmation(context, replication.queue(), holdBack, readers),
                 tombstones,
                 policy,
@@ -101,8 +101,7 @@ public final class AntiEntropy implements Replication.MissingVersionListener {
                 progress,
                 guard,
                 tables,
-                () -> DatabaseSize.measure(context.database(), readers),
-                members::healthMultiplier);
+                () -> DatabaseSize.measure(context.database(), readers));
         members.addNeighbourListener(client::neighboursChanged);
         members.addListener(new MemberView.Listener() {
             @Override
@@ -124,7 +123,10 @@ public final class AntiEntropy implements Replication.MissingVersionListener {
 
     @Override
     public void versionsMissing(ActorId peer) {
-        client.lacking(peer);
+        // After an outage, each node would otherwise open a link to each author whose versions it awaits.
+        if (!members.neighbourhood().deferred().contains(peer)) {
+            client.lacking(peer);
+        }
     }
 
     @Override

@@ -16,7 +16,7 @@ import java.util.function.Function;
  */
 final class GapDetector {
 
-    /** Longer than a broadcast takes over all its hops, and than digests usually need to repair a lost one. */
+    /** Longer than a broadcast takes over all its hops, and than announcements usually need to repair a lost one. */
     static final Duration PATIENCE = Duration.ofMillis(100);
 
     private record Noted(ActorId peer, RangeSet gaps) {}

@@ -10,9 +10,12 @@ import dev.corrosion.ledger.Ledger;
 import dev.corrosion.ledger.RangeSet;
 import dev.corrosion.node.replication.ApplyEvent;
 import dev.corrosion.node.replication.ApplyQueue;
+import dev.corrosion.node.replication.Broadcaster;
 import dev.corrosion.node.replication.HoldBackStatus;
 import dev.corrosion.node.replication.ReceivedVersions;
+import dev.corrosion.node.replication.Replication;
 import dev.corrosion.node.runtime.EventLoop;
+import dev.corrosion.node.runtime.MemberView;
 import dev.corrosion.node.runtime.Neighbourhood;
 import dev.corrosion.node.runtime.NodeContext;
 import dev.corrosion.node.runtime.NodeCounters;
@@ -31,6 +34,7 @@ import dev.corrosion.protocol.broadcast.VersionHead;
 import dev.corrosion.protocol.broadcast.VersionPart;
 import dev.corrosion.protocol.membership.MemberRecord;
 import dev.corrosion.protocol.message.Message;
+import dev.corrosion.protocol.sync.FetchNotice;
 import dev.corrosion.protocol.sync.QuorumView;
 import dev.corrosion.protocol.sync.SyncFetch;
 import dev.corrosion.sync.SyncEffect;
@@ -56,7 +60,6 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
-import java.util.function.DoubleSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -85,7 +88,7 @@ public final class SyncClient {
     private final RowConfirmation rows;
     private final TombstoneCollector tombstones;
     private final NodeCounters counters;
-    private final SnapshotPolicy policy;
+    private final SnapshotChoice choice;
     private final SnapshotClient snapshots;
     private final SyncProgress progress;
     private final WriteGuard guard;
@@ -93,11 +96,10 @@ public final class SyncClient {
     private final Supplier<CompletableFuture<DatabaseSize>> size;
     private final SyncScheduler scheduler;
     private final GapDetector gaps;
-    private final DoubleSupplier health;
+    private final MemberView members;
+    private final Broadcaster broadcaster;
+    private final FetchNotices notices;
     private final Timers<SyncEvent> timers;
-
-    /** Whether this node started with an empty database and has lacked most of each peer since. On the event loop. */
-    private boolean joining;
 
     /** Members that are alive or suspect. On the event loop. */
     private final Set<ActorId> present = new HashSet<>();
@@ -108,14 +110,11 @@ public final class SyncClient {
     /** Running exchanges, with the times at which they began. On the event loop. */
     private final Map<Long, Long> running = new HashMap<>();
 
-    /**
-     * @param size returns the size of this database; does not block or fail
-     * @param health returns the factor by which this node slows down while it is short of processor time or bandwidth
-     */
+    /** @param size returns the size of this database; does not block or fail */
     SyncClient(
             NodeContext context,
-            ApplyQueue queue,
-            HoldBackStatus holdBack,
+            MemberView members,
+            Replication replication,
             RowConfirmation rows,
             TombstoneCollector tombstones,
             SnapshotPolicy policy,
@@ -123,35 +122,42 @@ public final class SyncClient {
             SyncProgress progress,
             WriteGuard guard,
             TableExchange tables,
-            Supplier<CompletableFuture<DatabaseSize>> size,
-            DoubleSupplier health) {
-        this.health = health;
+            Supplier<CompletableFuture<DatabaseSize>> size) {
+        this.members = members;
+        this.broadcaster = replication.broadcaster();
         this.self = context.self();
         this.loop = context.loop();
         this.transport = context.transport();
         this.ledger = context.ledger();
         this.ledgers = new PeerLedgers(context, tombstones::known, this::lacking);
-        this.queue = queue;
-        this.holdBack = holdBack;
+        this.queue = replication.queue();
+        this.holdBack = replication.applier().holdBack();
         this.rows = rows;
         this.tombstones = tombstones;
         this.counters = context.counters();
-        this.policy = policy;
+        this.choice = new SnapshotChoice(context, members, policy, snapshots, this::lacking);
         this.snapshots = snapshots;
         this.progress = progress;
         this.guard = guard;
         this.tables = tables;
         this.size = size;
         this.timers = new Timers<>(loop, this::handle);
-        this.joining = isEmpty();
+
         this.scheduler = new SyncScheduler(
                 context.options().syncInterval(), context.host().newRandom());
         this.gaps = new GapDetector(loop, actor -> ledger.of(actor).gaps(), (actor, peer) -> lacking(peer));
+        this.notices = new FetchNotices(context, members, this::unapplied, this::handle);
     }
 
-    /** Returns whether this node has nothing of others yet. */
-    private boolean isEmpty() {
-        return Set.of(self).containsAll(ledger.snapshot().keySet());
+    private Map<ActorId, RangeSet> unapplied() {
+        Map<ActorId, RangeSet> versions = scheduler.fetching();
+        VersionSets.add(versions, holdBack.versions());
+        return versions;
+    }
+
+    /** Completes when the notice is handled. Any thread. */
+    public CompletionStage<?> onNotice(ActorId peer, FetchNotice notice) {
+        return CompletableFuture.runAsync(() -> notices.received(peer, notice), loop::execute);
     }
 
     public void start() {
@@ -208,7 +214,8 @@ public final class SyncClient {
 
     /** On the event loop. */
     void neighboursChanged(Neighbourhood next) {
-        handle(new SyncEvent.NeighboursChanged(next.members()::contains));
+        handle(new SyncEvent.RegionsChanged(next.routes()::isFar));
+        handle(new SyncEvent.NeighboursChanged(next::hasLinkTo));
     }
 
     /** Handles a membership change. On the event loop. */
@@ -251,7 +258,7 @@ public final class SyncClient {
     /** Busy nodes compare less often. Their ledgers mostly differ by versions that are already on their way. */
     private Duration delay(SyncEffect.StartTimer timer) {
         return timer.event() instanceof SyncEvent.Tick
-                ? Duration.ofNanos((long) (timer.delay().toNanos() * health.getAsDouble()))
+                ? Duration.ofNanos((long) (timer.delay().toNanos() * members.healthMultiplier()))
                 : timer.delay();
     }
 
@@ -332,18 +339,14 @@ public final class SyncClient {
         if (found.epoch() != null) {
             tombstones.offered(found.epoch());
         }
-        joining &= SnapshotPolicy.isStillJoining(isEmpty(), here.bytes(), found.databaseBytes());
-        if (policy.wants(missing(lacking).values(), here, found.databaseBytes(), joining)
-                && !snapshots.isRunning()
-                && !snapshots.isCoolingDown(found.databaseBytes())) {
-            joining = false;
+        SnapshotChoice.Source source =
+                choice.choose(compare.peer(), missing(lacking).values(), here, found.databaseBytes());
+        if (source == SnapshotChoice.Source.SNAPSHOT) {
             fetchSnapshot(compare.peer(), compare.address(), found.databaseBytes());
         }
-        // Versions are not fetched one by one during the transfer: most of them will be in the snapshot.
-        end(
-                compare.task(),
-                new SyncEvent.Compared(
-                        compare.task(), compare.peer(), snapshots.isRunning() ? Map.of() : missing(lacking)));
+        Map<ActorId, RangeSet> offered =
+                source == SnapshotChoice.Source.VERSIONS ? missing(broadcaster.notOnTheirWay(lacking)) : Map.of();
+        end(compare.task(), new SyncEvent.Compared(compare.task(), compare.peer(), offered));
     }
 
     /**
@@ -430,7 +433,7 @@ public final class SyncClient {
         running.put(fetch.task(), loop.now());
         Map<ActorId, RangeSet> wanted = missing(fetch.wanted());
         if (wanted.isEmpty()) {
-            end(fetch.task(), new SyncEvent.Fetched(fetch.task(), fetch.peer(), Map.of()));
+            end(fetch.task(), new SyncEvent.Fetched(fetch.task(), fetch.peer(), Map.of(), false));
             return;
         }
         List<SyncFetch.Wanted> list = new ArrayList<>();
@@ -453,6 +456,8 @@ public final class SyncClient {
 
         /** On the event loop. */
         private CompletableFuture<Void> settled = CompletableFuture.completedFuture(null);
+
+        private long bytes;
 
         FetchHandler(SyncEffect.Fetch fetch, HorizonFingerprint horizon) {
             this.fetch = fetch;
@@ -512,6 +517,12 @@ public final class SyncClient {
                 ApplyQueue.Receipt receipt = queue.submit(
                         new ReceivedVersions(fetch.peer(), message, horizon.horizon(), fetch.task(), confirmable));
                 settled = CompletableFuture.allOf(settled, receipt.settled());
+                if (bytes < FetchNotices.LARGE_BYTES && message instanceof Changes changes) {
+                    bytes += changes.estimatedBytes();
+                    if (bytes >= FetchNotices.LARGE_BYTES) {
+                        notices.provedLarge(fetch.peer());
+                    }
+                }
                 return receipt.room();
             });
         }
@@ -552,12 +563,14 @@ public final class SyncClient {
             if (failure == null) {
                 counters.timings.since(Timing.SYNC_FETCH, begun);
                 Map<ActorId, RangeSet> left = missing(fetch.wanted());
-                end(fetch.task(), new SyncEvent.Fetched(fetch.task(), fetch.peer(), left));
+                end(
+                        fetch.task(),
+                        new SyncEvent.Fetched(fetch.task(), fetch.peer(), left, bytes >= FetchNotices.LARGE_BYTES));
                 rows.ask(fetch.address());
                 progress.update();
                 if (left.isEmpty()
                         && !holdBack.versions().isEmpty()
-                        && !missing(offered).isEmpty()) {
+                        && !missing(broadcaster.notOnTheirWay(offered)).isEmpty()) {
                     lacking(fetch.peer()); // it has gone on meanwhile
                 }
             } else if (failure.getCause() instanceof LedgerComparison.OtherHorizon) {

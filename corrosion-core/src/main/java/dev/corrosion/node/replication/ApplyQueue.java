@@ -1,7 +1,10 @@
 package dev.corrosion.node.replication;
 
+import dev.corrosion.ActorId;
 import dev.corrosion.NodeActivity;
 import dev.corrosion.crdt.MergeException;
+import dev.corrosion.ledger.RangeSet;
+import dev.corrosion.ledger.VersionRange;
 import dev.corrosion.node.runtime.EventLoop;
 import dev.corrosion.protocol.broadcast.Changes;
 import dev.corrosion.protocol.broadcast.VersionPart;
@@ -14,12 +17,16 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -86,6 +93,7 @@ public final class ApplyQueue {
     private final List<CompletableFuture<Void>> heldBack = new ArrayList<>();
     private final AtomicBoolean ticking = new AtomicBoolean();
     private CompletableFuture<Void> lastWithPriority = NOTHING;
+    private List<Item> applying = List.of();
     private long waitingBytes;
 
     /** Written under the lock. */
@@ -190,6 +198,24 @@ public final class ApplyQueue {
         return waitingBytes > MAX_BATCH_BYTES || waiting.size() > MAX_BATCH_MESSAGES;
     }
 
+    /** Returns the pushed versions that are queued or being applied. */
+    synchronized Map<ActorId, RangeSet> pushedVersions() {
+        Map<ActorId, List<VersionRange>> ranges = new HashMap<>();
+        Stream.concat(applying.stream(), waiting.stream()).forEach(item -> {
+            if (item.event() instanceof ReceivedVersions received
+                    && !received.fetched()
+                    && received.message() instanceof Changes changes) {
+                for (VersionPart part : changes.parts()) {
+                    ranges.computeIfAbsent(part.actor(), actor -> new ArrayList<>())
+                            .add(new VersionRange(part.version(), part.version()));
+                }
+            }
+        });
+        Map<ActorId, RangeSet> versions = new TreeMap<>();
+        ranges.forEach((actor, ofActor) -> versions.put(actor, RangeSet.of(ofActor)));
+        return versions;
+    }
+
     /** Returns the queued messages, without the batch in progress. */
     public synchronized NodeActivity.Queue load() {
         return new NodeActivity.Queue("apply", waiting.size(), 0, waitingBytes, MAX_WAITING_BYTES);
@@ -212,6 +238,7 @@ public final class ApplyQueue {
             } else {
                 state = state.overtake();
             }
+            applying = batch;
             if (waitingBytes <= MAX_WAITING_BYTES / 2) {
                 released = List.copyOf(heldBack);
                 heldBack.clear();
@@ -312,6 +339,7 @@ public final class ApplyQueue {
         }
         synchronized (this) {
             state = state.endBatch();
+            applying = List.of();
             if (failure instanceof DatabaseClosedException) {
                 batch = new ArrayList<>(batch);
                 batch.addAll(waiting);
@@ -331,13 +359,6 @@ public final class ApplyQueue {
 
     /** Returns the estimated heap size of a message. */
     static long bytes(Message message) {
-        if (!(message instanceof Changes changes)) {
-            return OTHER_MESSAGE_BYTES;
-        }
-        long bytes = 0;
-        for (VersionPart part : changes.parts()) {
-            bytes += part.estimatedBytes();
-        }
-        return bytes;
+        return message instanceof Changes changes ? changes.estimatedBytes() : OTHER_MESSAGE_BYTES;
     }
 }

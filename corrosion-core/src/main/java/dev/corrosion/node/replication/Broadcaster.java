@@ -8,6 +8,7 @@ import dev.corrosion.broadcast.BroadcastEvent;
 import dev.corrosion.broadcast.BroadcastOptions;
 import dev.corrosion.feature.Payload;
 import dev.corrosion.ledger.Horizon;
+import dev.corrosion.ledger.RangeSet;
 import dev.corrosion.node.runtime.EventLoop;
 import dev.corrosion.node.runtime.MemberView;
 import dev.corrosion.node.runtime.NodeContext;
@@ -15,16 +16,18 @@ import dev.corrosion.node.runtime.NodeCounters;
 import dev.corrosion.node.runtime.RateLimitedLog;
 import dev.corrosion.node.security.WriteGuard;
 import dev.corrosion.protocol.Wire;
+import dev.corrosion.protocol.broadcast.Announcement;
 import dev.corrosion.protocol.broadcast.Changes;
-import dev.corrosion.protocol.broadcast.Have;
 import dev.corrosion.protocol.broadcast.VersionHead;
 import dev.corrosion.protocol.broadcast.VersionPart;
 import dev.corrosion.protocol.broadcast.Want;
 import dev.corrosion.protocol.message.Message;
+import dev.corrosion.sync.VersionSets;
 import dev.corrosion.transport.Peer;
 import dev.corrosion.transport.Transport;
 import java.net.InetSocketAddress;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
@@ -119,7 +122,7 @@ public final class Broadcaster {
     public CompletionStage<?> onFrame(Peer from, Message message) {
         boolean expected = message instanceof Changes
                 || message instanceof VersionHead
-                || message instanceof Have
+                || message instanceof Announcement
                 || message instanceof Want;
         if (!expected) {
             counters.messagesRejected.increment();
@@ -199,6 +202,17 @@ public final class Broadcaster {
                             from.actorId(), from.address(), new VersionHead(part.actor(), part.version()))));
         }
         return admitted;
+    }
+
+    /** Returns those of the versions that are neither on their way to this node nor waiting for its writer. On the event loop. */
+    public Map<ActorId, RangeSet> notOnTheirWay(Map<ActorId, RangeSet> versions) {
+        if (versions.isEmpty()) {
+            return versions;
+        }
+        Map<ActorId, RangeSet> rest = VersionSets.minus(versions, queue.pushedVersions());
+        rest.replaceAll((origin, ofOrigin) -> broadcast.notOnTheirWay(origin, ofOrigin, loop.now()));
+        rest.values().removeIf(RangeSet::isEmpty);
+        return rest;
     }
 
     /** Records that the transport dropped a frame. Any thread. */

@@ -54,6 +54,9 @@ final class HoldBackQueue {
     /** Wait before the first request for what is missing. Later ones follow when the wait has doubled. */
     private static final Duration FIRST_REQUEST = Duration.ofMillis(150);
 
+    /** The author is mostly no neighbour, so a short delay on a link would make all nodes behind it begin a handshake. */
+    private static final Duration FIRST_REQUEST_TO_AUTHOR = Duration.ofSeconds(2);
+
     /** A longer time between two events is a pause of this process, in which nothing could arrive. */
     private static final Duration MAX_STEP = Duration.ofSeconds(1);
 
@@ -429,7 +432,9 @@ final class HoldBackQueue {
             PendingVersion first = ofActor.firstEntry().getValue();
             if (isDue(first.since)) {
                 peers.add(first.received.from());
-                peers.add(first.actor);
+                if (isOlder(first.since, FIRST_REQUEST_TO_AUTHOR)) {
+                    peers.add(first.actor);
+                }
             }
         }
         for (Fetch fetch : fetches.values()) {

@@ -3,6 +3,7 @@ package dev.corrosion.node.snapshot;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.internal.FileMode;
 import dev.corrosion.protocol.ProtocolException;
+import dev.corrosion.protocol.Zlib;
 import dev.corrosion.protocol.message.Message;
 import dev.corrosion.protocol.sync.SnapshotChunk;
 import dev.corrosion.protocol.sync.SnapshotHeader;
@@ -13,8 +14,6 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.zip.DataFormatException;
-import java.util.zip.Inflater;
 
 /**
  * Partial download of a snapshot. Received bytes are kept in a file, so that a transfer can resume. One thread at a
@@ -97,34 +96,13 @@ final class SnapshotDownload {
         if (sha256.isEmpty() || end > bytes) {
             throw new ProtocolException("received more bytes of a snapshot than announced");
         }
-        ByteBuffer inflated = ByteBuffer.wrap(inflate(chunk));
+        ByteBuffer inflated = ByteBuffer.wrap(Zlib.inflate(chunk.deflated(), chunk.bytes()));
         try (FileChannel channel = FileMode.openPrivate(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
             while (inflated.hasRemaining()) {
                 channel.write(inflated, received + inflated.position());
             }
         }
         received = end;
-    }
-
-    private static byte[] inflate(SnapshotChunk chunk) {
-        Inflater inflater = new Inflater();
-        try {
-            inflater.setInput(chunk.deflated());
-            byte[] out = new byte[chunk.bytes()];
-            int size = 0;
-            while (size < out.length) {
-                int more = inflater.inflate(out, size, out.length - size);
-                if (more == 0) {
-                    throw new ProtocolException("a chunk of " + size + " bytes instead of " + out.length);
-                }
-                size += more;
-            }
-            return out;
-        } catch (DataFormatException e) {
-            throw new ProtocolException("a chunk that cannot be decompressed", e);
-        } finally {
-            inflater.end();
-        }
     }
 
     /** Checks the hash. Deletes the file and throws if it does not match. */

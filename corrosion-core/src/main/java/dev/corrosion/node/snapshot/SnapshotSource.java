@@ -4,6 +4,7 @@ import dev.corrosion.CorrosionException;
 import dev.corrosion.feature.Feature;
 import dev.corrosion.feature.Software;
 import dev.corrosion.node.runtime.StreamedResponse;
+import dev.corrosion.protocol.Zlib;
 import dev.corrosion.protocol.message.Message;
 import dev.corrosion.protocol.sync.SnapshotChunk;
 import dev.corrosion.protocol.sync.SnapshotHeader;
@@ -12,9 +13,7 @@ import dev.corrosion.protocol.sync.SnapshotRequest;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
-import java.util.Arrays;
 import java.util.List;
-import java.util.zip.Deflater;
 import org.jspecify.annotations.Nullable;
 
 /** Sends a snapshot from the position that the peer has reached, or the reply that it is still being created. */
@@ -70,26 +69,7 @@ public final class SnapshotSource implements StreamedResponse.Source {
             throw new CorrosionException("failed to read the snapshot: " + e, e);
         }
         offset += length;
-        return new SnapshotChunk(length, deflate(bytes.array()));
-    }
-
-    private static byte[] deflate(byte[] bytes) {
-        Deflater deflater = new Deflater(Deflater.BEST_SPEED);
-        try {
-            deflater.setInput(bytes);
-            deflater.finish();
-            byte[] out = new byte[bytes.length / 2 + 64];
-            int size = 0;
-            while (!deflater.finished()) {
-                if (size == out.length) {
-                    out = Arrays.copyOf(out, out.length * 2);
-                }
-                size += deflater.deflate(out, size, out.length - size);
-            }
-            return Arrays.copyOf(out, size);
-        } finally {
-            deflater.end();
-        }
+        return new SnapshotChunk(length, Zlib.deflate(bytes.array()));
     }
 
     @Override

@@ -9,4 +9,13 @@ public record Changes(List<VersionPart> parts) implements Message {
     public Changes {
         parts = List.copyOf(parts);
     }
+
+    /** Returns the approximate size in memory, in bytes. */
+    public long estimatedBytes() {
+        long bytes = 0;
+        for (VersionPart part : parts) {
+            bytes += part.estimatedBytes();
+        }
+        return bytes;
+    }
 }
