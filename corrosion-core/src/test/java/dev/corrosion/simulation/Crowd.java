@@ -248,7 +248,7 @@ final class Crowd implements AutoCloseable {
     /** Sends all packets through one queue. */
     Bottleneck throttle(Duration buffer) {
         Bottleneck bottleneck = new Bottleneck(world.time, buffer);
-        world.onPacket = bottleneck::enqueue;
+        world.onPacket = (from, to, size) -> bottleneck.enqueue(size);
         world.links.everywhere(bottleneck);
         return bottleneck;
     }

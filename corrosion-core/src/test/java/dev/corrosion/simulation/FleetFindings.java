@@ -31,7 +31,8 @@ final class FleetFindings {
         LOSS_REPORTED,
         NO_DIVERGENCE,
         READY_WITH_ALL_ROWS,
-        NOTHING_INVENTED
+        NOTHING_INVENTED,
+        TRAFFIC_CALM
     }
 
     private final World world;

@@ -40,6 +40,7 @@ final class LinkedTransport implements Transport {
     private static final Duration LAST_RETRY = Duration.ofSeconds(5);
     private static final int MAX_WAITING = 1024;
     private static final int FLIGHT_BYTES = 1500;
+    private static final int PROBE_BYTES = 1200;
 
     /** A sample moves the smoothed round trip by an eighth (RFC 9002, section 5.3). */
     private static final int SMOOTHING = 8;
@@ -172,6 +173,7 @@ final class LinkedTransport implements Transport {
             return CompletableFuture.completedFuture(Contact.SELF);
         }
         CompletableFuture<Contact> answer = new CompletableFuture<>();
+        world.onPacket.sent(address(), to, PROBE_BYTES);
         Runnable answered = () -> answer.complete(Contact.ANSWERED);
         sendPacket(to, costs.message(), peer -> peer.sendPacket(address(), costs.message(), asker -> answered.run()));
         thread.schedule(PROBE_TIMEOUT, () -> answer.complete(Contact.SILENT));
@@ -287,7 +289,7 @@ final class LinkedTransport implements Transport {
             // QUIC repeats a flight twice over if its acknowledgement is late.
             boolean isLate =
                     world.links.apply(address(), to).delay().multipliedBy(2).compareTo(patience) > 0;
-            world.onPacket.accept(FLIGHT_BYTES * (isLate ? 3 : 1));
+            world.onPacket.sent(address(), to, FLIGHT_BYTES * (isLate ? 3 : 1));
             if (!sendPacket(to, cost, arrival)) {
                 thread.schedule(patience, () -> sendFlight(cost, patience.multipliedBy(2), arrival));
             }

@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.UnaryOperator;
@@ -21,6 +22,7 @@ final class Links implements BiFunction<InetSocketAddress, InetSocketAddress, Li
     private final Map<Route, Link> links = new HashMap<>();
     private final Map<InetSocketAddress, InetSocketAddress> machines = new HashMap<>();
     private final Set<InetSocketAddress> blocked = new HashSet<>();
+    private final Map<Integer, UnaryOperator<Link>> uplinks = new HashMap<>();
     private UnaryOperator<Link> everywhere = UnaryOperator.identity();
 
     void assignRegion(InetSocketAddress machine, int region) {
@@ -31,7 +33,19 @@ final class Links implements BiFunction<InetSocketAddress, InetSocketAddress, Li
     public Link apply(InetSocketAddress from, InetSocketAddress to) {
         Route route = new Route(machines.getOrDefault(from, from), machines.getOrDefault(to, to));
         Link link = everywhere.apply(links.computeIfAbsent(route, key -> healthy(key.from(), key.to())));
+        if (!uplinks.isEmpty() && regionOf(from) != regionOf(to)) {
+            link = Objects.requireNonNull(uplinks.get(regionOf(from))).apply(link);
+        }
         return blocked.contains(from) || blocked.contains(to) ? link.broken() : link;
+    }
+
+    int regionOf(InetSocketAddress port) {
+        return regions.getOrDefault(machines.getOrDefault(port, port), 0);
+    }
+
+    /** Sets what happens to the packets that leave a region. If one region has an uplink, each needs one. */
+    void setUplink(int region, UnaryOperator<Link> uplink) {
+        uplinks.put(region, uplink);
     }
 
     /** Lets a second port of a machine use its links. */

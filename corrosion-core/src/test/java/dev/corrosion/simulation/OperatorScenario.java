@@ -21,6 +21,7 @@ import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.DoubleStream;
 import org.jspecify.annotations.Nullable;
 
 /** Run in which an operator does, by seed, what operators do on purpose. */
@@ -43,12 +44,15 @@ final class OperatorScenario {
     private final List<Machine> machines;
     private final List<String> story = new ArrayList<>();
     private boolean damagesDisks;
+    private long messages;
+    private double calmTraffic;
 
     private OperatorScenario(long seed, Path directory, PlantedBug bug, @Nullable Consumer<String> trace) {
         this.random = new Random(new SplittableRandom(seed).nextLong());
         this.world = new World(seed, settings(random), directory, bug, trace);
         this.cluster = new OperatedCluster(world, random, directory);
         this.machines = cluster.machines;
+        world.onPacket = (from, to, bytes) -> messages++;
         world.membership = MembershipOptions.builder()
                 .retention(Duration.ofSeconds(random.nextInt(3) == 0 ? 3600 : 45))
                 .build();
@@ -148,6 +152,7 @@ final class OperatorScenario {
         cluster.workload.burst(cluster.node(first));
         cluster.backUp(cluster.node(first));
         cluster.settle();
+        calmTraffic = traffic();
         write();
         work();
     }
@@ -452,8 +457,26 @@ final class OperatorScenario {
         if (isSound() && loosen()) {
             world.plantedBug().agreed(world);
             checkExpiry(true);
-            cluster.settle();
+            if (cluster.settle()) {
+                checkTraffic();
+            }
         }
+    }
+
+    /** The last repairs get two windows to end. */
+    private void checkTraffic() {
+        if (DoubleStream.generate(this::traffic).limit(3).allMatch(traffic -> traffic > 1.5 * calmTraffic)) {
+            cluster.findings.add(Check.TRAFFIC_CALM, traffic() + " messages of a node instead of " + calmTraffic);
+        }
+    }
+
+    /** Returns the messages of a node in the next five seconds. A holder of a named database counts as two nodes. */
+    private double traffic() {
+        long before = messages;
+        cluster.pass(Duration.ofSeconds(5));
+        return (double) (messages - before)
+                / (world.running().size()
+                        + (cluster.oracle.named ? cluster.oracle.nodes().size() : 0));
     }
 
     /** @param mayLackMajority whether half of the members may have been lost at once */

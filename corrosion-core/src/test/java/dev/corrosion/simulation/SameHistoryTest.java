@@ -46,6 +46,9 @@ class SameHistoryTest {
             selectMethod(WorkTest.class, "frequentWritesShareTransactionsOfTheReceiver"),
             selectMethod(WorkTest.class, "writeReachesADurableSubscriberInFewSteps"),
             selectClass(LoneNodeTest.class),
+            selectClass(LostVersionTest.class),
+            selectMethod(SitesTest.class, "twelveNodesAreCalmAfterAnOutage"),
+            selectIteration(selectMethod(SitesTest.class, "rowsCrossFewTimes", SitesTest.Import.class), 2),
             selectIteration(
                     selectMethod(PartialFailureTest.class, "twelveNodes", PartialFailureTest.Failure.class, Path.class),
                     3),

@@ -21,7 +21,6 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,6 +39,10 @@ final class World {
     static final Map<String, String> KEYS = new TreeMap<>(Map.of("account", "id", "pair", "grp, part", "tag", "name"));
 
     private static final int SEEDS = 2;
+
+    interface PacketListener {
+        void sent(InetSocketAddress from, InetSocketAddress to, int bytes);
+    }
 
     final VirtualTime time = new VirtualTime();
     final Random random;
@@ -62,7 +65,7 @@ final class World {
     final Map<InetSocketAddress, LinkedTransport> listening = new HashMap<>();
 
     /** Gets the size of each message, and of each packet of a handshake. */
-    IntConsumer onPacket = bytes -> {};
+    PacketListener onPacket = (from, to, bytes) -> {};
 
     List<WriteRule> writeRules = List.of();
 
@@ -117,7 +120,7 @@ final class World {
                 .toList();
         return machine.options()
                 .schema(machine.schema)
-                .region(namesRegions ? "region" + machine.number % settings.regions() : "")
+                .region(namesRegions ? "region" + links.regionOf(machine.address) : "")
                 .bootstrap(Objects.requireNonNullElse(machine.seeds, seeds))
                 .membership(membership)
                 .writeRules(writeRules)
@@ -163,7 +166,7 @@ final class World {
     }
 
     private void sent(Delivery delivery) {
-        onPacket.accept(delivery.payload().length);
+        onPacket.sent(delivery.from(), delivery.to(), delivery.payload().length);
         check(() -> invariants.forEach(invariant -> invariant.sent(delivery)));
     }
 
