@@ -36,13 +36,13 @@ final class RepairBudget {
     /** Members that are lost within this time of each other count as hit by one outage. */
     private static final long SAME_OUTAGE = Duration.ofSeconds(15).toNanos();
 
-    /** The nodes spread their first handshakes over this time for each further member of the outage. */
-    private static final long SPREAD = Duration.ofSeconds(1).toNanos();
+    /** The nodes spread their first handshakes over this time for each further member of the outage. Bridges have its first third to themselves. */
+    private static final long SPREAD = Duration.ofMillis(1500).toNanos();
 
     private static final long MAX_SPREAD = Duration.ofSeconds(30).toNanos();
 
     /** The pause for each member of the outage, as a multiple of the delay of a handshake. All nodes together then use about a tenth of a slow link. */
-    private static final int PAUSE_PER_DELAY = 40;
+    private static final int PAUSE_PER_DELAY = 60;
 
     private static final long MAX_PAUSE = Duration.ofMinutes(1).toNanos();
     private static final int MAX_CONTACTS = 2;
@@ -219,14 +219,15 @@ final class RepairBudget {
             return false;
         }
         return last == null
-                ? now - outageEndedAt >= (long) (turn * spread())
+                ? now - outageEndedAt >= (long) ((1 + 2 * turn) * spread() / 3)
                 : now - last.began()
-                        >= (long) ((0.5 + turn) * Math.min(MAX_PAUSE, PAUSE_PER_DELAY * lastDelay * outageSize));
+                        >= (long) ((1.5 - turn) * Math.min(MAX_PAUSE, PAUSE_PER_DELAY * lastDelay * outageSize));
     }
 
     /** Records a handshake. Until it is answered, it counts as a slow one. */
     void reconnecting(ActorId member, long roundTripNanos) {
-        last = new Handshake(member, now, config.probeTimeoutNanos(Math.max(0, roundTripNanos)));
+        long computing = config.options().probeSlack().toNanos() / 2;
+last = new Handshake(member, now, computing + SwimConfig.ROUND_TRIPS * Math.max(0, roundTripNanos));
         lastDelay = config.attemptNanos(0);
         awaitsAnswer = true;
     }

@@ -58,13 +58,13 @@ class RepairBudgetTest {
         IntStream.range(0, 12).forEach(this::lose);
         giveBack(0);
 
-        assertThat(secondsUntilReconnect()).isBetween(1, 11);
+        assertThat(secondsUntilReconnect()).isBetween(5, 17);
         assertThat(budget.allowsHandshake(member(0).id())).isFalse();
         assertThat(budget.allowsHandshake(member(20).id())).isTrue();
     }
 
     @ParameterizedTest
-    @CsvSource({"100, 0, 0", "130, 5, 15", "3000, 30, 90"})
+    @CsvSource({"80, 0, 0", "100, 5, 17", "3000, 30, 90"})
     void pausesLongerAfterASlowerHandshake(int millis, int least, int most) {
         beginToReconnect();
         pass(millis * MILLI);

@@ -165,7 +165,10 @@ final class AddressCheck {
         for (Claim claim : new ArrayList<>(claims.values())) {
             MemberRecord known = members.find(claim.member.id());
             boolean present = known != null && known.isPresent();
-            boolean left = known != null && known.state() == Member.State.LEFT;
+            if (present && claim.reached) { // so that an outage does not make all nodes check all addresses again
+claim.there = now;
+}
+boolean left = known != null && known.state() == Member.State.LEFT;
             if (left || (!present && now - claim.there > MEMORY)) {
                 forget(claim.member.id());
             }
