@@ -227,7 +227,7 @@ final class RepairBudget {
     /** Records a handshake. Until it is answered, it counts as a slow one. */
     void reconnecting(ActorId member, long roundTripNanos) {
         long computing = config.options().probeSlack().toNanos() / 2;
-last = new Handshake(member, now, computing + SwimConfig.ROUND_TRIPS * Math.max(0, roundTripNanos));
+        last = new Handshake(member, now, computing + SwimConfig.ROUND_TRIPS * Math.max(0, roundTripNanos));
         lastDelay = config.attemptNanos(0);
         awaitsAnswer = true;
     }

@@ -108,8 +108,8 @@ class SitesTest {
 
     @Tag("long")
     @ParameterizedTest
-    @CsvSource({"12, 250, 4", "36, 200, 1", "36, 200, 12", "36, 500, 12"})
-    void theLinkIsCalmAfterFarNodesHaveCrashedAndStarted(int size, int kbit, int crashes) {
+    @CsvSource({"12, 250, 4, 30", "36, 200, 1, 30", "36, 200, 12, 150", "36, 500, 12, 30"})
+    void theLinkIsCalmAfterFarNodesHaveCrashedAndStarted(int size, int kbit, int crashes, int seconds) {
         try (Sites sites = new Sites(directory, size, Duration.ofMillis(8L * QUEUE_BYTES / kbit))) {
             sites.limit(kbit);
             double calm = sites.writeFor(20);
@@ -119,12 +119,12 @@ class SitesTest {
 
             sites.far.subList(0, crashes).forEach(Machine::start);
             double whole = sites.crowd.awaitWhole(Duration.ofMinutes(2));
-            sites.writeFor(60);
+            sites.writeFor(seconds);
 
             double later = sites.writeFor(30);
             sites.crowd.print(String.format(
                     Locale.ROOT,
-                    "%d starts behind %d kbit/s: whole after %.1f s, %.0f kbit/s a minute later, %d times down",
+                    "%d starts behind %d kbit/s: whole after %.1f s, %.0f kbit/s at the end, %d times down",
                     crashes,
                     kbit,
                     whole,

@@ -166,9 +166,9 @@ final class AddressCheck {
             MemberRecord known = members.find(claim.member.id());
             boolean present = known != null && known.isPresent();
             if (present && claim.reached) { // so that an outage does not make all nodes check all addresses again
-claim.there = now;
-}
-boolean left = known != null && known.state() == Member.State.LEFT;
+                claim.there = now;
+            }
+            boolean left = known != null && known.state() == Member.State.LEFT;
             if (left || (!present && now - claim.there > MEMORY)) {
                 forget(claim.member.id());
             }
