@@ -134,7 +134,9 @@ class HoldBackQueueTest implements HoldBackQueue.Target {
         List<Integer> asked = new ArrayList<>();
         for (int millis = 100; millis <= 5000; millis += 100) {
             pass(Duration.ofMillis(100));
-            if (queue.requests(this).equals(Set.of(PEER, actor("a")))) {
+            Set<ActorId> peers = queue.requests(this);
+            if (!peers.isEmpty()) {
+                assertThat(peers).isEqualTo(millis < 2000 ? Set.of(PEER) : Set.of(PEER, actor("a")));
                 asked.add(millis);
             }
         }
