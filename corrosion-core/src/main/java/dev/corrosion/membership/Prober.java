@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * watchers for one packet and its answer. Failures come in groups, so after a confirmed suspicion every node probes its silent neighbours at
  * once. A node that has lost most of them may get no rumors, so it goes on along the ring.
  *
- * <p>A probe is a series of attempts with more and more helpers. Any ack ends it, so a member is accused only if no neighbour reaches it.
+ * <p>A probe is a series of attempts with more and more helpers. Any ack ends it, so a member is accused only if no helper reaches it.
  */
 final class Prober {
 
