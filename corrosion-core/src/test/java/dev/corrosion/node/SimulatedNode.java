@@ -173,6 +173,11 @@ public final class SimulatedNode {
         return node.membership().view();
     }
 
+    /** Exchanges a ping with each member, as a repair would. */
+    public void pingAll() {
+        members().forEach(member -> node.membership().tellOtherRuns(member.id()));
+    }
+
     public NodeStatus status() {
         return node.status();
     }

@@ -7,6 +7,7 @@ import dev.corrosion.build.Seeds;
 import dev.corrosion.build.Tier;
 import dev.corrosion.simulation.FleetFindings.Check;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.function.Consumer;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
@@ -105,5 +106,20 @@ class OperatorTest {
 
         assertThat(OperatorScenario.run(7, directory, bugs, null).findings())
                 .containsKeys(Check.NOTHING_LOST, Check.NOTHING_INVENTED, Check.STAYS_DELETED, Check.NOT_EXPIRED_EARLY);
+    }
+
+    @Tag("long")
+    @Test
+    void findsTrafficThatNeverCalmsDown() {
+        PlantedBug endlessRepair = new PlantedBug() {
+            @Override
+            public void agreed(World world) {
+                world.running().forEach(run -> run.node().pingAll());
+                world.time.in(Duration.ofMillis(200), () -> agreed(world));
+            }
+        };
+
+        assertThat(OperatorScenario.run(7, directory, endlessRepair, null).findings())
+                .containsOnlyKeys(Check.TRAFFIC_CALM);
     }
 }

@@ -135,6 +135,18 @@ class SitesTest {
         }
     }
 
+    /** Each node owes the coordinator a report one minute after its start, and most have no link to it. */
+    @Tag("long")
+    @Test
+    void nodesThatStartedTogetherDoNotConnectToTheCoordinatorAtOnce() {
+        try (Sites sites = new Sites(directory, 36, Duration.ofSeconds(1))) {
+            sites.writeFor(10);
+            Crowd.Load before = sites.crowd.load();
+            sites.writeFor(30);
+            assertThat(sites.crowd.load().minus(before).handshakes()).isLessThan(6);
+        }
+    }
+
     /** Most links to the far site are not open again yet. */
     @Tag("long")
     @ParameterizedTest

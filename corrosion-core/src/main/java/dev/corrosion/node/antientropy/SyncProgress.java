@@ -69,6 +69,7 @@ public final class SyncProgress {
     private @Nullable SyncClient client;
 
     private Memory stored;
+    private Set<ActorId> storedAbsent;
     private boolean storing;
     private boolean marked;
     private boolean clearing;
@@ -97,6 +98,7 @@ public final class SyncProgress {
         this.applier = applier;
         this.marked = start == InitialSync.Start.JOINING || start == InitialSync.Start.HEALING;
         this.stored = memory;
+        this.storedAbsent = Set.copyOf(memory.absent());
         this.machine = new SyncStateMachine(
                 start,
                 timeout(memory, lostWrites && start == InitialSync.Start.MEMBER),
@@ -257,11 +259,11 @@ public final class SyncProgress {
 
     /** A restart counts suspects anyway. Their marks change often in a large cluster, and can wait for the slow tick. */
     private void storeUnlessDeferrable() {
-        if (!stored.alone().isZero()
-                || machine.memory().absent().stream()
-                        .anyMatch(member ->
-                                !Objects.requireNonNull(client).present().contains(member)
-                                        && !stored.absent().contains(member))) {
+        Set<ActorId> present = Objects.requireNonNull(client).present();
+        if (!storing
+                && (!stored.alone().isZero()
+                        || machine.memory().absent().stream()
+                                .anyMatch(member -> !present.contains(member) && !storedAbsent.contains(member)))) {
             store();
         }
     }
@@ -277,6 +279,7 @@ public final class SyncProgress {
                         storing = false;
                         if (failure == null) {
                             stored = memory;
+                            storedAbsent = Set.copyOf(memory.absent());
                             storeUnlessDeferrable();
                         }
                     }));

@@ -6,6 +6,7 @@ import dev.corrosion.ledger.Horizon;
 import dev.corrosion.protocol.membership.MemberRecord;
 import java.time.Duration;
 import java.util.Map;
+import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,6 +18,8 @@ final class CoordinatorReports {
     /** Reports in each retention time, so that every epoch of the coordinator gets some. */
     private static final int PER_RETENTION = 4;
 
+    private static final int SPREADS_PER_RETENTION = 32;
+
     /** Retention times after the last write in which its tombstones, if any, have been collected. */
     private static final int ACTIVE_RETENTIONS = 8;
 
@@ -24,12 +27,14 @@ final class CoordinatorReports {
     private record Report(ActorId coordinator, long startedAt, Horizon horizon) {}
 
     private final Duration retention;
+    private final RandomGenerator random;
     private Map<ActorId, ActorVersions> ledger = Map.of();
     private long writtenAt;
     private @Nullable Report last;
     private long reportedAt;
 
-    CoordinatorReports(Duration retention) {
+    CoordinatorReports(Duration retention, RandomGenerator random) {
+        this.random = random;
         this.retention = retention;
     }
 
@@ -48,6 +53,12 @@ final class CoordinatorReports {
         last = report;
         reportedAt = now;
         return true;
+    }
+
+    /** Draws the time until a due report is sent. Reports become due on all nodes at once, and their handshakes would fill a slow link. */
+    Duration delay() {
+        return Duration.ofMillis(
+                random.nextLong(1 + retention.dividedBy(SPREADS_PER_RETENTION).toMillis()));
     }
 
     private static boolean isWithin(long nanos, Duration limit) {

@@ -175,7 +175,7 @@ public final class TombstoneCollector {
         this.retention = context.options().tombstoneRetention();
         this.grace = retention.compareTo(LONGEST_GRACE) < 0 ? retention : LONGEST_GRACE;
         this.lacks = new HorizonMismatches(grace);
-        this.reports = new CoordinatorReports(retention);
+        this.reports = new CoordinatorReports(retention, context.host().newRandom());
         this.completePeerAt = loop.now();
         this.members = members;
         this.partings = new RateLimitedLog(log, RateLimitedLog.MAX_WARNINGS, loop::now);
@@ -216,7 +216,8 @@ public final class TombstoneCollector {
     private void report() {
         otherCoordinator()
                 .filter(coordinator -> reports.isDue(coordinator, rule.horizon(), ledger.snapshot(), loop.now()))
-                .ifPresent(coordinator -> listener().compareWith(coordinator.id()));
+                .ifPresent(due -> loop.schedule(reports.delay(), () -> otherCoordinator()
+                        .ifPresent(coordinator -> listener().compareWith(coordinator.id()))));
     }
 
     /** Is empty if the cluster is small, or if this node is the coordinator. */
