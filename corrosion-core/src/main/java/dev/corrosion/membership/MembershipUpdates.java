@@ -176,7 +176,7 @@ final class MembershipUpdates {
         startTimer(member.id(), open, now + patience, now);
     }
 
-    /** Declares a suspect down if its time is over. Returns it instead if this node must probe it first. */
+    /** Declares a suspect down if its time is over. Returns it instead if a probe must confirm the suspicion first. */
     @Nullable MemberRecord suspicionDue(SwimTimer.Suspicion timer, long now) {
         MemberRecord member = members.get(timer.member());
         Suspicions.Case open = suspicions.of(timer.member());
@@ -241,6 +241,7 @@ final class MembershipUpdates {
             return false;
         }
         open.accusers.add(accuser);
+        budget.accusedBy(accuser);
         if (open.evidence != Suspicions.Evidence.CONFIRMED
                 && (accuser.equals(self.id()) || open.accusers.size() >= Suspicions.ACCUSERS)) {
             MemberRecord before = suspicions.shown(rumor.member());

@@ -30,8 +30,7 @@ final class Prober {
     /** One direct attempt, one with a few helpers, and two with many. With half of all packets lost, one probe in a thousand then fails. */
     private static final int ATTEMPTS = 4;
 
-    /** Probes at a time. A node that has missed the deaths of most of 800 members then checks them in five turns. */
-    private static final int MAX_PROBES = 128;
+    private static final int MAX_PROBES = RepairBudget.SHARED_PROBES;
 
     /** Members probed after each failure by a node that has lost two thirds of its neighbours. With four fifths dead, its search then triples in each round. */
     private static final int SEARCH_WIDTH = 4;
@@ -78,6 +77,9 @@ final class Prober {
 
     /** Members that are alive, although neither this node nor its usual helpers have reached them. */
     private final Set<ActorId> outOfReach = Collections.newSetFromMap(BoundedMap.fifo(MAX_PROBES));
+
+    /** Unconfirmed suspects beyond the neighbours whose time to refute is over. */
+    private final Set<ActorId> overdue = new LinkedHashSet<>();
 
     private long numbers;
     private long periodEnd;
@@ -129,6 +131,32 @@ final class Prober {
                 probe(suspect, now);
             }
         }
+        probeOverdue(now);
+    }
+
+    /** Probes a suspect that has not refuted: a neighbour at once, and another member when the budget allows it. */
+    void confirm(@Nullable MemberRecord suspect, long now) {
+        if (suspect == null || neighbours.contains(suspect.id())) {
+            probe(suspect, now);
+        } else {
+            overdue.add(suspect.id());
+        }
+    }
+
+    private void probeOverdue(long now) {
+        overdue.removeIf(id -> isCovered(id) || !suspicions.isOverdue(id, now));
+        if (!overdue.isEmpty()) {
+            List<MemberRecord> suspects = overdue.stream()
+                    .map(id -> Objects.requireNonNull(members.get(id)))
+                    .toList();
+            budget.draw(suspects, freeDistantProbes()).forEach(suspect -> probe(suspect, now));
+        }
+    }
+
+    private int freeDistantProbes() {
+        Set<ActorId> distant = new HashSet<>(probes.keySet());
+        neighbours.all().forEach(neighbour -> distant.remove(neighbour.id()));
+        return Math.max(0, budget.distantProbes() - distant.size());
     }
 
     /** Probes the silent neighbours if a suspicion has been confirmed, at most once in a period. */
@@ -183,7 +211,7 @@ final class Prober {
         }
     }
 
-    void probe(@Nullable MemberRecord target, long now) {
+    private void probe(@Nullable MemberRecord target, long now) {
 
         if (target != null
                 && !isCovered(target.id())
@@ -294,7 +322,8 @@ final class Prober {
         List<MemberRecord> all = neighbours.all();
         boolean hasLostMost =
                 3 * all.stream().filter(neighbour -> !isCovered(neighbour.id())).count() <= all.size();
-        for (int i = 0; hasLostMost && !budget.isExhausted() && i < SEARCH_WIDTH; i++) {
+        int width = hasLostMost && !budget.isExhausted() ? Math.min(SEARCH_WIDTH, freeDistantProbes()) : 0;
+        for (int i = 0; i < width; i++) {
             probe(neighbours.after(probe.target.id(), this::isCovered), now);
         }
     }

@@ -2,18 +2,22 @@ package dev.corrosion.membership;
 
 import dev.corrosion.ActorId;
 import dev.corrosion.Member;
+import dev.corrosion.internal.BoundedMap;
 import dev.corrosion.protocol.membership.MemberRecord;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.IntSupplier;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,6 +51,9 @@ final class RepairBudget {
     private static final long MAX_PAUSE = Duration.ofMinutes(1).toNanos();
     private static final int MAX_CONTACTS = 2;
 
+    /** Probes beyond the neighbours that all accusing nodes run at a time. A node that alone has missed the deaths of 800 members needs a few turns. */
+    static final int SHARED_PROBES = 128;
+
     /** Nodes of a cluster that look for its other parts in each period. Each needs a handshake, and one that succeeds is enough. */
     private static final int SEARCHERS = 6;
 
@@ -63,6 +70,9 @@ final class RepairBudget {
 
     /** When members became suspect or down. */
     private final Map<ActorId, Long> lostAt = new HashMap<>();
+
+    /** When nodes have last accused a member. */
+    private final Map<ActorId, Long> accusers = BoundedMap.fifo(SHARED_PROBES);
 
     private final Set<ActorId> deferred = new HashSet<>();
     private final Set<ActorId> contacts = new LinkedHashSet<>();
@@ -193,6 +203,27 @@ final class RepairBudget {
     /** Returns whether a probe may go to a member without a link. Deferred members are probed only while members go down and none returns. */
     boolean allowsHandshake(ActorId member) {
         return slowdown() <= 1 && (!isDeferred(member) || (lastDownAt != null && now - lastDownAt < SAME_OUTAGE));
+    }
+
+    void accusedBy(ActorId accuser) {
+        accusers.put(accuser, now);
+    }
+
+    /**
+     * Returns how many members beyond its neighbours this node may probe at a time. Nodes that hear each other's accusations share that work.
+     * If each checked all members of a lost site itself, the handshakes would grow with the square of the cluster.
+     */
+    int distantProbes() {
+        accusers.values().removeIf(at -> now - at > 2 * SAME_OUTAGE);
+        return slowdown() > 1 ? 1 : Math.max(1, SHARED_PROBES / Math.max(1, accusers.size()));
+    }
+
+    /** Returns some of these members at random, so that nodes which share the work choose different ones. */
+    List<MemberRecord> draw(List<MemberRecord> members, int count) {
+        List<MemberRecord> left = new ArrayList<>(members);
+        return Stream.generate(() -> left.remove(random.nextInt(left.size())))
+                .limit(Math.min(count, members.size()))
+                .toList();
     }
 
     /** Returns whether there is room for work that can wait, such as checks of addresses. */

@@ -27,7 +27,7 @@ import java.util.random.RandomGenerator;
  *   UNCONFIRMED          -> UNCONFIRMED  timeout: this node probes the member itself
  *   SUSPECT              -> DOWN         timeout
  *   any                  -> LEFT         has left the cluster
- *   DOWN                 -> LEFT         a node of another cluster has its address
+ *   DOWN                 -> LEFT         a node of another cluster has its address, or the platform no longer lists it
  *   DOWN, LEFT           -> ALIVE        only with a higher incarnation: a refutation or a new run
  * </pre>
  *
@@ -241,7 +241,7 @@ public final class Swim {
         } else if (timer instanceof SwimTimer.RelayTimeout late) {
             relays.timeoutDue(late);
         } else if (timer instanceof SwimTimer.Suspicion suspicion) {
-            probing.probe(news.suspicionDue(suspicion, now), now);
+            probing.confirm(news.suspicionDue(suspicion, now), now);
         } else if (timer instanceof SwimTimer.FloodRound round) {
             outbox.roundDue(round, now);
         } else if (timer instanceof SwimTimer.ViewSettled) {

@@ -70,6 +70,19 @@ class SitesTest {
                 60);
     }
 
+    /** If each node probed all lost members itself, it would begin 60 handshakes on average. */
+    @Tag("long")
+    @Test
+    void nodesShareTheProbesOfLostRegions() {
+        try (Sites sites = new Sites(directory, 135, 9, Duration.ofMillis(200))) {
+            sites.limit(1000);
+            Crowd.Load before = sites.crowd.load();
+            sites.crowd.divide(sites.far);
+            sites.world.run(Duration.ofSeconds(10));
+            assertThat(sites.crowd.load().minus(before).handshakes() / 135).isLessThan(25);
+        }
+    }
+
     private void checkOutage(int size, int regions, int kbit, int maxSeconds) {
         try (Sites sites = new Sites(directory, size, regions, Duration.ofMillis(8L * QUEUE_BYTES / kbit))) {
             Crowd crowd = sites.crowd;
