@@ -199,15 +199,15 @@ final class AdaptiveLoadBalancer
     private void checkPort(InstanceState state) {
         ServiceInstance instance = state.instance;
         Pool.elastic().schedule(() -> {
-            boolean refused = false;
+            Outcome outcome = Outcome.SUCCESS;
             try (Socket socket = new Socket()) {
                 int timeout = (int) Chooser.CHECK_INTERVAL.toMillis();
                 socket.connect(new InetSocketAddress(instance.getHost(), instance.getPort()), timeout);
             } catch (IOException | IllegalArgumentException e) {
-                refused = new Causes(e).outcome() == Outcome.REFUSED;
+                outcome = new Causes(e).outcome();
             }
             synchronized (this) {
-                chooser.portChecked(state, refused, now());
+                chooser.portChecked(state, outcome, now());
             }
         });
     }

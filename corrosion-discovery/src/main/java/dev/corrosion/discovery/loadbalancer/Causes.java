@@ -41,16 +41,19 @@ record Causes(Throwable thrown) {
         }
         boolean refused =
                 include(cause -> cause instanceof ConnectException || cause instanceof NoRouteToHostException);
-        return refused ? Chooser.Outcome.REFUSED : Chooser.Outcome.FAILURE;
+        return refused && !isTimeout() ? Chooser.Outcome.REFUSED : Chooser.Outcome.FAILURE;
     }
 
     /** Returns whether a connection has failed, and neither a timeout nor the caller has ended the attempt. */
     boolean isConnectionFailure() {
         return outcome() != Chooser.Outcome.CANCELLED
                 && include(cause -> cause instanceof IOException || hasName(cause, ".AbortedException"))
-                && !include(cause -> cause instanceof InterruptedIOException
-                        || cause instanceof CancellationException
-                        || hasName(cause, "TimeoutException"));
+                && !isTimeout()
+                && !include(CancellationException.class::isInstance);
+    }
+
+    private boolean isTimeout() {
+        return include(cause -> cause instanceof InterruptedIOException || hasName(cause, "TimeoutException"));
     }
 
     boolean isRefusalBy(ServiceInstance instance) {

@@ -259,13 +259,13 @@ final class Chooser {
         }
     }
 
-    /** @param refused whether the instance has refused the connection; otherwise it has accepted it or not answered */
-    void portChecked(InstanceState state, boolean refused, long now) {
-        state.refuses = refused;
+    /** A port that is silent neither ejects its instance nor brings it back. */
+    void portChecked(InstanceState state, Outcome outcome, long now) {
+        state.refuses = outcome == Outcome.REFUSED || (outcome != Outcome.SUCCESS && !state.inUse());
         nextPlan = now;
-        if (!refused) {
+        if (outcome == Outcome.SUCCESS) {
             probeAtNextTurn(state, now);
-        } else if (state.phase != Phase.EJECTED) {
+        } else if (outcome == Outcome.REFUSED && state.phase != Phase.EJECTED) {
             state.takeOut(Phase.EJECTED, "it refused a connection", now);
         }
     }

@@ -67,7 +67,7 @@ final class InstanceState {
     /** Why this instance is not in use. */
     String cause = "";
 
-    /** Is true from a refused connection on, until a check of its port has another result. */
+    /** Is true from a refused connection on, until its port is open, or is silent while the instance is in use. */
     boolean refuses;
 
     long lastGoodCall = NEVER;

@@ -37,6 +37,7 @@ final class Traffic {
         static final Mood REJECTS_AT_ONCE = new Mood(0, Outcome.REJECTED);
         static final Mood REFUSES = new Mood(0, Outcome.REFUSED);
         static final Mood REDIRECTS_TO_DEAD_HOST = new Mood(1, Outcome.REFUSED);
+        static final Mood SILENT = new Mood(2, Outcome.REFUSED);
         static final Mood FAST_AND_WRONG = slow(0);
         static final Mood HANGS = slow(1e6);
 
@@ -140,9 +141,12 @@ final class Traffic {
             }
         };
         Consumer<InstanceState> checkPort = state -> events.add(new Event(now + MILLISECOND, order++, () -> {
-            boolean refused = servers.get(state.instance.getPort()).mood.equals(Mood.REFUSES);
+            Mood mood = servers.get(state.instance.getPort()).mood;
+            Outcome outcome = mood.equals(Mood.REFUSES)
+                    ? Outcome.REFUSED
+                    : mood.equals(Mood.SILENT) ? Outcome.FAILURE : Outcome.SUCCESS;
             portChecks++;
-            callers.get(caller).portChecked(state, refused, now);
+            callers.get(caller).portChecked(state, outcome, now);
         }));
         callers.add(new Chooser(zone, random.split(), onEjectedOrRestored, checkPort));
         positions = random.ints(callers.size(), 0, 1000).toArray();
