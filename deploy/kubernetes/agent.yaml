@@ -32,7 +32,6 @@ spec:
   selector:
     matchLabels:
       app: corrosion-agent
-  minReadySeconds: 15                 # an agent that reaches no other passes its probe for some seconds before it exits
   updateStrategy:
     type: RollingUpdate
     rollingUpdate:
@@ -104,8 +103,10 @@ spec:
                   key: secret
             - name: CORROSION_READINESS_WAITFOR
               value: synced
+            - name: CORROSION_READINESS_READYNODES
+              value: corrosion-ready  # the second Service of seeds.yaml
             - name: CORROSION_READINESS_FAILONTIMEOUT
-              value: "true"           # a pod that reaches none of the others exits, which stops a rollout
+              value: "true"           # a pod that reaches none of the ready ones exits, and says why
             - name: CORROSION_HTTP_HOST
               value: 0.0.0.0
             - name: CORROSION_HTTP_TOKENS_0_NAME

@@ -34,6 +34,8 @@ spec:
         - name: invoices
           image: registry.example.com/invoices:1
           env:
+            - name: SPRING_APPLICATION_NAME
+              value: invoices         # the name by which others call the service
             - name: CORROSION_AGENT
               value: http://corrosion-agent:8788
             - name: CORROSION_AGENTTOKEN

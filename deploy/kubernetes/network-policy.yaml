@@ -7,21 +7,21 @@ metadata:
   name: corrosion-nodes
 spec:
   podSelector:
-    matchLabels:
-      corrosion: node
+    matchExpressions:
+      - {key: corrosion, operator: In, values: [node, job]}
   policyTypes: [Ingress, Egress]
   ingress:
     - from:
         - podSelector:
-            matchLabels:
-              corrosion: node
+            matchExpressions:
+              - {key: corrosion, operator: In, values: [node, job]}
       ports:
         - {protocol: UDP, port: 8787}
   egress:
     - to:
         - podSelector:
-            matchLabels:
-              corrosion: node
+            matchExpressions:
+              - {key: corrosion, operator: In, values: [node, job]}
       ports:
         - {protocol: UDP, port: 8787}
 ---

@@ -1,4 +1,4 @@
-# All applications and agents of a namespace share this Service. Delete it only with the last of them.
+# All applications and agents of a namespace share these Services. Delete them only with the last of them.
 # Seed nodes: the name resolves to all pods with a node, also to those that are still starting.
 apiVersion: v1
 kind: Service
@@ -7,6 +7,20 @@ metadata:
 spec:
   clusterIP: None
   publishNotReadyAddresses: true
+  selector:
+    corrosion: node
+  ports:
+    - name: cluster
+      port: 8787
+      protocol: UDP
+---
+# Ready nodes: a starting pod waits until it has caught up with one of these, or until there is none.
+apiVersion: v1
+kind: Service
+metadata:
+  name: corrosion-ready
+spec:
+  clusterIP: None
   selector:
     corrosion: node
   ports:

@@ -56,8 +56,10 @@ spec:
                   key: secret
             - name: CORROSION_READINESS_WAITFOR
               value: synced           # no traffic before the pod has the data
+            - name: CORROSION_READINESS_READYNODES
+              value: corrosion-ready  # the second Service of seeds.yaml
             - name: CORROSION_READINESS_FAILONTIMEOUT
-              value: "true"           # a pod that reaches none of the others exits, which stops a rollout
+              value: "true"           # a pod that reaches none of the ready ones exits, and says why
           ports:
             - name: http
               containerPort: 8080

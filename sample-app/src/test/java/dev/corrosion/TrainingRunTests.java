@@ -3,6 +3,7 @@ package dev.corrosion;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.corrosion.build.TestJvm;
+import java.io.File;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -13,6 +14,8 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -81,11 +84,24 @@ class TrainingRunTests {
         }
     }
 
+    @Test
+    void clientWithoutTheCoreNeedsNoAddressOfAnAgent() throws Exception {
+        train(classPath -> Stream.of(classPath.split(File.pathSeparator, -1))
+                .filter(entry -> !entry.contains("corrosion-core"))
+                .collect(Collectors.joining(File.pathSeparator)));
+    }
+
     private void train(String... arguments) throws IOException, InterruptedException {
+        train(UnaryOperator.identity(), arguments);
+    }
+
+    private void train(UnaryOperator<String> classPath, String... arguments) throws IOException, InterruptedException {
         List<String> command = TestJvm.command(
                 "-Djava.io.tmpdir=" + image,
                 "-Duser.home=" + image,
                 "-Dspring.context.exit=onRefresh",
+                "-cp",
+                classPath.apply(System.getProperty("java.class.path")),
                 App.class.getName(),
                 "--spring.config.name=none",
                 "--spring.autoconfigure.exclude=org.springframework.boot.jdbc.autoconfigure.DataSourceAutoConfiguration",

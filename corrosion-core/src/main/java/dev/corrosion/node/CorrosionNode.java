@@ -126,8 +126,8 @@ final class CorrosionNode implements Corrosion, NodeInternals, SpooledRows.Sourc
         this.readers = context.host().newExecutor("sync", SyncServer.THREADS, SyncServer.MAX_QUEUED);
         Bandwidth bandwidth = new Bandwidth(options.maxBytesPerSecond());
         WriteGuard guard = new WriteGuard(context);
-        this.membership =
-                new Membership(context, seeds, state.runs(), () -> subscriptions.changed(Set.of(MemberStore.TABLE)));
+        this.membership = new Membership(
+                context, seeds, state.runs(), state.joining(), () -> subscriptions.changed(Set.of(MemberStore.TABLE)));
         TombstoneCollector tombstones = new TombstoneCollector(context, membership, state.tombstones());
         this.replication = new Replication(
                 context,
@@ -484,7 +484,7 @@ final class CorrosionNode implements Corrosion, NodeInternals, SpooledRows.Sourc
 
     /** Tells the other members that this node leaves; completes when the messages have been sent. */
     CompletableFuture<Void> leave() {
-        return membership.leave();
+        return membership.leave(handOver()::isStopping);
     }
 
     /** Closes all components without telling the other members. */

@@ -78,6 +78,9 @@ final class HandOver {
     /** Whether a member has been alive in this run. On the event loop. */
     private boolean joined;
 
+    /** Present members that have said that they are stopping. On the event loop. */
+    private final Set<ActorId> stoppingMembers = new HashSet<>();
+
     /** The local version at the end of the last {@link #await}. Guarded by this. */
     private long awaitedVersion = -1;
 
@@ -88,7 +91,12 @@ final class HandOver {
         this.seeds = seeds;
         this.sync = sync;
         this.writer = writer;
-        membership.addListener((before, after) -> joined |= after.state() == Member.State.ALIVE);
+        membership.addListener((before, after) -> {
+            joined |= after.state() == Member.State.ALIVE;
+            if (!after.isPresent() || (before != null && before.startedAt() != after.startedAt())) {
+                stoppingMembers.remove(after.id());
+            }
+        });
     }
 
     /** See {@link dev.corrosion.internal.NodeInternals#limitHandOver}. */
@@ -103,12 +111,21 @@ final class HandOver {
     /** See {@link dev.corrosion.internal.NodeInternals#mayStopLast}. */
     boolean mayStopLast() {
         return disposable
-                || seeds.mayStopLast().orElseGet(() -> membership.members().isEmpty());
+                || seeds.mayStopLast().orElseGet(() -> membership.members().isEmpty() && !seeds.hasNames());
+    }
+
+    /** On the event loop. */
+    boolean isStopping(MemberRecord member) {
+        return stoppingMembers.contains(member.id());
     }
 
     /** Answers a member that is stopping. Any thread. */
     void answer(Peer from, HandOverRequest request, ExchangeResponder responder) {
         loop.execute(() -> {
+            membership
+                    .find(from.actorId())
+                    .filter(MemberRecord::isPresent)
+                    .ifPresent(member -> stoppingMembers.add(member.id()));
             HandOverReply reply = new HandOverReply(stopping, sync.isFetchingFrom(from.actorId()));
             if (request.fetch() && !reply.stopping() && !reply.fetching()) {
                 sync.fetchNow(from.actorId());
@@ -215,7 +232,7 @@ final class HandOver {
             List<ActorId> present = present();
             List<InetSocketAddress> absent = absent();
             schedule.tick(present).forEach(id -> membership.find(id).ifPresent(this::ask));
-            if (schedule.isSearchDue() && !membership.isRefused()) {
+            if (schedule.isSearchDue() && !membership.connectivity().isRefused()) {
                 absent.forEach(this::search);
             }
             boolean mayFindOthers = !absent.isEmpty() || (!joined && seeds.hasUnresolvedNames());
@@ -311,6 +328,9 @@ final class HandOver {
         /** Completes with whether the member stays, and has all versions on its disk. */
         private CompletableFuture<Boolean> confirm(MemberRecord member, PeerVersions theirs, HandOverReply reply) {
             schedule.answered(member.id(), missing(theirs), reply);
+            if (reply.stopping()) {
+                stoppingMembers.add(member.id());
+            }
             return reply.stopping() || !hasAll(theirs)
                     ? CompletableFuture.completedFuture(false)
                     // The answer follows a flush of all that the member has committed.

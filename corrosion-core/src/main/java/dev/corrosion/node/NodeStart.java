@@ -51,7 +51,8 @@ final class NodeStart {
         this.policy = policy;
         this.host = host;
         this.binding = ClusterBinding.of(options, () -> ClusterTransport.seeds(options));
-        this.seeds = new SeedResolver(options.cluster().bootstrap(), registry, host.newExecutor("seeds", 1, 1));
+        this.seeds = new SeedResolver(
+                options.cluster().bootstrap(), registry, host.names(), host.newExecutor("seeds", 1, 1));
         this.check = StartCheck.run(
                 options.database(),
                 registry != null || !options.cluster().bootstrap().isEmpty(),

@@ -6,10 +6,12 @@ import dev.corrosion.Synchronous;
 import dev.corrosion.internal.Pool;
 import dev.corrosion.internal.Threads;
 import dev.corrosion.internal.Ticks;
+import dev.corrosion.node.members.UncachedLookup;
 import dev.corrosion.node.runtime.ClusterBinding;
 import dev.corrosion.node.runtime.EventLoop;
 import dev.corrosion.node.runtime.Host;
 import dev.corrosion.node.runtime.Incidents;
+import dev.corrosion.node.runtime.NameLookup;
 import dev.corrosion.node.runtime.ThreadEventLoop;
 import dev.corrosion.store.ConnectionSetup;
 import dev.corrosion.store.Database;
@@ -182,6 +184,11 @@ public final class ProcessHost implements Host {
                 new DatabaseOptions(
                         Synchronous.FULL, CorrosionOptions.DEFAULT_TIMEOUT, CorrosionOptions.DEFAULT_TIMEOUT),
                 setup);
+    }
+
+    @Override
+    public NameLookup names() {
+        return UncachedLookup.SYSTEM;
     }
 
     @Override

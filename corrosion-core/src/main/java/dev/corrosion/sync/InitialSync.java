@@ -19,6 +19,9 @@ import org.jspecify.annotations.Nullable;
  * goal, since it would move for as long as anybody writes. A source is a peer that is {@link SyncPhase#COMPLETE}. If
  * there is none, new nodes begin a cluster together once all seed nodes are among them, or the timeout is over.
  *
+ * <p>With a list of {@link ReadyNodes}, the wait only ends when the node has caught up with a peer in service, or when no node is ready.
+ * Otherwise starting nodes that reach only each other would replace the cluster in a rollout.
+ *
  * <p>Not thread-safe. Time is in nanoseconds of any origin.
  */
 public final class InitialSync {
@@ -57,9 +60,14 @@ public final class InitialSync {
      * @param expectsRows whether rows of applied versions are about to become visible
      */
     public record Facts(
-            Set<ActorId> members, boolean hasAllSeeds, boolean refused, boolean snapshot, boolean expectsRows) {}
+            Set<ActorId> members,
+            boolean hasAllSeeds,
+            boolean refused,
+            boolean snapshot,
+            boolean expectsRows,
+            ReadyNodes ready) {}
 
-    private record Goal(SyncPhase phase, Map<ActorId, RangeSet> missing) {
+    private record Goal(SyncPhase phase, boolean inService, Map<ActorId, RangeSet> missing) {
         boolean isSource() {
             return phase == SyncPhase.COMPLETE;
         }
@@ -76,6 +84,12 @@ public final class InitialSync {
     private boolean copying;
     private boolean waiting;
     private boolean refused;
+
+    /** Whether a ready node has refused this new database, also in an earlier run. */
+    private boolean refusedByReadyNode;
+
+    private boolean lacksReadyNode;
+    private boolean first;
     private boolean available;
     private boolean synced;
 
@@ -88,14 +102,19 @@ public final class InitialSync {
         this.available = !waiting;
     }
 
-    /** Records a comparison, with the versions that the peer has and this node lacks. */
-    public void compared(ActorId peer, SyncPhase phase, Map<ActorId, RangeSet> lacking) {
+    /**
+     * Records a comparison, with the versions that the peer has and this node lacks.
+     *
+     * @param inService whether the peer is listed as ready, or is current and so has passed this wait itself
+     */
+    public void compared(ActorId peer, SyncPhase phase, boolean inService, Map<ActorId, RangeSet> lacking) {
         Goal known = goals.get(peer);
-        if (known != null && known.phase() == phase) {
+        boolean awaited = inService && lacksReadyNode;
+        if (known != null && known.phase() == phase && !awaited) {
             // The peer no longer has versions of actors that the cluster has forgotten.
             VersionSets.subtract(known.missing(), VersionSets.minus(known.missing(), lacking));
-        } else if (sources().size() < SOURCES || (known != null && known.isSource())) {
-            goals.put(peer, new Goal(phase, new TreeMap<>(lacking)));
+        } else if (sources().size() < SOURCES || (known != null && known.isSource()) || awaited) {
+            goals.put(peer, new Goal(phase, inService, new TreeMap<>(lacking)));
         }
         metSource |= phase == SyncPhase.COMPLETE;
     }
@@ -118,6 +137,18 @@ public final class InitialSync {
         if (copying && waiting) {
             since = now;
         }
+        refusedByReadyNode |= start == Start.JOINING && facts.ready() == ReadyNodes.REFUSING;
+        // A node with a wrong secret must not take the place of the cluster while that restarts.
+        boolean mayBeFirst = facts.ready().isNone() && (!refusedByReadyNode || facts.hasAllSeeds());
+        lacksReadyNode = waiting
+                && facts.ready() != ReadyNodes.NOT_CONFIGURED
+                && !mayBeFirst
+                && goals.values().stream().noneMatch(Goal::inService);
+        if (lacksReadyNode) {
+            refused = facts.ready() == ReadyNodes.REFUSING
+                    || (refusedByReadyNode && facts.ready().isNone());
+            return;
+        }
         boolean comparedAll = goals.size() == facts.members().size();
         boolean hasCluster = metSource || !comparedAll || facts.refused() || isPeerCopying();
         int sources = sources().size();
@@ -128,16 +159,18 @@ public final class InitialSync {
                 && facts.refused()
                 && sources == 0
                 && (waiting || refused || now - since < SOURCE_TIMEOUT.toNanos());
-        boolean expired = !copying && !refused && start != Start.HEALING && isExpired(hasCluster, now - since);
+        boolean expired =
+                !copying && !refused && start != Start.HEALING && isExpired(facts.ready(), hasCluster, now - since);
         if (sources > 0) {
             synced = !copying
-                    && (sources == SOURCES
+                    && (sources >= SOURCES
                             || comparedAll
                             || start == Start.MEMBER
                             || now - since >= SEARCH_TIMEOUT.toNanos());
         } else if (comparedAll && !goals.isEmpty() && start != Start.HEALING) {
             synced = !copying && (start != Start.JOINING || expired || (!hasCluster && facts.hasAllSeeds()));
         }
+        first = !synced && (first || (waiting && expired && mayBeFirst));
         waiting &= !synced && !expired;
         available = !waiting && !(start != Start.MEMBER && facts.snapshot());
     }
@@ -146,11 +179,21 @@ public final class InitialSync {
      * Returns whether the search for a source has timed out. A new node that was told to wait never times out while a
      * cluster exists: once the empty node is ready, a rolling update would stop a node that has the data.
      */
-    private boolean isExpired(boolean hasCluster, long elapsed) {
+    private boolean isExpired(ReadyNodes ready, boolean hasCluster, long elapsed) {
         if (timeout != null) {
-            return elapsed >= timeout.toNanos() && !(hasCluster && start != Start.MEMBER);
+            return elapsed >= patience(ready, timeout.toNanos()) && !(hasCluster && start != Start.MEMBER);
         }
         return elapsed >= (hasCluster ? SOURCE_TIMEOUT : SEARCH_TIMEOUT).toNanos();
+    }
+
+    /** If no node is ready, an empty node still waits for starting ones that may have data. That wait ends before the application's own. */
+    private long patience(ReadyNodes ready, long timeoutNanos) {
+        long longest = timeoutNanos / 3 * 2;
+        return switch (ready) {
+            case ALONE -> 0;
+            case NONE -> start == Start.JOINING ? longest : Math.min(longest, SEARCH_TIMEOUT.toNanos());
+            default -> timeoutNanos;
+        };
     }
 
     private List<Goal> sources() {
@@ -197,7 +240,27 @@ public final class InitialSync {
         return copying;
     }
 
-    /** Returns whether the node is new, has no source, and has been refused by a seed node since soon after its start. */
+    /** Returns whether the node waits because it has not reached a node in service. */
+    boolean lacksReadyNode() {
+        return lacksReadyNode;
+    }
+
+    /** See {@link dev.corrosion.SyncState#first}. */
+    boolean isFirst() {
+        return first;
+    }
+
+    /** Returns whether a ready node has refused this new database, which has not been in service since. */
+    boolean wasRefusedByReadyNode() {
+        return refusedByReadyNode && waiting;
+    }
+
+    /** Restores {@link #wasRefusedByReadyNode} from the last run. */
+    void rememberRefusal() {
+        refusedByReadyNode = start == Start.JOINING;
+    }
+
+    /** Returns whether the ready nodes refuse this one; or whether it is new, has no source, and has been refused by a seed node since soon after its start. */
     boolean isRefused() {
         return refused;
     }

@@ -29,7 +29,8 @@ public final class SyncStateMachine {
     private static final int MAX_TOLD = 1000;
 
     private static final String REFUSED =
-            "a seed node refuses it. Compare their corrosion.cluster.id and corrosion.security.*";
+            "a seed node refuses it. Compare their corrosion.cluster.id and corrosion.security.*. If you have replaced the secret,"
+                    + " restore the old one, and rotate it in three rounds with corrosion.security.accepted-secrets";
 
     /** What the seed nodes say about other nodes with this database. */
     public enum Others {
@@ -48,8 +49,9 @@ public final class SyncStateMachine {
      *
      * @param absent members that do not answer, but count for the majority
      * @param alone time for which the database has been open since it was restored or last had a member, up to the retention
+     * @param refused whether a ready node has refused the new database
      */
-    public record Memory(List<ActorId> absent, Duration alone) {
+    public record Memory(List<ActorId> absent, Duration alone, boolean refused) {
         /** The time alone of a node that has never had a member, or not for longer than the retention. */
         public static final Duration ALWAYS = Duration.ofDays(365_000);
     }
@@ -141,6 +143,9 @@ public final class SyncStateMachine {
         this.updatedAt = now;
         this.alone = memory.alone();
         quorum.expect(memory.absent());
+        if (memory.refused()) {
+            initial.rememberRefusal();
+        }
     }
 
     public void memberChanged(ActorId member, Member.State state) {
@@ -201,9 +206,9 @@ public final class SyncStateMachine {
         }
     }
 
-    /** Records a comparison, with the versions that the peer has and this node lacks. */
-    public void compared(ActorId peer, SyncPhase phase, Map<ActorId, RangeSet> lacking) {
-        pending().forEach(sync -> sync.compared(peer, phase, lacking));
+    /** See {@link InitialSync#compared}. */
+    public void compared(ActorId peer, SyncPhase phase, boolean inService, Map<ActorId, RangeSet> lacking) {
+        pending().forEach(sync -> sync.compared(peer, phase, inService, lacking));
     }
 
     /** See {@link InitialSync#received}. */
@@ -242,7 +247,9 @@ public final class SyncStateMachine {
                 isSynced(),
                 initial.isCopying() && damage.isEmpty(),
                 taken.reason().get(),
-                repair().isPresent() || (initial.isRefused() && taken.to() != Phase.STANDALONE));
+                initial.isRefused() && taken.to() != Phase.STANDALONE,
+                repair().isPresent(),
+                initial.isFirst() && initial.isAvailable());
     }
 
     private Optional<String> repair() {
@@ -314,6 +321,10 @@ public final class SyncStateMachine {
             return facts.snapshot().get();
         } else if (initial.isCopying()) {
             return "it is fetching transactions, " + initial.missing() + " are left";
+        } else if (initial.lacksReadyNode()) {
+            return facts.sync().ready() == ReadyNodes.UNKNOWN
+                    ? "it cannot tell whether other nodes are ready, because DNS has not resolved " + facts.seeds()
+                    : "other nodes are ready, and it has reached none of them. If that lasts, allow UDP between the nodes";
         } else if (initial.phase() == SyncPhase.COPYING) {
             return "it is waiting for a member to complete its copy. If all members with data are lost for good, restart it";
         } else if (initial.isPeerCopying()) {
@@ -388,6 +399,7 @@ public final class SyncStateMachine {
         Duration step = retention.dividedBy(100);
         return new Memory(
                 List.copyOf(quorum.absent()),
-                alone.compareTo(retention) >= 0 ? Memory.ALWAYS : step.multipliedBy(alone.dividedBy(step)));
+                alone.compareTo(retention) >= 0 ? Memory.ALWAYS : step.multipliedBy(alone.dividedBy(step)),
+                initial.wasRefusedByReadyNode());
     }
 }

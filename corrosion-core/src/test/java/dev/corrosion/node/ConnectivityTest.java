@@ -12,6 +12,7 @@ import dev.corrosion.membership.SwimEvent;
 import dev.corrosion.membership.SwimTimer;
 import dev.corrosion.node.members.ConnectivityWarnings;
 import dev.corrosion.node.members.SeedResolver;
+import dev.corrosion.node.members.UncachedLookup;
 import dev.corrosion.node.runtime.ActiveWarnings;
 import dev.corrosion.node.runtime.EventLoop;
 import dev.corrosion.node.runtime.RateLimitedLog;
@@ -249,7 +250,7 @@ class ConnectivityTest {
     }
 
     private ConnectivityWarnings node(String... bootstrap) {
-        SeedResolver seeds = new SeedResolver(List.of(bootstrap), null, new DirectExecutor());
+        SeedResolver seeds = new SeedResolver(List.of(bootstrap), null, UncachedLookup.SYSTEM, new DirectExecutor());
         seeds.resolve(found -> {});
         return new ConnectivityWarnings(
                 new VirtualLoop(),

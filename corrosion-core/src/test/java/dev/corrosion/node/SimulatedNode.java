@@ -19,6 +19,7 @@ import dev.corrosion.node.runtime.ClusterBinding;
 import dev.corrosion.node.runtime.EventLoop;
 import dev.corrosion.node.runtime.Host;
 import dev.corrosion.node.runtime.Incidents;
+import dev.corrosion.node.runtime.NameLookup;
 import dev.corrosion.node.snapshot.SnapshotPolicy;
 import dev.corrosion.store.ConnectionSetup;
 import dev.corrosion.store.Database;
@@ -72,6 +73,8 @@ public final class SimulatedNode {
         Database openJournal(Path file, ConnectionSetup setup);
 
         Transport openTransport(ActorId self);
+
+        NameLookup names();
     }
 
     /** Bytes by which a peer's database must be larger for a snapshot, in production. */
@@ -219,6 +222,11 @@ public final class SimulatedNode {
         @Override
         public EventLoop newLoop(Transport transport) {
             return new Loop(machine, machine.loopThread(), incidents);
+        }
+
+        @Override
+        public NameLookup names() {
+            return machine.names();
         }
 
         @Override

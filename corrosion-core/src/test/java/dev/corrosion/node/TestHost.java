@@ -7,6 +7,7 @@ import dev.corrosion.node.runtime.EventLoop;
 import dev.corrosion.node.runtime.Host;
 import dev.corrosion.node.runtime.HurriedLoop;
 import dev.corrosion.node.runtime.Incidents;
+import dev.corrosion.node.runtime.NameLookup;
 import dev.corrosion.node.runtime.ThreadEventLoop;
 import dev.corrosion.store.ConnectionSetup;
 import dev.corrosion.store.Database;
@@ -75,6 +76,11 @@ final class TestHost implements Host {
     @Override
     public Incidents incidents() {
         return process.incidents();
+    }
+
+    @Override
+    public NameLookup names() {
+        return process.names();
     }
 
     @Override

@@ -197,6 +197,10 @@ final class LinkedTransport implements Transport {
         return new TransportLinks((int) ends.stream().filter(end -> end.ready).count(), opened, failed);
     }
 
+    private String clusterId() {
+        return Objects.requireNonNull(world.machineAt(address())).clusterId;
+    }
+
     boolean hasLinkTo(InetSocketAddress to) {
         return route(to).link != null;
     }
@@ -267,6 +271,11 @@ final class LinkedTransport implements Transport {
         }
 
         private void authenticate() {
+            if (!clusterId().equals(peer().clusterId())) {
+                tell(node -> node.onRefused(to, "another cluster ID"));
+                closeBothEnds();
+                return;
+            }
             answer(halfHandshake, () -> {
                 other().answer(costs.message(), this::becomeReady);
                 other().becomeReady();

@@ -57,6 +57,9 @@ final class Machine {
 
     @Nullable Duration waitForSync;
 
+    /** With {@link World#linkCosts}, nodes with different IDs refuse each other, as with different secrets. */
+    String clusterId = "";
+
     /** Seed nodes of its node; null for the first machines of the world. */
     @Nullable List<String> seeds;
 
@@ -163,6 +166,7 @@ final class Machine {
                 .database(file())
                 .name(Objects.requireNonNullElse(name, "node" + number))
                 .host("127.0.0.1")
+                .clusterId(clusterId)
                 .port(address.getPort())
                 .waitForSync(waitForSync)
                 .subscriptions(subscriptions);

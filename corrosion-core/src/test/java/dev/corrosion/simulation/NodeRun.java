@@ -3,6 +3,7 @@ package dev.corrosion.simulation;
 import dev.corrosion.ActorId;
 import dev.corrosion.feature.Feature;
 import dev.corrosion.node.SimulatedNode;
+import dev.corrosion.node.runtime.NameLookup;
 import dev.corrosion.store.ConnectionSetup;
 import dev.corrosion.store.Database;
 import dev.corrosion.store.SimulatedDatabase;
@@ -112,7 +113,10 @@ final class NodeRun implements SimulatedNode.Machine, SimulatedDatabase.Host {
 
     /** Earlier versions leave without a hand-over. */
     CompletableFuture<Void> leave() {
-        return machine.software.understands(Feature.HAND_OVER) ? node().handOverAndLeave() : node().leave();
+        // A real database completes its queued writes when it is closed.
+        return machine.software.understands(Feature.HAND_OVER)
+                ? node().handOverAndLeave().thenRunAsync(() -> {}, this::later)
+                : node().leave();
     }
 
     /** Stops the process normally. */
@@ -193,6 +197,11 @@ final class NodeRun implements SimulatedNode.Machine, SimulatedDatabase.Host {
     public Database openJournal(Path file, ConnectionSetup setup) {
         journal = SimulatedDatabase.open(file, new JournalDisk(), setup);
         return journal;
+    }
+
+    @Override
+    public NameLookup names() {
+        return world.names;
     }
 
     @Override

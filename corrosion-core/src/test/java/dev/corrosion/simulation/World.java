@@ -5,6 +5,8 @@ import dev.corrosion.MembershipOptions;
 import dev.corrosion.Statement;
 import dev.corrosion.WriteResult;
 import dev.corrosion.WriteRule;
+import dev.corrosion.node.members.UncachedLookup;
+import dev.corrosion.node.runtime.NameLookup;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
@@ -68,6 +70,8 @@ final class World {
     PacketListener onPacket = (from, to, bytes) -> {};
 
     List<WriteRule> writeRules = List.of();
+
+    NameLookup names = UncachedLookup.SYSTEM;
 
     private final Settings settings;
     private final Path directory;

@@ -16,7 +16,8 @@ import org.junit.jupiter.api.Test;
 class InitialSyncTest {
 
     private static final long HOUR = Duration.ofHours(1).toNanos();
-    private static final InitialSync.Facts REFUSED = new InitialSync.Facts(Set.of(), false, true, false, false);
+    private static final InitialSync.Facts REFUSED =
+            new InitialSync.Facts(Set.of(), false, true, false, false, ReadyNodes.NOT_CONFIGURED);
 
     @Test
     void onlyFormerMemberAnswersWhileItIsRefused() {
@@ -41,7 +42,9 @@ class InitialSyncTest {
 
     private static boolean isRefusedAfterGivingUp(long refusedAt) {
         InitialSync sync = new InitialSync(InitialSync.Start.JOINING, null, 0);
-        sync.update(new InitialSync.Facts(Set.of(), false, false, false, false), InitialSync.SEARCH_TIMEOUT.toNanos());
+        sync.update(
+                new InitialSync.Facts(Set.of(), false, false, false, false, ReadyNodes.NOT_CONFIGURED),
+                InitialSync.SEARCH_TIMEOUT.toNanos());
         assertThat(sync.isAvailable()).isTrue();
         sync.update(REFUSED, refusedAt);
         sync.update(REFUSED, refusedAt + HOUR);
@@ -52,13 +55,14 @@ class InitialSyncTest {
     @Test
     void newNodesThatAreRefusedDoNotBeginAClusterOfTheirOwn() {
         ActorId peer = new ActorId(new UUID(1, 1));
-        InitialSync.Facts facts = new InitialSync.Facts(Set.of(peer), false, true, false, false);
+        InitialSync.Facts facts =
+                new InitialSync.Facts(Set.of(peer), false, true, false, false, ReadyNodes.NOT_CONFIGURED);
         InitialSync sync = new InitialSync(InitialSync.Start.JOINING, null, 0);
-        sync.compared(peer, SyncPhase.SEARCHING, Map.of());
+        sync.compared(peer, SyncPhase.SEARCHING, false, Map.of());
         sync.update(facts, HOUR);
         assertThat(sync.isAvailable()).isFalse();
 
-        sync.compared(peer, SyncPhase.COMPLETE, Map.of());
+        sync.compared(peer, SyncPhase.COMPLETE, false, Map.of());
         sync.update(facts, HOUR);
         assertThat(sync.isSynced()).isTrue();
     }
@@ -68,11 +72,12 @@ class InitialSyncTest {
         ActorId empty = new ActorId(new UUID(1, 1));
         ActorId full = new ActorId(new UUID(2, 2));
         RangeSet versions = RangeSet.EMPTY.plus(1, 9);
-        InitialSync.Facts facts = new InitialSync.Facts(Set.of(empty, full), true, false, false, false);
+        InitialSync.Facts facts =
+                new InitialSync.Facts(Set.of(empty, full), true, false, false, false, ReadyNodes.NOT_CONFIGURED);
         InitialSync sync = new InitialSync(InitialSync.Start.JOINING, null, 0);
-        sync.compared(empty, SyncPhase.COMPLETE, Map.of());
+        sync.compared(empty, SyncPhase.COMPLETE, false, Map.of());
         sync.update(facts, 1);
-        sync.compared(full, SyncPhase.COMPLETE, Map.of(full, versions));
+        sync.compared(full, SyncPhase.COMPLETE, false, Map.of(full, versions));
         sync.update(facts, HOUR);
         assertThat(sync.isAvailable()).isFalse();
 

@@ -120,7 +120,7 @@ public final class AbsentNodeReaper implements AutoCloseable {
 
     /** Runs one check; called by the timer. */
     synchronized void check() {
-        if (corrosion.unavailable().isPresent() || corrosion.syncState().phase() == SyncState.Phase.UNWRITABLE) {
+        if (corrosion.unavailable().isPresent() || !corrosion.syncState().may(SyncState.Permission.WRITE)) {
             availableSince = null;
             absentSince.clear();
             return;

@@ -1,6 +1,8 @@
 package dev.corrosion;
 
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * Whether a node has the data of its cluster, and whether it is alone. Everything that waits for data or destroys some follows this
@@ -9,11 +11,13 @@ import java.util.Optional;
  * @param synced see {@link NodeActivity.Sync#synced}
  * @param copying see {@link NodeActivity.Sync#copying}
  * @param reason why the node is not {@linkplain #isCurrent current}, as a sentence for an operator; otherwise empty
- * @param refused whether the node has never had the data, a seed node refuses it, and no member can supply the data; or whether its
- *     database is damaged and has not healed yet
+ * @param refused whether the node waits for the data of nodes that refuse its secret, certificate or cluster ID
+ * @param damaged whether its database is damaged and has not healed yet
+ * @param first whether it has stopped waiting for data because no other node was ready, and has not caught up with one since
  */
 @Internal
-public record SyncState(Phase phase, boolean synced, boolean copying, String reason, boolean refused) {
+public record SyncState(
+        Phase phase, boolean synced, boolean copying, String reason, boolean refused, boolean damaged, boolean first) {
     /** The states of a node. */
     public enum Phase {
         /** It waits for the data of its cluster, and refuses clients. */
@@ -42,9 +46,47 @@ public record SyncState(Phase phase, boolean synced, boolean copying, String rea
         STANDALONE
     }
 
-    /** Creates the state of a node that is not refused. */
+    /** The table of what a node may do in each state. Other classes only read it. */
+    public enum Permission {
+        /** Answer clients on the ports, and lookups of services. */
+        ANSWER(allBut(Phase.JOINING, Phase.PREPARING)),
+        /** Count on its writes to succeed, and on the changes of others to arrive. */
+        WRITE(allBut(Phase.UNWRITABLE)),
+        /** Let the application's runners begin, which would miss hidden rows. */
+        RUN_APPLICATION(allBut(Phase.UNFIT)),
+        /** Leave Spring's readiness alone. An application has other work than its node, so only faults that must stop a rollout count. */
+        APPLICATION_READY(allBut(Phase.UNFIT).and(state -> !state.refused && !state.damaged)),
+        /** Be offered to clients of the node itself, as by {@code /v1/ready}. */
+        NODE_READY(APPLICATION_READY.rule.and(ANSWER.rule).and(WRITE.rule)),
+        /** Tell clients that a service has no instances, which empties their caches. */
+        REPORT_ABSENCE(allBut(Phase.UNCONNECTED)),
+        /** End a wait for the data of the cluster at the start. */
+        STOP_WAITING(only(Phase.STANDALONE).or(state -> state.synced || state.first)),
+        /** Act on the rows as those of the cluster, as by moving tables or delivering to shared listeners. */
+        TRUST_DATA(only(Phase.ISOLATED, Phase.CURRENT, Phase.STANDALONE)),
+        /** Destroy data on its own: expire rows, collect tombstones, delete backups. */
+        DESTROY_DATA(only(Phase.CURRENT, Phase.STANDALONE));
+
+        @SuppressWarnings("ImmutableEnumChecker") // the rules have no state
+        private final Predicate<SyncState> rule;
+
+        Permission(Predicate<SyncState> rule) {
+            this.rule = rule;
+        }
+
+        private static Predicate<SyncState> only(Phase... phases) {
+            Set<Phase> set = Set.of(phases);
+            return state -> set.contains(state.phase);
+        }
+
+        private static Predicate<SyncState> allBut(Phase... phases) {
+            return only(phases).negate();
+        }
+    }
+
+    /** Creates the state of a node that is neither refused, damaged nor the first. */
     public SyncState(Phase phase, boolean synced, boolean copying, String reason) {
-        this(phase, synced, copying, reason, false);
+        this(phase, synced, copying, reason, false, false, false);
     }
 
     /** Guesses the state of a node that only tells its status, as an agent of an earlier version does. */
@@ -65,28 +107,32 @@ public record SyncState(Phase phase, boolean synced, boolean copying, String rea
                 : new SyncState(Phase.STALE, false, sync.copying(), "this node has not caught up with another one");
     }
 
-    /** Returns whether the node may destroy data on its own: expire rows, collect tombstones, delete backups. */
+    public boolean may(Permission permission) {
+        return permission.rule.test(this);
+    }
+
+    /** Is short for {@link Permission#DESTROY_DATA}. */
     public boolean isCurrent() {
-        return phase == Phase.CURRENT || phase == Phase.STANDALONE;
+        return may(Permission.DESTROY_DATA);
     }
 
-    /** Returns whether there is no more data to wait for: the node has caught up since its start, or is the only one. */
+    /** Is short for {@link Permission#TRUST_DATA}. */
     public boolean hasCaughtUp() {
-        return isCurrent() || phase == Phase.ISOLATED;
+        return may(Permission.TRUST_DATA);
     }
 
-    /** Returns whether a rollout may go on, and the node may get traffic. */
+    /** Is short for {@link Permission#NODE_READY}. */
     public boolean isReady() {
-        return !stopsRollout() && phase != Phase.UNWRITABLE && unavailable().isEmpty();
+        return may(Permission.NODE_READY);
     }
 
-    /** Returns whether the node is damaged, or was started with settings that an operator must correct, so that its application is not ready. */
+    /** Is short for the lack of {@link Permission#APPLICATION_READY}. */
     public boolean stopsRollout() {
-        return phase == Phase.UNFIT || refused;
+        return !may(Permission.APPLICATION_READY);
     }
 
-    /** See {@link Corrosion#unavailable}. */
+    /** Returns why the node lacks {@link Permission#ANSWER}. */
     public Optional<String> unavailable() {
-        return phase == Phase.JOINING || phase == Phase.PREPARING ? Optional.of(reason) : Optional.empty();
+        return may(Permission.ANSWER) ? Optional.empty() : Optional.of(reason);
     }
 }

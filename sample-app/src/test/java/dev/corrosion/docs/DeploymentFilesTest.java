@@ -99,7 +99,7 @@ class DeploymentFilesTest {
     @MethodSource("manifests")
     void selectorsFindPods(Path file) {
         List<KubernetesManifest> all = KubernetesManifest.read(file);
-        if (!file.endsWith("client.yaml") && !file.endsWith("network-policy.yaml")) {
+        if (!file.endsWith("client.yaml") && !file.endsWith("job.yaml") && !file.endsWith("network-policy.yaml")) {
             all = Stream.of(all, read("seeds.yaml"), file.endsWith("seeds.yaml") ? read("application.yaml") : all)
                     .flatMap(List::stream)
                     .toList();
@@ -119,9 +119,17 @@ class DeploymentFilesTest {
     @ValueSource(strings = {"application.yaml", "stateful.yaml", "agent.yaml"})
     void nodesStopARolloutWhenCutOffAndKeepTheIdOfARunningCluster(String file) {
         assertThat(variable(file, "CORROSION_READINESS_WAITFOR", "value")).containsExactly("synced");
+        assertThat(variable(file, "CORROSION_READINESS_READYNODES", "value")).containsExactly("corrosion-ready");
         assertThat(variable(file, "CORROSION_READINESS_FAILONTIMEOUT", "value")).containsExactly("true");
         assertThat(variable(file, "CORROSION_CLUSTER_ID", "valueFrom.configMapKeyRef.optional"))
                 .containsExactly("true");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"application.yaml", "stateful.yaml", "client.yaml", "job.yaml"})
+    void applicationsHaveTheNameOfTheirWorkload(String file) {
+        assertThat(variable(file, "SPRING_APPLICATION_NAME", "value"))
+                .containsExactly(read(file).get(0).name());
     }
 
     private static Stream<String> variable(String file, String name, String path) {
@@ -179,7 +187,9 @@ class DeploymentFilesTest {
                         .flatMap(file -> KubernetesManifest.read(file).stream())
                         .map(manifest -> manifest.kind() + " " + manifest.name()))
                 .doesNotHaveDuplicates();
-        assertThat(read("seeds.yaml")).extracting(KubernetesManifest::name).containsExactly("corrosion");
+        assertThat(read("seeds.yaml"))
+                .extracting(KubernetesManifest::name)
+                .containsExactly("corrosion", "corrosion-ready");
     }
 
     private static List<KubernetesManifest> read(String file) {

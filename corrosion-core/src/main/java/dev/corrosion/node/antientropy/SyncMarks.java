@@ -23,6 +23,7 @@ public final class SyncMarks {
 
     private static final String ALONE = "alone_millis";
     private static final String ABSENT = "absent ";
+    private static final String REFUSED = "refused";
 
     private SyncMarks() {}
 
@@ -58,12 +59,13 @@ public final class SyncMarks {
                                 && (alone == null || stored.contains(ABSENT + member.id()))))
                 .map(MemberRecord::id)
                 .toList();
+        boolean refused = PlainSql.number(connection, GET, REFUSED) == 1;
         if (restored || !absent.isEmpty() || (alone == null && !others.isEmpty())) {
-            Memory memory = new Memory(absent, Duration.ZERO);
+            Memory memory = new Memory(absent, Duration.ZERO, refused);
             store(connection, memory);
             return memory;
         }
-        return new Memory(absent, alone == null ? Memory.ALWAYS : Duration.ofMillis(alone));
+        return new Memory(absent, alone == null ? Memory.ALWAYS : Duration.ofMillis(alone), refused);
     }
 
     static boolean store(Connection connection, Memory memory) throws SQLException {
@@ -72,6 +74,7 @@ public final class SyncMarks {
             PlainSql.update(connection, PUT, ABSENT + member, 1);
         }
         PlainSql.update(connection, PUT, ALONE, memory.alone().toMillis());
+        PlainSql.update(connection, PUT, REFUSED, memory.refused() ? 1 : 0);
         return true;
     }
 }

@@ -125,7 +125,7 @@ public final class SyncProgress {
         if (wanted == null || !context.options().cluster().bootstrap().isEmpty()) {
             return wanted;
         }
-        return memory.absent().isEmpty() || members.others() != SyncStateMachine.Others.UNKNOWN
+        return memory.absent().isEmpty() || members.seeds().others() != SyncStateMachine.Others.UNKNOWN
                 ? null
                 : Collections.min(List.of(wanted, InitialSync.SEARCH_TIMEOUT));
     }
@@ -179,7 +179,7 @@ public final class SyncProgress {
                         .toList(),
                 Map.of(),
                 theirs.votes()));
-        machine.compared(peer, reached, lacking);
+        machine.compared(peer, reached, theirs.current() || members.seeds().isListedAsReady(peer), lacking);
         update();
         completed.incrementAndGet();
     }
@@ -240,14 +240,15 @@ public final class SyncProgress {
         return new SyncStateMachine.Facts(
                 new InitialSync.Facts(
                         present,
-                        marked && members.hasAllSeeds(),
-                        members.isRefused(),
+                        marked && members.seeds().areAllPresent(),
+                        members.seeds().isRefused(),
                         snapshot.isPresent(),
-                        applier.holdBack().expectsRows()),
-                members.others(),
+                        applier.holdBack().expectsRows(),
+                        members.seeds().readyNodes()),
+                members.seeds().others(),
                 context.options().cluster().bootstrap(),
                 snapshot,
-                members.preparing(),
+                members.seeds().preparing(),
                 context.replica().hidden().tables().stream()
                         .filter(table -> !table.tolerated())
                         .map(HiddenTable::describe)
@@ -317,6 +318,7 @@ public final class SyncProgress {
     }
 
     private void slowTick() {
+        members.seeds().tick(state.phase() == SyncState.Phase.JOINING);
         dismissReplaced();
         update();
         store();
@@ -359,7 +361,11 @@ public final class SyncProgress {
         if (next.equals(state)) {
             return;
         }
-        if (state.phase() == SyncState.Phase.JOINING && next.phase() != SyncState.Phase.JOINING && !next.synced()) {
+        if (next.first() && !state.first()) {
+            log.info("No other node is ready, so this node begins with the data that it has");
+        } else if (state.phase() == SyncState.Phase.JOINING
+                && next.phase() != SyncState.Phase.JOINING
+                && !next.synced()) {
             log.warn(
                     "No member has supplied the data of the cluster in time (seed nodes {}). This node now answers with the"
                             + " data that it has, which is right if it is the first node",

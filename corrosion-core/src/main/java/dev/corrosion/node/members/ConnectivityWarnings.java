@@ -128,6 +128,7 @@ public final class ConnectivityWarnings {
         loop.execute(() -> {
             // Anybody can connect and be refused: only refusals by addresses that this node wants to reach count.
             boolean wanted = seeds.found().addresses().contains(address)
+                    || seeds.found().ready().contains(address)
                     || members.all().stream()
                             .anyMatch(member -> member.address().equals(address));
             if (wanted) {
@@ -137,7 +138,16 @@ public final class ConnectivityWarnings {
         });
     }
 
-    boolean isRefused() {
+    boolean isRefusedBy(InetSocketAddress address) {
+        return refusals.containsKey(new Refusal(address));
+    }
+
+    ActiveWarnings active() {
+        return warnings;
+    }
+
+    /** Returns whether this node and a seed node or member refuse each other. On the event loop. */
+    public boolean isRefused() {
         return !refusals.isEmpty();
     }
 

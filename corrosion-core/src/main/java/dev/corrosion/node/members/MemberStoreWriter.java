@@ -110,6 +110,11 @@ public final class MemberStoreWriter {
                 }));
     }
 
+    /** Writes the collected changes without a pause, because the node is about to close. */
+    void flushAtOnce() {
+        writeNext();
+    }
+
     private void retry(Map<ActorId, Entry> batch, Throwable failure) {
         failures.failed("Failed to store the list of members; retrying every second: {}", failure.toString());
         batch.forEach(waiting::putIfAbsent);

@@ -16,6 +16,7 @@ import dev.corrosion.node.runtime.NodeContext;
 import dev.corrosion.node.runtime.NodeCounters;
 import dev.corrosion.node.runtime.PeerQuota;
 import dev.corrosion.node.runtime.RateLimitedLog;
+import dev.corrosion.node.runtime.SeedView;
 import dev.corrosion.node.runtime.Timers;
 import dev.corrosion.protocol.ProtocolException;
 import dev.corrosion.protocol.Wire;
@@ -24,7 +25,6 @@ import dev.corrosion.protocol.membership.PushPull;
 import dev.corrosion.protocol.membership.Rumor;
 import dev.corrosion.protocol.membership.SwimPacket;
 import dev.corrosion.protocol.message.Message;
-import dev.corrosion.sync.SyncStateMachine;
 import dev.corrosion.transport.Contact;
 import dev.corrosion.transport.ExchangeHandler;
 import dev.corrosion.transport.ExchangeResponder;
@@ -43,6 +43,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -73,6 +74,7 @@ public final class Membership implements MemberView {
     private final Transport transport;
     private final MemberStoreWriter journal;
     private final SeedResolver seeds;
+    private final SeedWatch seedWatch;
     private final NodeCounters counters;
     private final Clock clock;
     private final List<Listener> listeners = new CopyOnWriteArrayList<>();
@@ -101,8 +103,12 @@ public final class Membership implements MemberView {
     private volatile MemberRecord self;
     private volatile MemberRuns.@Nullable Listener copies;
 
-    /** @param stored called on the writer thread after changes of the membership have been written to {@link MemberStore} */
-    public Membership(NodeContext context, SeedResolver seeds, List<MemberRecord> remembered, Runnable stored) {
+    /**
+     * @param isNew whether the database has not completed its first copy
+     * @param stored called on the writer thread after changes of the membership have been written to {@link MemberStore}
+     */
+    public Membership(
+            NodeContext context, SeedResolver seeds, List<MemberRecord> remembered, boolean isNew, Runnable stored) {
         this.loop = context.loop();
         this.transport = context.transport();
         this.journal = new MemberStoreWriter(loop, context.database(), context.self(), stored, this::healthMultiplier);
@@ -136,9 +142,16 @@ public final class Membership implements MemberView {
                         to, Wire.payload(new SwimPacket(self, new SwimPacket.Gossip(), List.of()))));
         this.lines = new RateLimitedLog(log, MAX_LINES, loop::now);
         this.senders = new SenderCheck(context, plausible, log);
+        // The transport refuses nodes with another cluster ID. Each named database has an ID, so that proves less.
+        boolean hasId = !context.options().cluster().id().isEmpty() && seeds.hasNames();
         this.strangers = new Strangers(
-                context.self(), loop, shown, seeds::isConfigured, id -> handle(new SwimEvent.Replaced(id)));
+                context.self(),
+                loop,
+                shown,
+                address -> hasId || seeds.isConfigured(address),
+                id -> handle(new SwimEvent.Replaced(id)));
         listeners.add(strangers);
+        this.seedWatch = new SeedWatch(context, seeds, shown, connectivity, strangers, this::handle, remembered, isNew);
         this.swim = new Swim(
                 new SwimConfig(context.options().membership(), Transport.MAX_DATAGRAM_BYTES),
                 self,
@@ -185,11 +198,20 @@ public final class Membership implements MemberView {
         loop.execute(() -> handle(new SwimEvent.Moved(address)));
     }
 
-    /** Leaves the cluster; completes when the messages have been sent. */
-    public CompletableFuture<Void> leave() {
+    /**
+     * Leaves the cluster; completes when the messages have been sent.
+     *
+     * @param stopping whether a member is stopping too. This node will not hear it leave, and must not miss it after a restart
+     */
+    public CompletableFuture<Void> leave(Predicate<MemberRecord> stopping) {
         CompletableFuture<Void> left = new CompletableFuture<>();
         loop.execute(() -> {
             handle(new SwimEvent.Leave());
+            members.stream()
+                    .filter(stopping)
+                    .forEach(member ->
+                            journal.put(member.with(Member.State.LEFT), shown.software(member), clock.millis()));
+            journal.flushAtOnce();
             published.tryEmitComplete();
             left.complete(null);
         });
@@ -288,29 +310,15 @@ public final class Membership implements MemberView {
     }
 
     @Override
-    public boolean hasAllSeeds() {
-        return seeds.areAmong(transport.address(), members());
+    public SeedView seeds() {
+        return seedWatch;
     }
 
     /** See {@link dev.corrosion.internal.NodeInternals#isOnlySeed}. Any thread. */
     public boolean isOnlySeed() {
-        return seeds.areAmong(transport.address(), List.of())
+        return seeds.readyName().isEmpty()
+                && seeds.areAmong(transport.address(), List.of())
                 && members().stream().noneMatch(MemberRecord::isPresent);
-    }
-
-    @Override
-    public boolean isRefused() {
-        return connectivity.isRefused();
-    }
-
-    @Override
-    public SyncStateMachine.Others others() {
-        return seeds.others(connectivity.hasOtherSeeds());
-    }
-
-    @Override
-    public Optional<String> preparing() {
-        return seeds.preparing();
     }
 
     /** Emits the members now and on every change. */
@@ -530,10 +538,7 @@ public final class Membership implements MemberView {
 
     /** Looks up the seed nodes and joins through them. Any thread. */
     public void rejoin() {
-        seeds.resolve(found -> loop.execute(() -> {
-            strangers.seedsResolved(found);
-            handle(new SwimEvent.SeedsResolved(found));
-        }));
+        seedWatch.rejoin();
     }
 
     /** Asks the node at an address for its members, unless a member is present there. On the event loop. */

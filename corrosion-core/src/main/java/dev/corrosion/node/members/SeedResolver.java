@@ -4,8 +4,10 @@ import dev.corrosion.CorrosionException;
 import dev.corrosion.CorrosionOptions;
 import dev.corrosion.Member;
 import dev.corrosion.internal.HostAndPort;
+import dev.corrosion.internal.ReadyNodesName;
 import dev.corrosion.internal.SeedRegistry;
 import dev.corrosion.internal.Threads;
+import dev.corrosion.node.runtime.NameLookup;
 import dev.corrosion.protocol.membership.MemberRecord;
 import dev.corrosion.sync.SyncStateMachine.Others;
 import java.net.InetAddress;
@@ -39,22 +41,36 @@ public final class SeedResolver implements AutoCloseable {
     /** Addresses tried per round. */
     private static final int MAX_ADDRESSES = 64;
 
+    /** Some resolvers cut an answer at 512 bytes, which hold about this many IPv6 addresses. */
+    private static final int UNCUT_ANSWER = 15;
+
     /** Hosts that always resolve alike: IP addresses and {@code localhost}. */
     private static final Pattern FIXED_HOST = Pattern.compile("[0-9.]+|.*:.*|(?i)localhost");
 
     /**
      * Result of the last lookup.
      *
-     * @param unknown names that could not be resolved
+     * @param addresses the seed nodes and some of the ready ones
+     * @param unknown names of seed nodes that could not be resolved
+     * @param dnsAnswers whether a name of seed nodes was resolved after that of the ready nodes, or there is none
      */
-    record Found(List<InetSocketAddress> addresses, List<String> unknown) {}
+    record Found(
+            List<InetSocketAddress> addresses,
+            List<String> unknown,
+            List<InetSocketAddress> ready,
+            boolean dnsAnswers) {
+        static final Found NOTHING = new Found(List.of(), List.of(), List.of(), false);
+    }
 
     private final List<HostAndPort> seeds;
+    private final Optional<HostAndPort> readyNodes;
+    private final NameLookup names;
     private final @Nullable SeedRegistry registry;
     private final AtomicBoolean running = new AtomicBoolean();
     private final ExecutorService executor;
     private final Set<InetSocketAddress> configured = ConcurrentHashMap.newKeySet();
-    private volatile Found found;
+    private volatile Found found = Found.NOTHING;
+    private volatile boolean includesReadyNodes = true;
     private volatile boolean lookedUp;
 
     /**
@@ -64,17 +80,23 @@ public final class SeedResolver implements AutoCloseable {
      * @param executor runs the lookups, which block; closed with this resolver
      * @throws CorrosionException if an entry is not {@code host}, {@code host:port} or {@code [ipv6]:port}
      */
-    public SeedResolver(List<String> bootstrap, @Nullable SeedRegistry registry, ExecutorService executor) {
+    public SeedResolver(
+            List<String> bootstrap, @Nullable SeedRegistry registry, NameLookup names, ExecutorService executor) {
+        this.names = names;
         this.executor = executor;
         this.registry = registry;
         this.seeds = registry == null ? parse(bootstrap) : List.of();
-        this.found = new Found(List.of(), List.of());
+        this.readyNodes = bootstrap.stream()
+                .filter(entry -> entry.startsWith(ReadyNodesName.PREFIX))
+                .map(entry ->
+                        HostAndPort.parse(entry.substring(ReadyNodesName.PREFIX.length()), ReadyNodesName.PROPERTY))
+                .findFirst();
     }
 
     private static List<HostAndPort> parse(List<String> bootstrap) {
         return bootstrap.stream()
                 .map(String::strip)
-                .filter(entry -> !entry.isEmpty())
+                .filter(entry -> !entry.isEmpty() && !entry.startsWith(ReadyNodesName.PREFIX))
                 .map(entry -> HostAndPort.parse(entry, "corrosion.cluster.bootstrap"))
                 .toList();
     }
@@ -90,7 +112,9 @@ public final class SeedResolver implements AutoCloseable {
                 "corrosion-seeds-first",
                 () -> seeds.forEach(seed -> {
                     try {
-                        found.addAll(List.of(InetAddress.getAllByName(seed.host())));
+                        UncachedLookup.SYSTEM
+                                .resolve(seed.host(), 0)
+                                .forEach(address -> found.add(address.getAddress()));
                     } catch (UnknownHostException e) {
                         log.debug("Bootstrap name {} cannot be resolved", seed.host());
                     }
@@ -135,6 +159,32 @@ public final class SeedResolver implements AutoCloseable {
     /** Returns whether a seed node is configured with this address, and not with a name that may move. */
     boolean isConfigured(InetSocketAddress address) {
         return configured.contains(address);
+    }
+
+    static boolean isFixed(String host) {
+        return FIXED_HOST.matcher(host).matches();
+    }
+
+    /** Returns whether a lookup may have another result than the last. */
+    public boolean hasNames() {
+        return readyNodes.isPresent() || seeds.stream().anyMatch(seed -> !isFixed(seed.host()));
+    }
+
+    Optional<String> readyName() {
+        return readyNodes.map(HostAndPort::host);
+    }
+
+    void includeReadyNodes(boolean included) {
+        includesReadyNodes = included;
+    }
+
+    /** Returns whether the last lookup has all nodes: the platform keeps the only name of seed nodes, and the answer was not cut. */
+    boolean listsAllNodes() {
+        return readyNodes.isPresent()
+                && seeds.size() == 1
+                && !isFixed(seeds.get(0).host())
+                && found.unknown().isEmpty()
+                && found.addresses().size() < UNCUT_ANSWER;
     }
 
     public boolean isFirstLookupPending() {
@@ -231,18 +281,19 @@ public final class SeedResolver implements AutoCloseable {
     private List<InetSocketAddress> lookUp() {
         Set<InetSocketAddress> addresses = new LinkedHashSet<>(registry == null ? List.of() : registry.lookUp());
         List<String> unknown = new ArrayList<>();
+        List<InetSocketAddress> ready =
+                readyNodes.filter(name -> includesReadyNodes).map(this::lookUp).orElse(List.of());
+        ready.stream().limit(MAX_ADDRESSES / 2).forEach(addresses::add);
+        boolean nameResolved = false;
         for (HostAndPort seed : seeds) {
-            try {
-                for (InetAddress address : InetAddress.getAllByName(seed.host())) {
-                    InetSocketAddress resolved =
-                            new InetSocketAddress(address, seed.port().orElse(CorrosionOptions.DEFAULT_PORT));
-                    addresses.add(resolved);
-                    if (FIXED_HOST.matcher(seed.host()).matches()) {
-                        configured.add(resolved);
-                    }
-                }
-            } catch (UnknownHostException e) {
+            List<InetSocketAddress> resolved = lookUp(seed);
+            addresses.addAll(resolved);
+            if (resolved.isEmpty()) {
                 unknown.add(seed.host());
+            } else if (isFixed(seed.host())) {
+                configured.addAll(resolved);
+            } else {
+                nameResolved = true;
             }
         }
         List<String> before = found.unknown();
@@ -252,8 +303,20 @@ public final class SeedResolver implements AutoCloseable {
         before.stream()
                 .filter(name -> !unknown.contains(name))
                 .forEach(name -> log.info("Resolved: bootstrap name {}", name));
-        found = new Found(addresses.stream().limit(MAX_ADDRESSES).toList(), List.copyOf(unknown));
+        found = new Found(
+                addresses.stream().limit(MAX_ADDRESSES).toList(),
+                List.copyOf(unknown),
+                ready,
+                nameResolved || unknown.isEmpty());
         lookedUp = true;
         return found.addresses();
+    }
+
+    private List<InetSocketAddress> lookUp(HostAndPort name) {
+        try {
+            return names.resolve(name.host(), name.port().orElse(CorrosionOptions.DEFAULT_PORT));
+        } catch (UnknownHostException e) {
+            return List.of();
+        }
     }
 }

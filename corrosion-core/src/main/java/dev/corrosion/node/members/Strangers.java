@@ -48,7 +48,8 @@ final class Strangers implements MemberView.Listener {
     private final Map<ActorId, ActorId> found = new HashMap<>();
 
     /**
-     * @param isConfigured whether a seed node is configured with this very address, so that no lookup can be outdated
+     * @param isConfigured whether an outdated lookup cannot lead to another cluster at this address: a seed node is configured with the
+     *     very address, or the cluster has an ID
      * @param replaced called on the event loop with a member that is down, and whose address a stranger has
      */
     Strangers(

@@ -76,6 +76,8 @@ public interface Host {
     /** Opens a second database next to the first, whose commits wait for the disk. */
     Database openJournal(Path file, ConnectionSetup setup);
 
+    NameLookup names();
+
     Transport openTransport(CorrosionOptions options, ClusterBinding binding, ActorId self);
 
     /** Loads the classes and native libraries, and derives the keys, that a transport with these options needs. */

@@ -3,7 +3,6 @@ package dev.corrosion.node.runtime;
 import dev.corrosion.ActorId;
 import dev.corrosion.Member;
 import dev.corrosion.protocol.membership.MemberRecord;
-import dev.corrosion.sync.SyncStateMachine;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -35,17 +34,7 @@ public interface MemberView {
     /** Returns the region of this node, or an empty string if it is unknown. */
     String region();
 
-    /** Returns what the seed nodes say about other nodes. */
-    SyncStateMachine.Others others();
-
-    /** See {@link dev.corrosion.internal.SeedRegistry#preparing}. */
-    Optional<String> preparing();
-
-    /** Returns whether each seed node is a present member or this node. */
-    boolean hasAllSeeds();
-
-    /** Returns whether this node and a seed node or member refuse each other. On the event loop. */
-    boolean isRefused();
+    SeedView seeds();
 
     /** Registers a listener. Listeners are called in the order of their registration, which must end before the node starts. */
     void addListener(Listener listener);

@@ -103,7 +103,7 @@ public final class LiveCatalog implements AutoCloseable {
                 .onErrorComplete() // of an agent, which refuses its clients itself
                 .doOnNext(state -> {
                     unconnected.update(state);
-                    writable = state.phase() != SyncState.Phase.UNWRITABLE;
+                    writable = state.may(SyncState.Permission.WRITE);
                 })
                 .map(state -> corrosion.unavailable().isEmpty());
     }

@@ -35,7 +35,7 @@ public final class UnconnectedLookups {
 
     /** A node that finds its cluster late lacks the data until it has caught up. */
     synchronized void update(SyncState state) {
-        unconnected = state.phase() == SyncState.Phase.UNCONNECTED || (unconnected && !state.hasCaughtUp());
+        unconnected = !state.may(SyncState.Permission.REPORT_ABSENCE) || (unconnected && !state.hasCaughtUp());
         update(catalog);
     }
 

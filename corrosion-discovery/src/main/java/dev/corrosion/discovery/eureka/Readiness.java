@@ -49,7 +49,7 @@ final class Readiness {
             return;
         }
         SyncState sync = corrosion.syncState();
-        if (sync.synced() || sync.hasCaughtUp()) {
+        if (sync.may(SyncState.Permission.STOP_WAITING)) {
             settled = true;
         } else if (sync.copying()) {
             throw new OverloadedException("This node is copying the registry from other members");

@@ -132,7 +132,11 @@ public final class CorrosionAutoConfiguration {
                 ? new SeedProperties(properties.cluster().bootstrap())
                 : connection;
         return new OptionsFactory(
-                        properties, environment.getProperty("spring.application.name"), seeds, bundles::getIfAvailable)
+                        properties,
+                        Binder.get(environment),
+                        environment.getProperty("spring.application.name"),
+                        seeds,
+                        bundles::getIfAvailable)
                 .options(
                         new SchemaFiles(resources),
                         contributedSchema.orderedStream(),

@@ -107,8 +107,9 @@ public final class EarlyDatabase {
         CorrosionOptions.Builder unchanged = DatabaseLayout.like(options);
         NodeProvider.storedSchema(options.database()).forEach(unchanged::schema);
         try (Corrosion node = Corrosion.open(unchanged.build())) {
-            return SyncWaits.await(SyncWaits.outcomes(node, state -> state.synced() || state.isCurrent(), patience)
-                    .take(limit));
+            return SyncWaits.await(
+                    SyncWaits.outcomes(node, state -> state.may(SyncState.Permission.STOP_WAITING), patience)
+                            .take(limit));
         }
     }
 
@@ -130,9 +131,12 @@ public final class EarlyDatabase {
             if (options.cluster().bootstrap().isEmpty()) {
                 return true;
             }
-            // New nodes begin a cluster when their own timeout ends, which is often the same.
+            // New nodes begin a cluster when their own timeout ends, which is often the same. A seed node that is
+            // merely standalone may have lost its volume, and must not start without its configuration.
             return SyncWaits.await(
-                    node, SyncState::synced, timeout.plus(options.waitForSync() == null ? Duration.ZERO : GRACE));
+                    node,
+                    state -> state.synced() || state.first(),
+                    timeout.plus(options.waitForSync() == null ? Duration.ZERO : GRACE));
         }
     }
 }

@@ -52,7 +52,7 @@ public final class EarlyOptions {
             BundlePasswords.requireResolved(binder, bundle);
         }
         CorrosionOptions options = new OptionsFactory(
-                        properties, applicationName, connection, () -> bundles(binder, resources))
+                        properties, binder, applicationName, connection, () -> bundles(binder, resources))
                 .options(
                         new SchemaFiles(new PathMatchingResourcePatternResolver(resources)),
                         Stream.of(schema),

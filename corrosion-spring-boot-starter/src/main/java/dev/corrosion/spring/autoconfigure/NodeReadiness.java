@@ -27,9 +27,8 @@ import reactor.core.Disposables;
 import reactor.core.publisher.Flux;
 
 /**
- * Keeps an application from accepting traffic while one of its nodes is {@link SyncState.Phase#UNFIT} or {@linkplain
- * SyncState#refused refused}, which stops a rollout. As the runner after the {@link ReadinessGate} it waits for the end of the first
- * state, in which later runners would miss rows. Afterwards it withholds the readiness for as long as either lasts.
+ * Keeps an application from accepting traffic while one of its nodes lacks {@link SyncState.Permission#APPLICATION_READY}, which
+ * stops a rollout. As the runner after the {@link ReadinessGate}, it first waits for {@link SyncState.Permission#RUN_APPLICATION}.
  */
 @Internal
 public final class NodeReadiness implements ApplicationRunner, Ordered {
@@ -78,7 +77,7 @@ public final class NodeReadiness implements ApplicationRunner, Ordered {
                 .filter(node -> node instanceof RestartableCorrosion own && own.isRunning())
                 .toList();
         await(nodes, NodeReadiness::hasAnswer, FIRST_ANSWER);
-        await(nodes, state -> state.phase() != SyncState.Phase.UNFIT, null);
+        await(nodes, state -> state.may(SyncState.Permission.RUN_APPLICATION), null);
         context.getBeanProvider(GatedAvailability.class).ifAvailable(bean -> bean.refuseWhile(this::isWithheld));
         withheld = !holds(nodes, NodeReadiness::mayServe);
         following.update(changes(nodes, NodeReadiness::mayServe)
@@ -91,11 +90,11 @@ public final class NodeReadiness implements ApplicationRunner, Ordered {
     }
 
     private static boolean hasAnswer(SyncState state) {
-        return state.phase() != SyncState.Phase.JOINING || state.copying() || state.refused();
+        return state.may(SyncState.Permission.ANSWER) || state.copying() || state.stopsRollout();
     }
 
     private static boolean mayServe(SyncState state) {
-        return !state.stopsRollout();
+        return state.may(SyncState.Permission.APPLICATION_READY);
     }
 
     private static void await(List<Corrosion> nodes, Predicate<SyncState> condition, @Nullable Duration limit) {

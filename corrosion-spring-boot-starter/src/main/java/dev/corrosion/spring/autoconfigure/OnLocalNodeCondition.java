@@ -1,7 +1,7 @@
 package dev.corrosion.spring.autoconfigure;
 
-import dev.corrosion.CorrosionException;
 import dev.corrosion.Internal;
+import dev.corrosion.internal.OpeningException;
 import org.springframework.boot.autoconfigure.condition.ConditionMessage;
 import org.springframework.boot.autoconfigure.condition.ConditionOutcome;
 import org.springframework.boot.autoconfigure.condition.SpringBootCondition;
@@ -17,16 +17,21 @@ public final class OnLocalNodeCondition extends SpringBootCondition {
 
     private static final String PROPERTY = "corrosion.agent";
 
-    /** Returns whether the application is configured to use an agent. */
+    /** Returns whether the application uses an agent. The build of an image does not know the address of the agent yet. */
     public static boolean usesAgent(Environment environment) {
         return TestIsolation.of(environment).filter(TestIsolation::isInMemory).isEmpty()
-                && EarlyAgent.isUsed(Binder.get(environment));
+                && (EarlyAgent.isUsed(Binder.get(environment)) || (TrainingRun.isActive() && !canRunNode()));
+    }
+
+    private static boolean canRunNode() {
+        return ClassUtils.isPresent("dev.corrosion.node.NodeProvider", OnLocalNodeCondition.class.getClassLoader());
     }
 
     /** Requires the implementation of a node, which the starter for clients does not bring. */
     static void requireNode() {
-        if (!ClassUtils.isPresent("dev.corrosion.node.NodeProvider", OnLocalNodeCondition.class.getClassLoader())) {
-            throw new CorrosionException(
+        if (!canRunNode()) {
+            throw new OpeningException(
+                    OpeningException.Reason.NO_CORE,
                     "This application cannot run a node, because corrosion-core is not on its class"
                             + " path. Set " + PROPERTY
                             + " to the URL of an agent, such as http://127.0.0.1:8788. Tests get a private"

@@ -4,14 +4,17 @@ import dev.corrosion.CorrosionException;
 import dev.corrosion.CorrosionOptions;
 import dev.corrosion.IpNetwork;
 import dev.corrosion.internal.DatabaseNames;
+import dev.corrosion.internal.ReadyNodesName;
 import dev.corrosion.spring.CorrosionSchema;
 import dev.corrosion.spring.autoconfigure.settings.BundleCertificates;
+import dev.corrosion.spring.autoconfigure.settings.PropertyCheck;
 import dev.corrosion.spring.autoconfigure.settings.SchemaFiles;
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.ssl.SslBundles;
 
 /** Creates the options of the node from the properties and the beans that extend them. */
@@ -21,9 +24,11 @@ final class OptionsFactory {
     private final @Nullable String applicationName;
     private final CorrosionConnectionDetails connection;
     private final Supplier<@Nullable SslBundles> bundles;
+    private final String readyNodes;
 
     OptionsFactory(
             CorrosionProperties properties,
+            Binder binder,
             @Nullable String applicationName,
             CorrosionConnectionDetails connection,
             Supplier<@Nullable SslBundles> bundles) {
@@ -31,6 +36,10 @@ final class OptionsFactory {
         this.applicationName = applicationName;
         this.connection = connection;
         this.bundles = bundles;
+        // The components of the public record of the properties are fixed.
+        this.readyNodes = binder.bind(ReadyNodesName.PROPERTY, String.class)
+                .orElseGet(() -> "")
+                .strip();
     }
 
     /** Checks the properties, and returns the options that say where the node and its cluster are. */
@@ -59,7 +68,7 @@ final class OptionsFactory {
                 .name(name != null ? name : applicationName)
                 .application(applicationName)
                 .region(properties.node().region())
-                .bootstrap(List.copyOf(connection.bootstrap()))
+                .bootstrap(seeds())
                 .secret(properties.security().secret())
                 .acceptedSecrets(properties.security().acceptedSecrets())
                 .revoked(properties.security().revoked())
@@ -98,5 +107,25 @@ final class OptionsFactory {
         } catch (IllegalArgumentException e) {
             throw new CorrosionException("Invalid configuration properties: " + e.getMessage(), e);
         }
+    }
+
+    private List<String> seeds() {
+        List<String> seeds = List.copyOf(connection.bootstrap());
+        if (readyNodes.isEmpty() || seeds.isEmpty()) {
+            return seeds;
+        }
+        PropertyCheck check = new PropertyCheck("corrosion.readiness.");
+        check.require(
+                properties.readiness().waitFor() == CorrosionProperties.Readiness.WaitFor.SYNCED,
+                "ready-nodes",
+                readyNodes,
+                "needs corrosion.readiness.wait-for=synced");
+        check.require(
+                !seeds.equals(List.of(readyNodes)),
+                "ready-nodes",
+                readyNodes,
+                "must differ from corrosion.cluster.bootstrap, which also lists the nodes that are starting");
+        return Stream.concat(seeds.stream(), Stream.of(ReadyNodesName.PREFIX + readyNodes))
+                .toList();
     }
 }

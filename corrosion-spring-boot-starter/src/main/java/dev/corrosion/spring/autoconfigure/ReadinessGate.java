@@ -9,6 +9,7 @@ import dev.corrosion.internal.Pool;
 import dev.corrosion.spring.autoconfigure.CorrosionProperties.Readiness.WaitFor;
 import dev.corrosion.spring.autoconfigure.lifecycle.NotReadyException;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -67,10 +68,11 @@ final class ReadinessGate implements ApplicationRunner, Ordered {
     }
 
     private boolean awaitData() {
-        if (!SyncWaits.await(corrosion, SyncState::synced, readiness.timeout()) && !mustFail()) {
+        Predicate<SyncState> isOver = state -> state.may(SyncState.Permission.STOP_WAITING);
+        if (!SyncWaits.await(corrosion, isOver, readiness.timeout()) && !mustFail()) {
             awaitAvailable();
         }
-        return corrosion.syncState().synced();
+        return isOver.test(corrosion.syncState());
     }
 
     private void awaitAvailable() {
@@ -89,7 +91,9 @@ final class ReadinessGate implements ApplicationRunner, Ordered {
         if (mustFail()) {
             throw new NotReadyException(state);
         }
-        log.warn(corrosion.syncState().refused() ? "{}" : "{}; accepting traffic with the data of this node", state);
+        log.warn(
+                corrosion.syncState().stopsRollout() ? "{}" : "{}; accepting traffic with the data of this node",
+                state);
     }
 
     private String describe(NodeStatus status) {

@@ -211,7 +211,12 @@ class CorrosionAutoConfigurationTests {
                 "corrosion.subscription.journal-kept-for", "2h"));
         CorrosionProperties properties = new Binder(new MapConfigurationPropertySource(set))
                 .bindOrCreate("corrosion", CorrosionProperties.class);
-        return new OptionsFactory(properties, "app", () -> properties.cluster().bootstrap(), () -> null)
+        return new OptionsFactory(
+                        properties,
+                        new Binder(),
+                        "app",
+                        () -> properties.cluster().bootstrap(),
+                        () -> null)
                 .options(
                         new SchemaFiles(new PathMatchingResourcePatternResolver()),
                         contributed,

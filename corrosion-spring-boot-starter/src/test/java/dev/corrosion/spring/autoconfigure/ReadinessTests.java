@@ -28,11 +28,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.ApplicationRunner;
 import org.springframework.boot.WebApplicationType;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.context.event.ApplicationStartedEvent;
 import org.springframework.boot.diagnostics.FailureAnalysis;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ApplicationListener;
@@ -179,6 +181,46 @@ class ReadinessTests {
                             "corrosion.readiness.fail-on-timeout=true")))
                     .isInstanceOf(NotReadyException.class);
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"corrosion.node.name=plain", "corrosion.database.name=own"})
+    void nodeDoesNotWaitForTheTimeoutIfNoOtherIsReady(String setting) throws IOException {
+        try (DatagramSocket published = silentSocket()) {
+            String self = "127.0.0.1:" + published.getLocalPort();
+            try (ConfigurableApplicationContext context = run(
+                    self + "," + self,
+                    setting,
+                    "corrosion.cluster.advertised-host=" + self,
+                    "corrosion.readiness.ready-nodes=" + self,
+                    "corrosion.readiness.wait-for=synced",
+                    "corrosion.readiness.timeout=1h",
+                    "corrosion.readiness.fail-on-timeout=true")) {
+                assertThat(context.getBean("rowsAtTheRun", AtomicLong.class)).hasValue(0);
+            }
+        }
+    }
+
+    @Test
+    void readyNodesNeedTheWaitForDataAndAnotherName() {
+        assertThat(catchThrowable(() -> run(other(), "corrosion.readiness.ready-nodes=localhost")))
+                .hasStackTraceContaining("needs corrosion.readiness.wait-for=synced");
+        assertThat(catchThrowable(() -> run(
+                        other(), "corrosion.readiness.wait-for=synced", "corrosion.readiness.ready-nodes=" + other())))
+                .hasStackTraceContaining("must differ");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"http://127.0.0.1:1", "ftp://127.0.0.1:1"})
+    void clientIsAdvisedToCheckItsAgent(String agent) {
+        new ApplicationContextRunner()
+                .withConfiguration(AutoConfigurations.of(CorrosionAgentClientAutoConfiguration.class))
+                .withPropertyValues("corrosion.agent=" + agent, "corrosion.agent-timeout=100ms")
+                .run(context -> assertThat(new CorrosionFailureAnalyzer()
+                                .analyze(context.getStartupFailure())
+                                .getAction())
+                        .contains("corrosion.agent-token")
+                        .doesNotContain("data-directory"));
     }
 
     private static DatagramSocket silentSocket() throws IOException {

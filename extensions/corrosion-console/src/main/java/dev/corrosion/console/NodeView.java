@@ -50,7 +50,7 @@ record NodeView(Supplier<NodeStatus> source, Supplier<SyncState> state, ServiceL
                 .with("missing", status.missingVersions())
                 .with("lagMillis", activity.replicationLag().toNanos() / MILLIS)
                 .with("available", state.get().unavailable().isEmpty())
-                .with("synced", state.get().hasCaughtUp())
+                .with("synced", state.get().synced())
                 .with("current", state.get().isCurrent())
                 .with("state", state.get().phase().name())
                 .with("lastSync", activity.sync().last().map(Object::toString).orElse(null))

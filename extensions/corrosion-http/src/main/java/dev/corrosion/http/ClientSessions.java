@@ -105,7 +105,7 @@ final class ClientSessions implements AutoCloseable {
         }
         return corrosion
                 .syncStates()
-                .any(state -> state.phase() != SyncState.Phase.UNWRITABLE)
+                .any(state -> state.may(SyncState.Permission.WRITE))
                 .doFinally(signal -> waitingCleanups.release())
                 .then();
     }

@@ -197,7 +197,7 @@ final class Holders implements SeedRegistry {
                 .retryWhen(database.forEver());
         return announce(hasData, List.of())
                 // The updates try again, so a damaged global database does not keep an intact one from being read.
-                .onErrorComplete(e -> hasData && global.syncState().refused())
+                .onErrorComplete(e -> hasData && global.syncState().damaged())
                 .then(Mono.fromRunnable(() -> subscriptions.add(updates.subscribe())));
     }
 

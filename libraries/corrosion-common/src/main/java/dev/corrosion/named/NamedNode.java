@@ -204,9 +204,11 @@ public final class NamedNode {
      */
     private Mono<Void> awaitCatalogue() {
         boolean moves = database.existingTables() == ExistingTables.MOVE;
-        Predicate<SyncState> isEnough = state -> state.hasCaughtUp()
-                || state.synced()
-                || (hasWaited && !state.refused() && NodeInternals.of(global).isOnlySeed())
+        Predicate<SyncState> isEnough = state -> state.may(SyncState.Permission.STOP_WAITING)
+                || (hasWaited
+                        && !state.refused()
+                        && !state.damaged()
+                        && NodeInternals.of(global).isOnlySeed())
                 || (!database.failsAlone()
                         && state.unavailable().isEmpty()
                         && (hasWaited || (!moves && state.phase() == Phase.UNCONNECTED)));

@@ -56,7 +56,7 @@ final class ServicesCommand extends ListCommand {
     @Override
     protected int run(CorrosionClient client) {
         SyncState state = client.syncState();
-        if (state.phase() == SyncState.Phase.UNWRITABLE) {
+        if (!state.may(SyncState.Permission.WRITE)) {
             output.err().println("The list may be out of date, because " + Terminal.printable(state.reason()));
         }
         return super.run(client);

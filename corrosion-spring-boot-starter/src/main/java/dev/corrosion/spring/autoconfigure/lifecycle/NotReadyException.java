@@ -16,6 +16,6 @@ public final class NotReadyException extends CorrosionException {
         return "Check that the seed nodes (corrosion.cluster.bootstrap) are running and reachable over UDP, that all nodes"
                 + " have the same corrosion.security.secret and corrosion.cluster.id (refused connections are logged), and"
                 + " that their clocks are synchronized. Increase corrosion.readiness.timeout if the node needs more time,"
-                + " or set corrosion.readiness.fail-on-timeout=false to start without the other nodes.";
+                + " or set corrosion.readiness.fail-on-timeout=false, and no ready-nodes, to start without the other nodes.";
     }
 }

@@ -4,7 +4,9 @@ import dev.corrosion.CorrosionException;
 import dev.corrosion.InsecureClusterException;
 import dev.corrosion.SchemaException;
 import dev.corrosion.UnusableSecretException;
+import dev.corrosion.internal.NoAgentException;
 import dev.corrosion.named.NamedDatabaseException;
+import dev.corrosion.spring.autoconfigure.CorrosionAgentClientAutoConfiguration;
 import dev.corrosion.spring.autoconfigure.lifecycle.NotReadyException;
 import dev.corrosion.spring.autoconfigure.lifecycle.SchemaDryRunException;
 import dev.corrosion.spring.listener.InvalidListenerException;
@@ -67,6 +69,14 @@ public final class CorrosionFailureAnalyzer implements FailureAnalyzer {
             return new FailureAnalysis(
                     "The HTTP API of Corrosion failed to start: " + known.get().getMessage(),
                     "Correct the property named above, or remove corrosion.http.* to start without the HTTP API.",
+                    known.get());
+        }
+        if (known.isPresent() && causes.stream().anyMatch(CorrosionFailureAnalyzer::connectsToAnAgent)) {
+            return new FailureAnalysis(
+                    "This application cannot use its Corrosion agent: "
+                            + known.get().getMessage(),
+                    "Check that the agent at corrosion.agent is running and ready, and that it accepts corrosion.agent-token."
+                            + " Increase corrosion.agent-timeout if the agent needs more time.",
                     known.get());
         }
         if (causes.stream().noneMatch(CorrosionFailureAnalyzer::opensTheNode)) {
@@ -143,6 +153,13 @@ public final class CorrosionFailureAnalyzer implements FailureAnalyzer {
                 ? String.valueOf(creation.getBeanName()).startsWith("corrosionHttp")
                 : failure instanceof ApplicationContextException
                         && String.valueOf(failure.getMessage()).contains("'corrosionHttp");
+    }
+
+    private static boolean connectsToAnAgent(Throwable failure) {
+        return failure instanceof NoAgentException
+                || (failure instanceof BeanCreationException creation
+                        && String.valueOf(creation.getResourceDescription())
+                                .contains(CorrosionAgentClientAutoConfiguration.class.getSimpleName()));
     }
 
     private static boolean opensTheNode(Throwable failure) {

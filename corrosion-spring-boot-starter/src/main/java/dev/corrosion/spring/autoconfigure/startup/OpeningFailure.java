@@ -53,6 +53,7 @@ final class OpeningFailure {
 
     private static String action(Reason reason) {
         return switch (reason) {
+            case NO_CORE -> "Set corrosion.agent, or add corrosion-spring-boot-starter to run a node.";
             case INVALID_ADDRESS -> "Correct the property named above.";
             case NO_ADDRESS_IN_NETWORK ->
                 "Correct corrosion.cluster.network, or set corrosion.cluster.host on this machine.";

@@ -1,0 +1,232 @@
+package dev.corrosion.node.members;
+
+import dev.corrosion.ActorId;
+import dev.corrosion.Member;
+import dev.corrosion.internal.ReadyNodesName;
+import dev.corrosion.membership.SwimEvent;
+import dev.corrosion.node.runtime.NodeContext;
+import dev.corrosion.node.runtime.SeedView;
+import dev.corrosion.protocol.membership.MemberRecord;
+import dev.corrosion.sync.ReadyNodes;
+import dev.corrosion.sync.SyncStateMachine;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Follows the names of the seed nodes, and of the ready nodes if the platform has such a name. Passes their addresses to membership,
+ * and concludes {@link ReadyNodes} from them. On the event loop, except for {@link #rejoin}.
+ */
+final class SeedWatch implements SeedView {
+
+    /** A name without addresses looks like a lost DNS packet, so one such lookup proves nothing. */
+    private static final int EMPTY_LOOKUPS = 2;
+
+    /** By then the application has become ready, and caches of DNS have expired. */
+    private static final Duration LISTED_WITHIN = Duration.ofMinutes(5);
+
+    private final NodeContext context;
+    private final SeedResolver resolver;
+    private final MemberList members;
+    private final ConnectivityWarnings connectivity;
+    private final Strangers strangers;
+    private final Consumer<SwimEvent> swim;
+    private final AtomicBoolean rejoins = new AtomicBoolean();
+
+    /** DNS may still list this node under the address of its last run. */
+    private final Set<InetSocketAddress> formerAddress;
+
+    /** Addresses of the members of the last run; null if the database has never been in service. */
+    private final @Nullable Set<InetSocketAddress> formerMembers;
+
+    private SeedResolver.Found found = SeedResolver.Found.NOTHING;
+    private int emptyLookups;
+    private boolean sawNone;
+    private boolean sawSome;
+    private boolean joining = true;
+    private long joinedAt;
+    private int turn;
+
+    SeedWatch(
+            NodeContext context,
+            SeedResolver resolver,
+            MemberList members,
+            ConnectivityWarnings connectivity,
+            Strangers strangers,
+            Consumer<SwimEvent> swim,
+            List<MemberRecord> remembered,
+            boolean isNew) {
+        this.context = context;
+        this.resolver = resolver;
+        this.members = members;
+        this.connectivity = connectivity;
+        this.strangers = strangers;
+        this.swim = swim;
+        this.formerAddress =
+                addresses(remembered.stream().filter(member -> member.id().equals(context.self())));
+        this.formerMembers = isNew || context.replica().own().isCopy()
+                ? null
+                : addresses(remembered.stream().filter(member -> member.state() != Member.State.LEFT));
+    }
+
+    private static Set<InetSocketAddress> addresses(Stream<MemberRecord> members) {
+        return members.map(MemberRecord::address).collect(Collectors.toSet());
+    }
+
+    /** Looks up the seed nodes and joins through them. Any thread. */
+    void rejoin() {
+        rejoins.set(true);
+        lookUp();
+    }
+
+    private void lookUp() {
+        resolver.resolve(addresses -> {
+            SeedResolver.Found result = resolver.found();
+            context.loop().execute(() -> resolved(result));
+        });
+    }
+
+    private void resolved(SeedResolver.Found result) {
+        boolean hasNews = !found.addresses().containsAll(result.addresses());
+        found = result;
+        strangers.seedsResolved(found.addresses());
+        if (rejoins.getAndSet(false) || hasNews) {
+            swim.accept(new SwimEvent.SeedsResolved(found.addresses()));
+        }
+        if (resolver.readyName().isEmpty()) {
+            return;
+        }
+        emptyLookups = found.ready().isEmpty() && found.dnsAnswers() ? emptyLookups + 1 : 0;
+        sawSome |= !found.ready().isEmpty();
+        sawNone |= isKnown() && found.ready().stream().allMatch(this::isOwn);
+        checkReadyName();
+        if (resolver.listsAllNodes()
+                && found.addresses().contains(context.transport().address())) {
+            unheard()
+                    .filter(member -> !found.addresses().contains(member.address()) || isTaken(member.address()))
+                    .forEach(member -> swim.accept(new SwimEvent.Replaced(member.id())));
+        }
+    }
+
+    /** A name that does not exist would let each node start as the first one. */
+    private void checkReadyName() {
+        if (sawSome) {
+            connectivity.active().end(this);
+        } else if (!joining
+                && emptyLookups >= EMPTY_LOOKUPS
+                && context.loop().now() - joinedAt >= LISTED_WITHIN.toNanos()) {
+            connectivity
+                    .active()
+                    .begin(
+                            this,
+                            "the name " + resolver.readyName().orElseThrow()
+                                    + " has never listed a ready node, so a starting node that is cut off would not stop a rollout."
+                                    + " Create its Service, or correct " + ReadyNodesName.PROPERTY);
+        }
+    }
+
+    /** Returns the members of the last run that have given no sign of life since. They have left if the platform no longer lists them. */
+    private Stream<MemberRecord> unheard() {
+        return members.records().stream()
+                .filter(member -> member.state() == Member.State.DOWN && member.incarnation() == 0);
+    }
+
+    private boolean isTaken(InetSocketAddress address) {
+        return address.equals(context.transport().address()) || members.isPresentAt(address);
+    }
+
+    @Override
+    public void tick(boolean isJoining) {
+        if (joining) {
+            joinedAt = context.loop().now();
+        }
+        joining = isJoining;
+        boolean hasReadyName = resolver.readyName().isPresent();
+        resolver.includeReadyNodes(joining || !sawSome);
+        boolean settling = context.loop().now() - joinedAt < Strangers.STALE_LOOKUPS.toNanos();
+        if (resolver.hasNames()
+                && (joining || (hasReadyName && settling && unheard().findAny().isPresent()))) {
+            lookUp();
+        }
+        // Membership rarely asks further seed nodes once it has a member, which may be another starting node.
+        List<InetSocketAddress> ready = joining ? ready() : List.of();
+        if (!ready.isEmpty() && ready.stream().noneMatch(members::isPresentAt)) {
+            swim.accept(new SwimEvent.SeedsResolved(List.of(ready.get(turn++ % ready.size()))));
+        }
+    }
+
+    @Override
+    public ReadyNodes readyNodes() {
+        if (resolver.readyName().isEmpty()) {
+            return ReadyNodes.NOT_CONFIGURED;
+        } else if (!joining) {
+            return ReadyNodes.NONE; // the wait is over, and so are the lookups
+        } else if (!isKnown()) {
+            return ReadyNodes.UNKNOWN;
+        }
+        List<InetSocketAddress> ready = ready();
+        if (!ready.isEmpty()) {
+            return ready.stream().anyMatch(connectivity::isRefusedBy) ? ReadyNodes.REFUSING : ReadyNodes.SOME;
+        }
+        return found.addresses().stream().allMatch(this::isOwn)
+                        && members.records().stream().noneMatch(MemberRecord::isPresentInThisRun)
+                ? ReadyNodes.ALONE
+                : ReadyNodes.NONE;
+    }
+
+    private boolean isKnown() {
+        return !found.ready().isEmpty() || emptyLookups >= EMPTY_LOOKUPS;
+    }
+
+    private List<InetSocketAddress> ready() {
+        return found.ready().stream()
+                .filter(address -> !isOwn(address) && !isOfOtherCluster(address))
+                .toList();
+    }
+
+    private boolean isOwn(InetSocketAddress address) {
+        return address.equals(context.transport().address()) || formerAddress.contains(address);
+    }
+
+    /**
+     * A node with a wrong secret may become ready while no other is, and must not keep the others from starting. So a database that
+     * has been in service only heeds the refusal of a former member, and a new one only that of a cluster which was ready before it.
+     */
+    private boolean isOfOtherCluster(InetSocketAddress address) {
+        return connectivity.isRefusedBy(address)
+                && (formerMembers == null ? sawNone : !formerMembers.contains(address));
+    }
+
+    @Override
+    public boolean isListedAsReady(ActorId id) {
+        MemberRecord member = members.find(id);
+        return member != null && found.ready().contains(member.address());
+    }
+
+    @Override
+    public boolean isRefused() {
+        return resolver.readyName().isEmpty() && connectivity.isRefused();
+    }
+
+    @Override
+    public boolean areAllPresent() {
+        return resolver.areAmong(context.transport().address(), members.records());
+    }
+
+    @Override
+    public SyncStateMachine.Others others() {
+        return resolver.others(connectivity.hasOtherSeeds());
+    }
+
+    @Override
+    public Optional<String> preparing() {
+        return resolver.preparing();
+    }
+}

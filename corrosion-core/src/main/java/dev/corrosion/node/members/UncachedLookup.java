@@ -1,0 +1,76 @@
+package dev.corrosion.node.members;
+
+import dev.corrosion.node.runtime.NameLookup;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.UnknownHostException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
+
+/**
+ * Asks the system's resolver each time. The JVM keeps an answer for 30 s, on top of the time for which DNS has kept it, and only has
+ * settings for the whole application. But its cache tells upper from lower case, while DNS does not (RFC 4343). So each lookup spells
+ * the name differently. Thread-safe.
+ */
+public final class UncachedLookup implements NameLookup {
+
+    public static final NameLookup SYSTEM = new UncachedLookup(InetAddress::getAllByName);
+
+    /** Bounds the entries in the cache of a JVM that never expires them. */
+    private static final int SPELLINGS = 1024;
+
+    interface Resolver {
+        InetAddress[] addresses(String host) throws UnknownHostException;
+    }
+
+    private final Resolver resolver;
+    private final AtomicInteger lookups = new AtomicInteger();
+
+    UncachedLookup(Resolver resolver) {
+        this.resolver = resolver;
+    }
+
+    @Override
+    public List<InetSocketAddress> resolve(String host, int port) throws UnknownHostException {
+        if (SeedResolver.isFixed(host)) {
+            return Stream.of(resolver.addresses(host))
+                    .map(address -> new InetSocketAddress(address, port))
+                    .toList();
+        }
+        List<InetSocketAddress> found = new ArrayList<>();
+        for (InetAddress address : addresses(host)) {
+            // Messages show the name as it was configured. The bytes lack the scope of a link-local address.
+            found.add(new InetSocketAddress(
+                    address.isLinkLocalAddress() ? address : InetAddress.getByAddress(host, address.getAddress()),
+                    port));
+        }
+        return found;
+    }
+
+    private InetAddress[] addresses(String host) throws UnknownHostException {
+        try {
+            return resolver.addresses(spelling(host, Math.floorMod(lookups.getAndIncrement(), SPELLINGS)));
+        } catch (UnknownHostException e) {
+            return resolver.addresses(host); // the file of jdk.net.hosts.file is case-sensitive
+        }
+    }
+
+    /** The bits of the number say which letters change their case. The first letter always does, so the configured spelling stays uncached. */
+    private static String spelling(String host, int number) {
+        char[] name = host.toCharArray();
+        int bits = number << 1 | 1;
+        for (int i = 0; i < name.length; i++) {
+            if (name[i] <= 'z' && Character.isLetter(name[i])) {
+                if ((bits & 1) == 1) {
+                    name[i] = Character.isUpperCase(name[i])
+                            ? Character.toLowerCase(name[i])
+                            : Character.toUpperCase(name[i]);
+                }
+                bits >>= 1;
+            }
+        }
+        return new String(name);
+    }
+}
