@@ -1,16 +1,12 @@
-"""Builds the application of the README with the changes of the page, and lays it out as the Dockerfile does."""
+"""Builds the application of the README with the changes of the page: once with a node, and once as the client of an agent."""
 
-import os
 import re
 import shutil
 import subprocess
 import sys
 from pathlib import Path
 
-from sources import PAGE, README, ROOT, blocks, instructions
-
-# Short runs on few processors are cheaper without the optimizing compiler.
-JVM_OPTIONS = "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:+UseTransparentHugePages -Xlog:pagesize=off"
+from sources import PAGE, README, ROOT, blocks
 
 # A new project with "Spring Web".
 POM = """<project>
@@ -46,14 +42,14 @@ def of_project(element):
     return re.search(f"<{element}>(.*?)<", (ROOT / "pom.xml").read_text("utf-8"))[1]
 
 
-def write_project(project):
-    dependencies = re.findall("<dependency>.*?</dependency>", README + PAGE, re.S)
+def write_project(project, starter):
+    dependencies = re.findall("<dependency>.*?</dependency>", README.replace("corrosion-discovery", starter) + PAGE, re.S)
     write(project / "pom.xml", POM.format(boot=of_project("spring-boot.version"), dependencies="\n".join(dependencies)))
     write(project / "src/main/resources/application.properties", "spring.application.name=demo\n" + blocks(PAGE, "properties")[0])
     write(project / "src/main/resources/corrosion/schema/greetings.sql", blocks(README, "sql")[0])
     imports, method = blocks(PAGE, "java")[0].split("\n\n", 1)
-    for code in blocks(README, "java"):
-        name = re.search(r"class (\w+)", code)[1]
+    for code in (*blocks(README, "java"), "package com.example.demo;\n" + blocks(PAGE, "java")[1]):
+        name = re.search(r"(?:class|record) (\w+)", code)[1]
         if name == "DemoApplication":
             code = re.sub("@Bean.*?}", method, code, count=1, flags=re.S).replace("import ", imports + "\nimport ", 1)
         write(project / f"src/main/java/com/example/demo/{name}.java", code)
@@ -62,7 +58,7 @@ def write_project(project):
 def install_modules(repository):
     """Does what "mvn install" would, but leaves the user's repository alone."""
     version = of_project("version")
-    for pom in [*ROOT.glob("*/target/.flattened-pom.xml"), *ROOT.glob("libraries/*/target/.flattened-pom.xml")]:
+    for pom in [*ROOT.glob("*/target/.flattened-pom.xml"), *ROOT.glob("*/*/target/.flattened-pom.xml")]:
         module = pom.parents[1].name
         folder = repository / "dev/corrosion" / module / version
         write(folder / f"{module}-{version}.pom", pom.read_text("utf-8"))
@@ -71,19 +67,13 @@ def install_modules(repository):
 
 
 def build(folder):
-    project, repository, image = folder / "project", folder / "repository", folder / "image"
-    write_project(project)
-    install_modules(repository)
-    repositories = [f"-Dmaven.repo.local={repository}", f"-Dmaven.repo.local.tail={Path.home()}/.m2/repository"]
-    subprocess.run(["./mvnw", "-B", "-q", "-f", project, "package", *repositories], cwd=ROOT, check=True)
-
-    extract, train = (command for command in instructions("RUN") if "java " in command)
-    subprocess.run(extract, shell=True, cwd=project / "target", check=True)
-    for layer in (project / "target/layers").iterdir():
-        shutil.copytree(layer, image, dirs_exist_ok=True)
-    with open(folder / "training.log", "w") as log:
-        variables = {**os.environ, "JAVA_TOOL_OPTIONS": JVM_OPTIONS}
-        subprocess.run(train, shell=True, cwd=image, env=variables, stdout=log, stderr=log, check=True)
+    install_modules(folder / "repository")
+    repositories = [f"-Dmaven.repo.local={folder}/repository", f"-Dmaven.repo.local.tail={Path.home()}/.m2/repository"]
+    for name, starter in (("node", "corrosion-discovery"), ("client", "corrosion-spring-boot-starter-client")):
+        write_project(folder / name, starter)
+        subprocess.run(["./mvnw", "-B", "-q", "-f", folder / name, "package", *repositories], cwd=ROOT, check=True)
+    for manifest in ROOT.glob("deploy/kubernetes/*"):  # two cores carry no more pods
+        write(folder / "node" / manifest.relative_to(ROOT), manifest.read_text("utf-8").replace("replicas: 3", "replicas: 2"))
 
 
 if __name__ == "__main__":

@@ -1,0 +1,18 @@
+"""Reads what a user would copy: the blocks of the README and of the page."""
+
+import re
+from pathlib import Path
+
+ROOT = Path(__file__).resolve().parents[2]
+README = (ROOT / "README.md").read_text("utf-8")
+PAGE = (ROOT / "docs/start/kubernetes.md").read_text("utf-8")
+
+
+def blocks(text, language):
+    found = re.findall(rf"^```{language}\n(.*?)^```", text, re.M | re.S)
+    assert found, f"there is no block of {language} in: {text[:40]}"
+    return found
+
+
+def section(heading, page="docs/start/kubernetes.md"):
+    return (ROOT / page).read_text("utf-8").split(f"\n## {heading}\n")[1].split("\n## ")[0]
