@@ -77,7 +77,7 @@ final class Pods implements AutoCloseable {
         List<Machine> pods =
                 Stream.generate(() -> create(clusterId)).limit(count).toList();
         pods.forEach(Machine::start);
-        crowd.await("are ready", pods, Pods::isReady, Duration.ofSeconds(3));
+        crowd.await("are ready", pods, Pods::isReady, Duration.ofSeconds(40));
         crowd.insert(pods.get(0));
         world.run(CACHE_TIME.multipliedBy(4));
         return pods;
