@@ -103,9 +103,11 @@ class MildRepairTest extends DamageFixture {
     }
 
     /** The index has the right value, which a rebuild would overwrite. */
-    @Test
-    void valueThatDiffersFromItsIndexComesFromAPeer() throws Exception {
-        fill(a, b);
+    @ParameterizedTest
+    @ValueSource(strings = {"(v)", "(v) WHERE n > 0", "(upper(v))", "(n) WHERE v > 'w'"})
+    void valueThatDiffersFromItsIndexComesFromAPeer(String index) throws Exception {
+        cluster.start(SCHEMA.replace("(v);", index + ";"), a, b);
+        cluster.write(a, FILL);
         a.crash(1);
         execute(a.file(), "PRAGMA wal_checkpoint(TRUNCATE)");
         changeValue();

@@ -62,14 +62,9 @@ final class InternalTables {
 
     /** Rebuilds the indexes that another SQLite has computed: before an upgrade, or on the node that wrote a snapshot or a backup. */
     private static void refreshIndexes(Connection connection) throws SQLException {
-        String builder = String.join(
-                " ",
-                connection.getMetaData().getDatabaseProductVersion(),
-                System.getProperty("os.name"),
-                System.getProperty("os.arch"));
-        String same = "SELECT 1 FROM __corrosion_meta WHERE name = 'indexed_by' AND value = ?";
-        if (PlainSql.number(connection, same, builder) == 0 && Indexes.rebuildComputed(connection)) {
-            PlainSql.update(connection, "REPLACE INTO __corrosion_meta VALUES ('indexed_by', ?)", builder);
+        if (!Indexes.areOfThisSqlite(connection) && Indexes.rebuildComputed(connection)) {
+            PlainSql.update(
+                    connection, "REPLACE INTO __corrosion_meta VALUES ('indexed_by', ?)", Indexes.builder(connection));
         }
     }
 

@@ -43,6 +43,9 @@ public record Finding(Kind kind, String text, Set<String> indexes) {
     /** With these faults, SQLite may write to a page that has rows of another table. */
     private static final Pattern SHARED_PAGE = Pattern.compile("2nd reference|invalid page number|^Freelist: ");
 
+    /** Damage hits the rows of a page or so. If more rows differ from a computed index, another program has computed it. */
+    private static final int ROWS_OF_A_PAGE = 200;
+
     /** Returns a finding that no rebuild mends. */
     public static Finding ofRows(String text, List<String> report) {
         return new Finding(
@@ -101,7 +104,10 @@ public record Finding(Kind kind, String text, Set<String> indexes) {
         }
         differing.removeAll(broken);
         Indexes.computed(connection).forEach(differing::remove);
-        return new Finding(kind(lines, differing, unused || freeList || !broken.isEmpty()), lines.get(0), indexes);
+        Kind kind = kind(lines, differing, unused || freeList || !broken.isEmpty());
+        boolean valueMayBeDamaged =
+                kind == Kind.STALE_INDEX && lines.size() <= ROWS_OF_A_PAGE && Indexes.areOfThisSqlite(connection);
+        return new Finding(valueMayBeDamaged ? Kind.UNDECIDED : kind, lines.get(0), indexes);
     }
 
     /** @param differing the indexes that differ from their tables although they are intact and hold only copies of columns */

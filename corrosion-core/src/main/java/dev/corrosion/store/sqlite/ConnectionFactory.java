@@ -137,7 +137,10 @@ public final class ConnectionFactory {
 
     private static Connection open(Path file, SQLiteConfig config) {
         try {
-            return UnpackedSqlite.deleteAfter(config.createConnection("jdbc:sqlite:" + file));
+            Connection connection = UnpackedSqlite.deleteAfter(config.createConnection("jdbc:sqlite:" + file));
+            // On macOS, a plain fsync leaves the data in the cache of the drive. Other systems ignore this setting.
+            PlainSql.execute(connection, "PRAGMA fullfsync = ON");
+            return connection;
         } catch (SQLException e) {
             throw explain(file, e);
         }

@@ -34,6 +34,25 @@ public final class Indexes {
         return PlainSql.texts(connection, COMPUTED);
     }
 
+    /** Names the version of SQLite and the platform. */
+    public static String builder(Connection connection) throws SQLException {
+        return String.join(
+                " ",
+                connection.getMetaData().getDatabaseProductVersion(),
+                System.getProperty("os.name"),
+                System.getProperty("os.arch"));
+    }
+
+    /** Returns whether the file says that this {@link #builder} has made its computed indexes. */
+    public static boolean areOfThisSqlite(Connection connection) throws SQLException {
+        return PlainSql.number(connection, "SELECT 1 FROM sqlite_schema WHERE name = '__corrosion_meta'") == 1
+                && PlainSql.number(
+                                connection,
+                                "SELECT 1 FROM __corrosion_meta NOT INDEXED WHERE name = 'indexed_by' AND value = ?",
+                                builder(connection))
+                        == 1;
+    }
+
     /** Returns the index of which a line of {@code integrity_check} says that it differs from its table. */
     public static Optional<String> mismatchIn(String line) {
         Matcher match = MISMATCH.matcher(line);
