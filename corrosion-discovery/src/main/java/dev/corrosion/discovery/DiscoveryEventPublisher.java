@@ -2,6 +2,7 @@ package dev.corrosion.discovery;
 
 import dev.corrosion.Internal;
 import dev.corrosion.internal.Pool;
+import dev.corrosion.spring.internal.NodeFollower;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -9,7 +10,6 @@ import org.slf4j.LoggerFactory;
 import org.springframework.cloud.client.discovery.event.HeartbeatEvent;
 import org.springframework.cloud.client.discovery.event.InstanceRegisteredEvent;
 import org.springframework.context.ApplicationEventPublisher;
-import org.springframework.context.SmartLifecycle;
 import reactor.core.Disposable;
 import reactor.core.scheduler.Scheduler;
 
@@ -24,7 +24,7 @@ import reactor.core.scheduler.Scheduler;
  * still find instances.
  */
 @Internal
-public final class DiscoveryEventPublisher implements SmartLifecycle {
+public final class DiscoveryEventPublisher implements NodeFollower {
 
     private static final Logger log = LoggerFactory.getLogger(DiscoveryEventPublisher.class);
 
@@ -59,7 +59,7 @@ public final class DiscoveryEventPublisher implements SmartLifecycle {
             eventScheduler = scheduler;
             subscription = discovery.changesSince(published, scheduler).subscribe(this::publish);
             if (!registers) {
-                publisher.publishEvent(new InstanceRegisteredEvent<>(this, discovery));
+                publish(new InstanceRegisteredEvent<>(this, discovery));
             }
         }
     }
@@ -93,7 +93,7 @@ public final class DiscoveryEventPublisher implements SmartLifecycle {
     private void publish(Object event) {
         try {
             publisher.publishEvent(event);
-        } catch (RuntimeException e) {
+        } catch (Throwable e) {
             log.error("Listener failed to handle {}", event, e);
         }
     }

@@ -15,6 +15,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.springframework.cloud.client.ServiceInstance;
 
@@ -58,6 +59,11 @@ final class InstanceMerger {
             byProcess.putIfAbsent(ProcessMarker.of(row), row);
         }
         byProcess.remove("");
+        // The other registry's check of a killed process passes again once its successor has the port.
+        Set<String> taken = rows.stream()
+                .filter(row -> !isLost(row))
+                .map(row -> address(ProcessMarker.otherHost(row), row.getPort()))
+                .collect(Collectors.toSet());
 
         Map<String, ServiceInstance> others = new LinkedHashMap<>();
         List<ServiceInstance> lost = new ArrayList<>();
@@ -71,6 +77,9 @@ final class InstanceMerger {
                 }
             } else if (!known.contains(process)) {
                 row = own.get(address(other));
+                if (row == null && taken.contains(address(other))) {
+                    continue;
+                }
                 if (row == null
                         || isLost(row)) { // a process without Corrosion may have taken the place of a killed one
                     own.remove(address(other));
@@ -174,8 +183,11 @@ final class InstanceMerger {
 
     /** Returns one text for all spellings of a host and port. Does not resolve names. */
     static String address(ServiceInstance instance) {
-        String host = String.valueOf(instance.getHost());
+        return address(String.valueOf(instance.getHost()), instance.getPort());
+    }
+
+    private static String address(String host, int port) {
         byte[] ip = NetUtil.createByteArrayFromIpAddressString(host);
-        return (ip == null ? host.toLowerCase(Locale.ROOT) : NetUtil.bytesToIpAddress(ip)) + ":" + instance.getPort();
+        return (ip == null ? host.toLowerCase(Locale.ROOT) : NetUtil.bytesToIpAddress(ip)) + ":" + port;
     }
 }

@@ -51,8 +51,13 @@ final class MergedLookups {
         return discovery.isLoaded();
     }
 
+    /** A gateway looks up each listed service, and one failure would abort the refresh of all its routes. */
     boolean knows(String service) {
-        return merger.knows(service);
+        return merger.knows(service) || services.stream().anyMatch(names -> names.hasListed(service::equalsIgnoreCase));
+    }
+
+    private boolean registriesWork() {
+        return services.stream().noneMatch(RegistryLookup::isFailing);
     }
 
     /** Is empty if a source is no registry, but a client of the application that wraps ours, perhaps to filter its instances. */
@@ -60,7 +65,7 @@ final class MergedLookups {
         var lookups = instances.computeIfAbsent(
                 service,
                 key -> sources.stream().map(source -> lookup(source, service)).toList());
-        return answers(lookups, discovery.catalog().instances(service).isEmpty())
+        return answers(lookups, discovery.catalog().instances(service).isEmpty() && registriesWork())
                 .filter(listed -> listed.stream().noneMatch(CorrosionServiceInstance.class::isInstance))
                 .map(listed -> merger.merge(service, listed));
     }
@@ -78,15 +83,19 @@ final class MergedLookups {
 
     /** Prefers the spelling of the other registry, since the catalogue accepts any. */
     Mono<List<String>> services() {
-        return answers(services, true).map(listed -> {
-            Set<String> keys = listed.stream().map(ServiceName::normalize).collect(Collectors.toSet());
-            InstanceIndex catalog = discovery.catalog();
-            List<String> own = includeUnhealthy ? catalog.applicationNames() : catalog.serviceNames();
-            return Stream.concat(
-                            own.stream().filter(name -> !keys.contains(ServiceName.normalize(name))), listed.stream())
-                    .distinct()
-                    .toList();
-        });
+        return answers(services, registriesWork())
+                .onErrorResume(e -> answers(services, false))
+                .map(listed -> {
+                    Set<String> keys =
+                            listed.stream().map(ServiceName::normalize).collect(Collectors.toSet());
+                    InstanceIndex catalog = discovery.catalog();
+                    List<String> own = includeUnhealthy ? catalog.applicationNames() : catalog.serviceNames();
+                    return Stream.concat(
+                                    own.stream().filter(name -> !keys.contains(ServiceName.normalize(name))),
+                                    listed.stream())
+                            .distinct()
+                            .toList();
+                });
     }
 
     private static <T> Mono<List<T>> answers(List<RegistryLookup<T>> lookups, boolean required) {

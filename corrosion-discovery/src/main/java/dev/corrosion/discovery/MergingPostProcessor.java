@@ -1,11 +1,13 @@
 package dev.corrosion.discovery;
 
 import dev.corrosion.Internal;
+import dev.corrosion.spring.internal.SpringBean;
 import java.lang.reflect.Field;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
 import org.springframework.cloud.client.discovery.ReactiveDiscoveryClient;
 import org.springframework.cloud.client.discovery.composite.CompositeDiscoveryClient;
@@ -23,6 +25,12 @@ public final class MergingPostProcessor implements BeanPostProcessor {
 
     private static final String ADMIN = "de.codecentric.boot.admin.server.cloud.discovery.InstanceDiscoveryListener";
 
+    private static final String MERGING = "lookups in two registries";
+    private static final SpringBean BLOCKING =
+            new SpringBean("compositeDiscoveryClient", CompositeDiscoveryClient.class.getName(), MERGING);
+    private static final SpringBean REACTIVE = new SpringBean(
+            "reactiveCompositeDiscoveryClient", ReactiveCompositeDiscoveryClient.class.getName(), MERGING);
+
     private final ApplicationContext context;
     private final @Nullable Class<?> admin;
 
@@ -34,22 +42,27 @@ public final class MergingPostProcessor implements BeanPostProcessor {
 
     @Override
     public Object postProcessBeforeInitialization(Object bean, String name) {
-        if (bean.getClass() == CompositeDiscoveryClient.class) {
+        var beans = (ConfigurableListableBeanFactory) context.getAutowireCapableBeanFactory();
+        if (BLOCKING.matches(beans, bean, name)) {
             return merged((CompositeDiscoveryClient) bean, false);
-        } else if (bean.getClass() == ReactiveCompositeDiscoveryClient.class) {
+        } else if (REACTIVE.matches(beans, bean, name)) {
             return merged((ReactiveCompositeDiscoveryClient) bean);
         } else if (admin != null && admin.isInstance(bean)) {
             // The listener has no setter, and an application may define it or a subclass itself.
-            ReflectionUtils.doWithFields(
-                    admin, field -> includeUnhealthy(bean, field), field -> field.getType() == DiscoveryClient.class);
+            Field client = ReflectionUtils.findField(admin, null, DiscoveryClient.class);
+            if (client == null) {
+                SpringBean.warn("failed instances in Spring Boot Admin", ADMIN + " has no DiscoveryClient");
+            } else {
+                includeUnhealthy(bean, client);
+            }
         }
         return bean;
     }
 
-    private void includeUnhealthy(Object listener, Field client) throws IllegalAccessException {
+    private void includeUnhealthy(Object listener, Field client) {
         ReflectionUtils.makeAccessible(client);
-        if (client.get(listener) instanceof CompositeDiscoveryClient standard) {
-            client.set(listener, merged(standard, true));
+        if (ReflectionUtils.getField(client, listener) instanceof CompositeDiscoveryClient standard) {
+            ReflectionUtils.setField(client, listener, merged(standard, true));
         }
     }
 

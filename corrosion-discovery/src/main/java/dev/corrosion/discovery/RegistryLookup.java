@@ -8,6 +8,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -30,6 +31,7 @@ final class RegistryLookup<T> {
     private final Runnable onLateChange;
     private final FailureLog failures = new FailureLog(log);
     private volatile @Nullable List<T> last;
+    private volatile boolean failing;
 
     /** Shared by all callers while a request is open, so that one which hangs takes one thread and delays calls once. */
     private @Nullable CompletableFuture<List<T>> pending;
@@ -40,7 +42,11 @@ final class RegistryLookup<T> {
      */
     RegistryLookup(String description, Mono<List<T>> source, Function<T, String> identity, Runnable onLateChange) {
         this.description = description;
-        this.source = source.doOnNext(answer -> last = answer);
+        this.source = source.doOnNext(answer -> {
+                    last = answer;
+                    failing = false;
+                })
+                .doOnError(e -> failing = true);
         this.identity = identity;
         this.onLateChange = onLateChange;
     }
@@ -50,6 +56,16 @@ final class RegistryLookup<T> {
         return required && last == null ? source : Mono.fromFuture(this::request, true);
     }
 
+    /** Returns whether the last request has failed or is late. */
+    boolean isFailing() {
+        return failing;
+    }
+
+    boolean hasListed(Predicate<T> wanted) {
+        List<T> answer = last;
+        return answer != null && answer.stream().anyMatch(wanted);
+    }
+
     private synchronized CompletableFuture<List<T>> request() {
         if (pending != null) {
             return pending;
@@ -57,7 +73,10 @@ final class RegistryLookup<T> {
         List<T> before = Objects.requireNonNullElse(last, List.of());
         CompletableFuture<List<T>> result = new CompletableFuture<>();
         pending = result;
-        Disposable timer = Mono.delay(PATIENCE).subscribe(tick -> result.complete(before));
+        Disposable timer = Mono.delay(PATIENCE).subscribe(tick -> {
+            failing = true;
+            result.complete(before);
+        });
         source.subscribeOn(THREADS)
                 .timeout(TIMEOUT)
                 .doOnNext(answer -> failures.succeeded("The lookup of {} works again", description))

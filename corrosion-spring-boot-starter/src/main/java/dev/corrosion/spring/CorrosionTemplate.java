@@ -17,6 +17,7 @@ import dev.corrosion.internal.NodeInternals;
 import dev.corrosion.internal.OpenTransaction;
 import dev.corrosion.internal.Pool;
 import dev.corrosion.internal.Threads;
+import dev.corrosion.spring.internal.SubscriberErrors;
 import dev.corrosion.spring.observation.CorrosionObservation;
 import dev.corrosion.spring.observation.StatementObservations;
 import dev.corrosion.sql.ParameterBinder;
@@ -145,6 +146,7 @@ public final class CorrosionTemplate implements AutoCloseable {
         return execute(statements)
                 .flatMapIterable(WriteResult::returned)
                 .flatMapIterable(rows -> rows)
+                .transform(SubscriberErrors::signalled)
                 .map(mapper::map);
     }
 
@@ -188,6 +190,7 @@ public final class CorrosionTemplate implements AutoCloseable {
                                 transaction ->
                                         QueryResults.fill(rows, corrosion, transaction, conversions.write(statement))),
                         () -> transactions.current() != null)
+                .transform(SubscriberErrors::signalled)
                 .map(mapper::map);
     }
 
@@ -368,7 +371,8 @@ public final class CorrosionTemplate implements AutoCloseable {
             return current != null
                     ? signallingErrors(call.apply(subscriber, current))
                     : signallingErrors(call.apply(subscriber, transactions.ofCreator(created, statements)))
-                            .subscribeOn(calls);
+                            .subscribeOn(calls)
+                            .transform(SubscriberErrors::signalled);
         });
     }
 
@@ -378,8 +382,7 @@ public final class CorrosionTemplate implements AutoCloseable {
             try {
                 return call.call();
             } catch (VirtualMachineError | LinkageError e) {
-                Errors.awaitRoom(e);
-                throw new CorrosionException("the call ended with " + e, e);
+                throw Errors.ofApplication(e);
             }
         });
     }

@@ -34,10 +34,10 @@ final class EventMapping<T> {
             for (int attempt = 1; ; attempt++) {
                 try {
                     return mapping.apply(value);
-                } catch (OutOfMemoryError e) {
-                    Errors.awaitRoom(e);
-                    if (attempt == ATTEMPTS) {
-                        throw new CorrosionException("the heap has no room to map the rows of a subscription", e);
+                } catch (VirtualMachineError | LinkageError e) {
+                    CorrosionException failure = Errors.ofApplication(e);
+                    if (attempt == ATTEMPTS || !(e instanceof OutOfMemoryError)) {
+                        throw failure;
                     }
                 }
             }

@@ -1,6 +1,7 @@
 package dev.corrosion.spring;
 
 import dev.corrosion.spring.internal.LiveStreamUse;
+import dev.corrosion.spring.internal.SubscriberErrors;
 import java.lang.ref.WeakReference;
 import org.jspecify.annotations.Nullable;
 import org.springframework.context.ApplicationListener;
@@ -17,7 +18,7 @@ import reactor.core.publisher.Sinks;
  * graceful shutdown until its timeout. If the web server belongs to a child context, streams are also completed when
  * that context is closed.
  *
- * <p>A pause of the context, as for a new actor ID, does not end them: they go on with the node that is opened after it.
+ * <p>A pause of the context or a reopening of the node does not end them: they go on with the node that is opened after it.
  *
  * <p>A context may be stopped and started again; streams that are subscribed to after the restart live until the next
  * stop.
@@ -41,7 +42,8 @@ public final class LiveStreams implements SmartLifecycle, ApplicationListener<Co
                     LiveStreamUse.report(context);
                     return context.put(LiveStreams.class, this);
                 })
-                .takeUntilOther(Mono.defer(this::nextStop));
+                .takeUntilOther(Mono.defer(this::nextStop))
+                .transform(SubscriberErrors::signalled);
     }
 
     private synchronized Mono<Void> nextStop() {

@@ -1,14 +1,14 @@
 package dev.corrosion.discovery.autoconfigure;
 
 import dev.corrosion.discovery.catalog.LiveCatalog;
+import dev.corrosion.spring.internal.NodeFollower;
 import java.util.function.BooleanSupplier;
-import org.springframework.context.SmartLifecycle;
 
 /**
  * Stops the catalogue with the node of a paused context, and reads it again before the restart goes on. The catalogue would
  * resume by itself, but in the background, so that the first lookups and health checks would find that of before the pause.
  */
-final class CatalogLifecycle implements SmartLifecycle {
+final class CatalogLifecycle implements NodeFollower {
 
     private final LiveCatalog catalog;
     private final BooleanSupplier nodeStops;

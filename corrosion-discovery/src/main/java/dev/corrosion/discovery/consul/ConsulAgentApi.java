@@ -7,6 +7,7 @@ import dev.corrosion.discovery.foreign.ForeignRegistry;
 import dev.corrosion.http.ApiException;
 import dev.corrosion.http.ApiExtension;
 import dev.corrosion.http.ApiResponse;
+import dev.corrosion.spring.internal.NodeFollower;
 import dev.corrosion.spring.internal.ServerLifecycle;
 import java.time.Clock;
 import java.util.List;
@@ -17,14 +18,13 @@ import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.springframework.context.SmartLifecycle;
 import reactor.core.publisher.Mono;
 
 /**
  * Implements the part of Consul's HTTP API by which processes register services and discover others, so that they can
  * keep using it without Consul. ACLs, sessions and the key-value store are not supported.
  */
-public final class ConsulAgentApi implements ApiExtension, SmartLifecycle {
+public final class ConsulAgentApi implements ApiExtension, NodeFollower {
 
     /** Consul's default datacenter. */
     public static final String DEFAULT_DATACENTER = "dc1";

@@ -9,6 +9,7 @@ import dev.corrosion.discovery.foreign.CheckStatus;
 import dev.corrosion.discovery.foreign.ForeignMirror;
 import dev.corrosion.discovery.foreign.ForeignService;
 import dev.corrosion.discovery.foreign.ServiceCheck;
+import dev.corrosion.spring.internal.NodeFollower;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -27,14 +28,13 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.springframework.context.SmartLifecycle;
 
 /**
  * Copies the services of a Consul agent and their checks into the catalogue, as instances of this node. So applications
  * that have migrated from Consul find those that have not. Polls the agent at an interval and writes only changes.
  * While the agent is unreachable, the last known state is kept.
  */
-public final class ConsulBridge implements SmartLifecycle {
+public final class ConsulBridge implements NodeFollower {
 
     /** Maximum size of a response in bytes. Responses of an agent are far smaller, but the URL may be wrong. */
     private static final int MAX_RESPONSE_BYTES = 16 << 20;

@@ -104,11 +104,11 @@ public final class ConsulPropertiesReader implements EnvironmentPostProcessor, O
         VALUES.forEach((consulName, name) -> binder.bind(CONSUL_PREFIX + consulName, String.class)
                 .ifBound(value -> properties.put(CORROSION_PREFIX + name, value(consulName, value))));
         LISTS.forEach((consulName, name) -> binder.bind(CONSUL_PREFIX + consulName, Bindable.listOf(String.class))
-                .ifBound(values -> properties.put(CORROSION_PREFIX + name, String.join(",", values))));
+                .ifBound(values -> putList(properties, CORROSION_PREFIX + name, values)));
         MAPS.forEach((consulName, name) -> binder.bind(
                         CONSUL_PREFIX + consulName, Bindable.mapOf(String.class, String.class))
                 .ifBound(map ->
-                        map.forEach((key, value) -> properties.put(CORROSION_PREFIX + name + "." + key, value))));
+                        map.forEach((key, value) -> properties.put(CORROSION_PREFIX + name + "[" + key + "]", value))));
         binder.bind(CONSUL_PREFIX + "query-passing", Boolean.class)
                 .ifBound(passing -> properties.put(CORROSION_PREFIX + "include-unhealthy", !passing));
         binder.bind(CONSUL_PREFIX + "heartbeat.use-actuator-health", Boolean.class)
@@ -121,6 +121,17 @@ public final class ConsulPropertiesReader implements EnvironmentPostProcessor, O
         environment.getPropertySources().addLast(new MapPropertySource(CONSUL_PREFIX + "* for Corrosion", properties));
         log.info("Using " + properties.size() + " " + CONSUL_PREFIX + "* properties as defaults for "
                 + properties.keySet());
+    }
+
+    /** An element may contain commas. */
+    private static void putList(Map<String, Object> properties, String name, List<String> values) {
+        if (values.stream().noneMatch(value -> value.contains(","))) {
+            properties.put(name, String.join(",", values));
+            return;
+        }
+        for (int i = 0; i < values.size(); i++) {
+            properties.put(name + "[" + i + "]", values.get(i));
+        }
     }
 
     /** Converts Go durations such as {@code 1m30s}, which Spring cannot parse. */

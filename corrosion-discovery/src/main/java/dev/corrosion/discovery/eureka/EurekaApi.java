@@ -12,6 +12,7 @@ import dev.corrosion.http.ApiExtension;
 import dev.corrosion.http.ApiResponse;
 import dev.corrosion.internal.Pool;
 import dev.corrosion.internal.Texts;
+import dev.corrosion.spring.internal.NodeFollower;
 import java.net.URI;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -25,12 +26,11 @@ import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.springframework.context.SmartLifecycle;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Scheduler;
 
 /** Serves Eureka's HTTP API below {@code /eureka/}, so that its clients need only another URL. */
-public final class EurekaApi implements ApiExtension, SmartLifecycle {
+public final class EurekaApi implements ApiExtension, NodeFollower {
 
     /** Time for which the answer to a change is held back, so that the next lookup at this node shows it. */
     private static final Duration PATIENCE = Duration.ofSeconds(1);

@@ -6,6 +6,7 @@ import dev.corrosion.discovery.CatalogTables;
 import dev.corrosion.discovery.catalog.SteadyClock;
 import dev.corrosion.internal.NodeInternals;
 import dev.corrosion.internal.Pool;
+import dev.corrosion.spring.internal.NodeFollower;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
@@ -14,7 +15,6 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
-import org.springframework.context.SmartLifecycle;
 import reactor.core.Disposable;
 import reactor.core.Disposables;
 import reactor.core.publisher.Mono;
@@ -30,7 +30,7 @@ import reactor.core.scheduler.Scheduler;
  *
  * <p>Thread-safe.
  */
-public final class ForeignRegistry implements SmartLifecycle {
+public final class ForeignRegistry implements NodeFollower {
 
     /** Maximum number of instances registered with one node. */
     public static final int MAX_SERVICES = 1000;

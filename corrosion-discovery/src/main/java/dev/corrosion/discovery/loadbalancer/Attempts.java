@@ -13,6 +13,7 @@ import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.client.loadbalancer.LoadBalancerUriTools;
 import org.springframework.cloud.client.loadbalancer.Request;
 import org.springframework.cloud.client.loadbalancer.RequestDataContext;
+import org.springframework.core.retry.RetryTemplate;
 import org.springframework.http.HttpHeaders;
 import org.springframework.http.HttpMethod;
 import reactor.core.publisher.Mono;
@@ -35,8 +36,8 @@ final class Attempts {
      */
     static final ThreadLocal<@Nullable Attempts> OF_NEXT_REQUEST = new ThreadLocal<>();
 
-    private static final List<String> RETRY_LIBRARIES =
-            List.of("org.springframework.retry.", "org.springframework.core.retry.", "io.github.resilience4j.retry.");
+    private static final List<String> RETRY_LIBRARIES = List.of(
+            "org.springframework.retry.", RetryTemplate.class.getPackageName() + ".", "io.github.resilience4j.retry.");
 
     interface BlockingAttempt<T> {
         T run(boolean second) throws IOException;

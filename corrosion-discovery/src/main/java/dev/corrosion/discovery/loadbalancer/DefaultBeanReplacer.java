@@ -1,12 +1,12 @@
 package dev.corrosion.discovery.loadbalancer;
 
-import java.lang.reflect.Method;
+import dev.corrosion.spring.internal.SpringBean;
 import java.util.Map;
 import java.util.function.BiFunction;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
-import org.springframework.beans.factory.support.RootBeanDefinition;
+import org.springframework.cloud.loadbalancer.core.ReactorServiceInstanceLoadBalancer;
 import org.springframework.cloud.loadbalancer.support.LoadBalancerClientFactory;
 import org.springframework.context.annotation.Bean;
 import org.springframework.core.env.Environment;
@@ -14,28 +14,43 @@ import org.springframework.core.env.Environment;
 /**
  * Replaces Spring Cloud's round robin, and the beans through which clients call it. Beans that the application defines
  * stay. Conditional beans could not ensure that, since the configurations of a load balancer's context have no order.
- * Types are compared by name, because most are optional.
  */
 public final class DefaultBeanReplacer implements BeanPostProcessor {
 
     private static final String SPRING_CLOUD = "org.springframework.cloud.";
 
-    /** Replacements by the class of the bean. They are lambdas, so that no optional class is loaded before its use. */
-    static final Map<String, BiFunction<ConfigurableListableBeanFactory, Object, Object>> REPLACEMENTS = Map.of(
-            SPRING_CLOUD + "loadbalancer.core.RoundRobinLoadBalancer",
-            (beans, bean) -> balancer(beans),
-            SPRING_CLOUD + "loadbalancer.blocking.client.BlockingLoadBalancerClient",
-            (beans, bean) -> new RestClientAttempts(beans),
-            SPRING_CLOUD + "client.loadbalancer.reactive.ReactorLoadBalancerExchangeFilterFunction",
-            (beans, bean) -> WebClientAttempts.create(beans),
-            SPRING_CLOUD + "client.loadbalancer.reactive.RetryableLoadBalancerExchangeFilterFunction",
-            (beans, bean) -> WebClientAttempts.createRetryable(beans),
-            SPRING_CLOUD + "gateway.filter.ReactiveLoadBalancerClientFilter",
-            (beans, bean) -> new GatewayAttempts(beans),
-            SPRING_CLOUD + "gateway.server.mvc.handler.ProxyExchangeHandlerFunction",
-            (beans, bean) -> new GatewayMvcAttempts(beans),
-            "org.springframework.web.reactive.socket.client.ReactorNettyWebSocketClient",
-            (beans, bean) -> new WebSocketAttempts(bean));
+    /** The replacements are lambdas, so that no optional class is loaded before its use. */
+    static final Map<SpringBean, BiFunction<ConfigurableListableBeanFactory, Object, Object>> REPLACEMENTS = Map.of(
+            client(
+                            "RestClient",
+                            "blockingLoadBalancerClient",
+                            "cloud.loadbalancer.blocking.client.BlockingLoadBalancerClient"),
+                    (beans, bean) -> new RestClientAttempts(beans),
+            client(
+                            "WebClient",
+                            "loadBalancerExchangeFilterFunction",
+                            "cloud.client.loadbalancer.reactive.ReactorLoadBalancerExchangeFilterFunction"),
+                    (beans, bean) -> WebClientAttempts.create(beans),
+            client(
+                            "WebClient",
+                            "retryableLoadBalancerExchangeFilterFunction",
+                            "cloud.client.loadbalancer.reactive.RetryableLoadBalancerExchangeFilterFunction"),
+                    (beans, bean) -> WebClientAttempts.createRetryable(beans),
+            client(
+                            "Gateway",
+                            "gatewayLoadBalancerClientFilter",
+                            "cloud.gateway.filter.ReactiveLoadBalancerClientFilter"),
+                    (beans, bean) -> new GatewayAttempts(beans),
+            client(
+                            "Gateway",
+                            "proxyExchangeHandlerFunction",
+                            "cloud.gateway.server.mvc.handler.ProxyExchangeHandlerFunction"),
+                    (beans, bean) -> new GatewayMvcAttempts(beans),
+            client(
+                            "WebSockets",
+                            "reactorNettyWebSocketClient",
+                            "web.reactive.socket.client.ReactorNettyWebSocketClient"),
+                    (beans, bean) -> new WebSocketAttempts(bean));
 
     private final ConfigurableListableBeanFactory beans;
 
@@ -45,17 +60,22 @@ public final class DefaultBeanReplacer implements BeanPostProcessor {
 
     @Override
     public Object postProcessBeforeInitialization(Object bean, String name) {
-        var replacement = REPLACEMENTS.get(bean.getClass().getName());
-        return replacement != null && isDefinedIn(SPRING_CLOUD, beans, name) ? replacement.apply(beans, bean) : bean;
+        if (!SpringBean.isDefinedIn(SPRING_CLOUD, beans, name)) {
+            return bean;
+        }
+        if (bean instanceof ReactorServiceInstanceLoadBalancer) {
+            return balancer(beans);
+        }
+        for (var replacement : REPLACEMENTS.entrySet()) {
+            if (replacement.getKey().matches(beans, bean, name)) {
+                return replacement.getValue().apply(beans, bean);
+            }
+        }
+        return bean;
     }
 
-    /** Returns whether the name of the class that defines a bean has this prefix. */
-    static boolean isDefinedIn(String prefix, ConfigurableListableBeanFactory beans, String name) {
-        Method method = beans.containsBeanDefinition(name)
-                        && beans.getMergedBeanDefinition(name) instanceof RootBeanDefinition definition
-                ? definition.getResolvedFactoryMethod()
-                : null;
-        return method != null && method.getDeclaringClass().getName().startsWith(prefix);
+    private static SpringBean client(String client, String name, String type) {
+        return new SpringBean(name, "org.springframework." + type, "second attempts and ejection with " + client);
     }
 
     private static Object balancer(BeanFactory beans) {

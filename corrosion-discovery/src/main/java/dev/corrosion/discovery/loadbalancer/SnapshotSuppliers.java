@@ -1,6 +1,7 @@
 package dev.corrosion.discovery.loadbalancer;
 
 import dev.corrosion.discovery.CorrosionDiscovery;
+import dev.corrosion.spring.internal.SpringBean;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -103,7 +104,7 @@ public final class SnapshotSuppliers {
                     // Spring Cloud also wraps the suppliers of the application in one that is aware of retries.
                     return bean instanceof ServiceInstanceListSupplier supplier
                                     && !(bean instanceof RetryAwareServiceInstanceListSupplier)
-                                    && DefaultBeanReplacer.isDefinedIn(STANDARD, context.getBeanFactory(), name)
+                                    && SpringBean.isDefinedIn(STANDARD, context.getBeanFactory(), name)
                             ? context.getBean(SnapshotSuppliers.class).replace(supplier, context)
                             : bean;
                 }

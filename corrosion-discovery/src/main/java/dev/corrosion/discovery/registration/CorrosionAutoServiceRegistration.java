@@ -10,6 +10,7 @@ import dev.corrosion.internal.FailureLog;
 import dev.corrosion.internal.Pool;
 import dev.corrosion.spring.autoconfigure.NodeReadiness;
 import dev.corrosion.spring.autoconfigure.TestIsolation;
+import dev.corrosion.spring.internal.NodeFollower;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -25,6 +26,7 @@ import org.springframework.cloud.client.discovery.event.InstancePreRegisteredEve
 import org.springframework.cloud.client.discovery.event.InstanceRegisteredEvent;
 import org.springframework.cloud.client.serviceregistry.AutoServiceRegistration;
 import org.springframework.context.ApplicationContext;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.context.event.EventListener;
 import org.springframework.util.ClassUtils;
@@ -35,13 +37,13 @@ import reactor.core.publisher.Mono;
  * before the web server drains: callers must stop using the instance while the server still serves requests in
  * progress.
  *
- * <p>The application is registered while the context is running and accepts traffic. Either may change repeatedly (a
- * context can be paused, an application can refuse traffic temporarily), and the registration follows.
+ * <p>A paused context is deregistered. An application that refuses traffic for a while is {@code OUT_OF_SERVICE}, so that monitoring
+ * still finds it.
  *
  * <p>In a context hierarchy, a parent without a web server and each child with one may have such a bean. The parent's
  * registration is withdrawn when a child registers.
  */
-public final class CorrosionAutoServiceRegistration implements AutoServiceRegistration, SmartLifecycle {
+public final class CorrosionAutoServiceRegistration implements AutoServiceRegistration, SmartLifecycle, NodeFollower {
 
     private static final Logger log = LoggerFactory.getLogger(CorrosionAutoServiceRegistration.class);
 
@@ -64,7 +66,7 @@ public final class CorrosionAutoServiceRegistration implements AutoServiceRegist
     private final RegistrationRules rules;
     private final @Nullable HealthMonitor health;
     private boolean running;
-    private boolean acceptsTraffic;
+    private volatile boolean acceptsTraffic;
 
     /** Whether a child context with a web server has registered instead. */
     private boolean replaced;
@@ -101,8 +103,10 @@ public final class CorrosionAutoServiceRegistration implements AutoServiceRegist
         this.management = management;
         this.callbacks = callbacks;
         this.rules = rules;
-        this.health =
-                health == null ? null : health.monitor(report -> registry.health(registration, published(report)));
+        this.health = health == null
+                ? null
+                : health.monitor(report -> registry.health(
+                        registration, acceptsTraffic ? published(report) : WantedInstance.REFUSES_TRAFFIC));
     }
 
     /** Follows the readiness of this application, ignoring events of child contexts. */
@@ -122,8 +126,13 @@ public final class CorrosionAutoServiceRegistration implements AutoServiceRegist
     }
 
     private synchronized void readiness(ReadinessState state) {
+        boolean accepted = acceptsTraffic;
         acceptsTraffic = state == ReadinessState.ACCEPTING_TRAFFIC && !isReadinessWithheld();
-        update();
+        if (!complete || (context instanceof ConfigurableApplicationContext own && own.isClosed())) {
+            update();
+        } else if (accepted != acceptsTraffic) {
+            registry.health(registration, acceptsTraffic ? startHealthChecks() : WantedInstance.REFUSES_TRAFFIC);
+        }
     }
 
     private boolean isReadinessWithheld() {

@@ -1,10 +1,10 @@
 package dev.corrosion.discovery.registration;
 
 import dev.corrosion.Internal;
+import dev.corrosion.spring.internal.NodeFollower;
 import java.time.Duration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.springframework.context.SmartLifecycle;
 import reactor.core.publisher.Mono;
 
 /**
@@ -13,7 +13,7 @@ import reactor.core.publisher.Mono;
  * its own registrations.
  */
 @Internal
-public final class HandMadeRegistrations implements SmartLifecycle {
+public final class HandMadeRegistrations implements NodeFollower {
 
     private static final Logger log = LoggerFactory.getLogger(HandMadeRegistrations.class);
 

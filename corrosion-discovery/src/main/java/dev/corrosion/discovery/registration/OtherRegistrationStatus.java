@@ -123,7 +123,9 @@ public final class OtherRegistrationStatus {
         wasListed |= listed;
         boolean changed = out
                 ? listed && (!requested.equals(OUT) || other.hasStatus(UP))
-                : wasListed && !listed && other.hasStatus(OUT);
+                : wasListed
+                        && !listed
+                        && (other.hasStatus(OUT) || ConsulNodeMaintenance.covers(other.registration(), beans));
         if (changed) {
             follow(before);
         }

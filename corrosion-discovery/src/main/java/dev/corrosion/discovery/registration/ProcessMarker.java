@@ -26,6 +26,8 @@ public final class ProcessMarker implements BeanPostProcessor, CorrosionRegistra
     /** Consul allows no dot in a key. */
     private static final String KEY = "corrosion-process";
 
+    private static final String OTHER_HOST = "corrosion-other-host";
+
     /** Eureka copies the metadata of this bean at its first lookup, which may precede the creation of its registration. */
     private static final String EUREKA_SETTINGS = "org.springframework.cloud.netflix.eureka.EurekaInstanceConfigBean";
 
@@ -45,11 +47,25 @@ public final class ProcessMarker implements BeanPostProcessor, CorrosionRegistra
         return metadata == null ? "" : Objects.requireNonNullElse(metadata.get(KEY), "");
     }
 
+    /** Returns the host by which the other registry knows an instance of the catalogue, and also its killed predecessors. */
+    public static String otherHost(ServiceInstance row) {
+        return Objects.requireNonNull(row.getMetadata()).getOrDefault(OTHER_HOST, row.getHost());
+    }
+
     @Override
     public void customize(RegistrationBuilder registration) {
-        if (beans.getBeanNamesForType(Registration.class).length
-                > beans.getBeanNamesForType(CorrosionRegistration.class).length) {
-            registration.metadata(KEY, process.get());
+        for (String name : beans.getBeanNamesForType(Registration.class)) {
+            if (!beans.isTypeMatch(name, CorrosionRegistration.class)) {
+                registration.metadata(KEY, process.get());
+                try {
+                    registration.metadata(
+                            OTHER_HOST,
+                            Objects.requireNonNull(
+                                    beans.getBean(name, Registration.class).getHost()));
+                } catch (RuntimeException e) {
+                    log.debug("The bean {} has no host yet, so callers do not recognize earlier runs by it", name, e);
+                }
+            }
         }
     }
 

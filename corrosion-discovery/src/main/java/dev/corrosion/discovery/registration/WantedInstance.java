@@ -15,9 +15,12 @@ record WantedInstance(
         HealthReport health,
         @Nullable ServiceStatus override) {
 
+    static final HealthReport REFUSES_TRAFFIC =
+            new HealthReport(ServiceStatus.OUT_OF_SERVICE, "the application refuses traffic");
+
     enum Phase {
         REGISTERED,
-        /** Deregistered while the application refuses traffic. The status that was set is kept. */
+        /** Deregistered, or not registered yet. The status that was set is kept. */
         WITHDRAWN,
         /** Withdrawn when the application stopped, and registered again if it is restarted. */
         SUSPENDED
@@ -41,6 +44,9 @@ record WantedInstance(
 
     /** Returns the status that callers should see. */
     HealthReport report() {
+        if (health.equals(REFUSES_TRAFFIC)) {
+            return health;
+        }
         if (override == null && registration.getInitialStatus() != ServiceStatus.UP) {
             return new HealthReport(registration.getInitialStatus(), "initial status");
         }

@@ -150,10 +150,11 @@ class GracefulStopTests {
         FailingDisk.repair(node);
         await().until(() -> node.query(statuses).get(0).values().contains("OUT_OF_SERVICE"));
 
+        registry.setStatus(registration, "UP");
         FailingDisk.fail(node);
         AvailabilityChangeEvent.publish(server, ReadinessState.REFUSING_TRAFFIC);
         FailingDisk.repair(node);
-        await().until(() -> node.query(statuses).isEmpty());
+        await().until(() -> node.query(statuses).get(0).values().contains("OUT_OF_SERVICE"));
     }
 
     @Test

@@ -30,10 +30,12 @@ import org.springframework.boot.WebApplicationType;
 import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
 import org.springframework.cloud.client.discovery.ReactiveDiscoveryClient;
+import org.springframework.cloud.client.discovery.event.HeartbeatEvent;
 import org.springframework.cloud.client.loadbalancer.LoadBalancerClient;
 import org.springframework.cloud.loadbalancer.core.ServiceInstanceListSupplier;
 import org.springframework.cloud.loadbalancer.support.LoadBalancerClientFactory;
 import org.springframework.context.ConfigurableApplicationContext;
+import reactor.core.publisher.Flux;
 
 /** A caller that also has the clients of another registry. In each test, port 1 is only there, and port 2 is in both. */
 @NullUnmarked
@@ -260,6 +262,57 @@ class MergedLookupTests {
         assertThat(IntStream.range(0, 30).map(call -> balancer.choose(service).getPort()))
                 .containsOnly(1, 2, 3);
         assertThat(other.lookups).hasValueLessThan(5);
+    }
+
+    /** As the discovery locator of a gateway does. */
+    @ParameterizedTest
+    @Tag("medium")
+    @ValueSource(booleans = {true, false})
+    void eachListedServiceCanBeLookedUpWhileTheOtherRegistryIsDown(boolean hasAnswered) {
+        try (var gateway = run("spring.application.name=gateway")) {
+            ListedInstances consul = gateway.getBean(ListedInstances.class);
+            consul.add("consul", "localhost", 8300, Map.of());
+            ReactiveDiscoveryClient client = gateway.getBean(ReactiveDiscoveryClient.class);
+            Flux<Integer> ports =
+                    client.getServices().flatMap(client::getInstances).map(ServiceInstance::getPort);
+            if (hasAnswered) {
+                assertThat(ports.toIterable()).contains(8300);
+            }
+
+            consul.available = CompletableFuture.failedFuture(new IllegalStateException("refused"));
+            add(node, 77);
+
+            assertThat(ports.toIterable())
+                    .contains(77)
+                    .filteredOn(port -> port == 8300)
+                    .hasSize(hasAnswered ? 1 : 0);
+        }
+    }
+
+    @Test
+    void killedProcessIsLeftOutOnceItsSuccessorHasItsPort() {
+        other.add(service, "localhost", 2, Map.of(MARKER, "killed"));
+        set(2, "metadata = json_set(metadata, '$.corrosion-other-host', 'localhost')");
+        assertPorts(1, 2);
+
+        other.instances.remove(1);
+        set(2, "status = 'OUT_OF_SERVICE'");
+        assertPorts(1);
+    }
+
+    @Test
+    void heartbeatsGoOnAfterAnErrorOfAListener() {
+        AtomicInteger heartbeats = new AtomicInteger();
+        context.addApplicationListener(event -> {
+            if (event instanceof HeartbeatEvent && heartbeats.incrementAndGet() == 1) {
+                throw new ExceptionInInitializerError("simulated");
+            }
+        });
+        add(node, 3);
+        await().until(() -> heartbeats.get() > 0);
+        add(node, 4);
+
+        await().until(() -> heartbeats.get() > 1);
     }
 
     @Test

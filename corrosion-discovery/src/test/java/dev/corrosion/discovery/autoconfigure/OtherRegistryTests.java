@@ -9,6 +9,7 @@ import dev.corrosion.discovery.registration.CorrosionServiceRegistry;
 import java.sql.SQLException;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.awaitility.core.ConditionFactory;
 import org.jspecify.annotations.NullUnmarked;
@@ -74,6 +75,7 @@ class OtherRegistryTests {
     void bothRegistrationsNameTheSameProcess() {
         var context = applications.run(WebApplicationType.NONE, OtherRegistryConfiguration.class);
 
+        assertThat(applications.services("metadata ->> 'corrosion-other-host'")).containsExactly("localhost");
         assertThat(applications.services("metadata ->> 'corrosion-process'"))
                 .containsExactly(
                         context.getBean(OtherRegistration.class).getMetadata().get("corrosion-process"));
@@ -140,6 +142,46 @@ class OtherRegistryTests {
 
         listed.instances.add(own);
         withHeartbeats.until(() -> applications.services("status").contains("UP"));
+    }
+
+    /** Has the shape of Spring Cloud Consul's client and its answers. */
+    public record Consul(Map<String, String> meta, List<Check> checks) {
+        public record Check(String checkId) {}
+
+        public record Answer(List<Consul> body) {}
+
+        public Consul service() {
+            return this;
+        }
+
+        public Answer getHealthServices(String name, boolean passing, String token, List<String> tags, Object options) {
+            assertThat(options).isNotNull();
+            return new Answer(List.of(this));
+        }
+    }
+
+    @Test
+    @Tag("medium")
+    void followsTheMaintenanceOfAConsulNodeButNoFailedCheck() {
+        var context = applications.run(
+                WebApplicationType.NONE, OtherRegistryConfiguration.class, "corrosion.discovery.health.interval=100ms");
+        OtherRegistration own = context.getBean(OtherRegistration.class);
+        Consul consul =
+                new Consul(own.getMetadata(), new CopyOnWriteArrayList<>(List.of(new Consul.Check("serfHealth"))));
+        context.getBeanFactory().registerSingleton("coreConsulClient", consul);
+        ListedInstances listed = context.getBean(ListedInstances.class);
+        ConditionFactory withHeartbeats =
+                await().conditionEvaluationListener(condition -> context.publishEvent(new HeartbeatEvent(listed, 1)));
+        listed.instances.add(own);
+        withHeartbeats.until(() -> listed.lookups.get() > 1);
+
+        listed.instances.clear();
+        listed.lookups.set(0);
+        withHeartbeats.until(() -> listed.lookups.get() > 1);
+        assertThat(applications.services("status")).containsExactly("UP");
+
+        consul.checks().add(new Consul.Check("_node_maintenance"));
+        withHeartbeats.until(() -> applications.services("status").contains("OUT_OF_SERVICE"));
     }
 
     @Configuration(proxyBeanMethods = false)

@@ -173,7 +173,7 @@ class RegistrationAutoConfigurationTests {
 
         endpoint.setStatus("OUT_OF_SERVICE");
         AvailabilityChangeEvent.publish(context, ReadinessState.REFUSING_TRAFFIC);
-        assertThat(applications.services("status")).isEmpty();
+        assertThat(applications.services("status_detail")).containsExactly("the application refuses traffic");
         AvailabilityChangeEvent.publish(context, ReadinessState.ACCEPTING_TRAFFIC);
         assertThat(applications.services("status")).containsExactly("OUT_OF_SERVICE");
         assertThat(endpoint.getStatus().getBody())

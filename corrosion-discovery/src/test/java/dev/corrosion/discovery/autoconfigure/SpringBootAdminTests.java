@@ -16,11 +16,15 @@ import dev.corrosion.discovery.FakeCluster;
 import dev.corrosion.discovery.ServiceRows;
 import java.net.URI;
 import java.sql.SQLException;
+import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.WebApplicationType;
+import org.springframework.boot.availability.AvailabilityChangeEvent;
+import org.springframework.boot.availability.ReadinessState;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
 import org.springframework.cloud.client.loadbalancer.LoadBalancerClient;
 import org.springframework.context.annotation.Bean;
+import org.springframework.test.util.ReflectionTestUtils;
 import reactor.core.publisher.Flux;
 
 /** Spring Boot Admin can only report the failure of an instance that its discovery still finds. */
@@ -54,6 +58,24 @@ class SpringBootAdminTests {
 
             cluster.write(Statement.of("DELETE FROM services WHERE port > 1"));
             await().untilAsserted(() -> assertThat(monitored.toIterable()).containsExactly(1));
+        }
+    }
+
+    @Test
+    void instanceThatRefusesTrafficStaysInTheCatalogue() throws SQLException {
+        try (TestApplications applications = new TestApplications()) {
+            var context =
+                    applications.run(WebApplicationType.NONE, Admin.class, "corrosion.discovery.hostname=127.0.0.1");
+            DiscoveryClient callers = context.getBean(DiscoveryClient.class);
+            var ofAdmin = (DiscoveryClient) Objects.requireNonNull(
+                    ReflectionTestUtils.getField(context.getBean(InstanceDiscoveryListener.class), "discoveryClient"));
+
+            AvailabilityChangeEvent.publish(context, ReadinessState.REFUSING_TRAFFIC);
+            await().until(() -> callers.getInstances("orders").isEmpty());
+            assertThat(ofAdmin.getInstances("orders")).hasSize(1);
+
+            AvailabilityChangeEvent.publish(context, ReadinessState.ACCEPTING_TRAFFIC);
+            await().until(() -> callers.getInstances("orders").size() == 1);
         }
     }
 

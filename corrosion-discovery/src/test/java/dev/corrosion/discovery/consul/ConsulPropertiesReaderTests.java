@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.boot.SpringApplication;
+import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.mock.env.MockEnvironment;
 
@@ -37,10 +38,10 @@ class ConsulPropertiesReaderTests {
         postProcess();
         assertThat(corrosion("prefer-ip-address")).isEqualTo("true");
         assertThat(corrosion("tags")).isEqualTo("blue,green");
-        assertThat(corrosion("metadata.team")).isEqualTo("shop");
+        assertThat(corrosion("metadata[team]")).isEqualTo("shop");
         assertThat(corrosion("zone")).isEqualTo("z1");
         assertThat(corrosion("include-unhealthy")).isEqualTo("false");
-        assertThat(corrosion("query-tags.stock")).isEqualTo("v2");
+        assertThat(corrosion("query-tags[stock]")).isEqualTo("v2");
         assertThat(corrosion("reap-after")).isEqualTo("3m");
         assertThat(corrosion("service-name")).isEqualTo("from-corrosion");
         assertThat(corrosion("port")).isNull();
@@ -62,6 +63,24 @@ class ConsulPropertiesReaderTests {
                             .get())
                     .isEqualTo(Duration.ofMillis(Math.round(seconds * 1000)));
         }
+    }
+
+    @Test
+    void keepsCommasInTagsAndSignsInKeys() {
+        environment
+                .withProperty(CORROSION + "consul.properties", "true")
+                .withProperty(CONSUL + "tags[0]", "blue")
+                .withProperty(CONSUL + "tags[1]", "middlewares=compress,login")
+                .withProperty(CONSUL + "metadata[team/name]", "shop");
+
+        postProcess();
+
+        Binder binder = Binder.get(environment);
+        assertThat(binder.bind(CORROSION + "tags", String[].class).get())
+                .containsExactly("blue", "middlewares=compress,login");
+        assertThat(binder.bind(CORROSION + "metadata", Bindable.mapOf(String.class, String.class))
+                        .get())
+                .containsOnlyKeys("team/name");
     }
 
     @Test

@@ -7,11 +7,11 @@ import org.springframework.util.ClassUtils;
 
 class DefaultBeanReplacerTests {
 
-    /** If Spring renamed one of these classes, its client would silently lose the retries and the statistics. */
+    /** If Spring renamed one of these classes, its client would lose the retries and the statistics. */
     @Test
     void springHasEachClassThatIsReplaced() {
         assertThat(DefaultBeanReplacer.REPLACEMENTS.keySet())
                 .isNotEmpty()
-                .allMatch(name -> ClassUtils.isPresent(name, null));
+                .allMatch(bean -> ClassUtils.isPresent(bean.type(), null));
     }
 }

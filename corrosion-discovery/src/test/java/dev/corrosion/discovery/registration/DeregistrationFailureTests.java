@@ -58,6 +58,7 @@ class DeregistrationFailureTests {
         publishReadiness(registration, ReadinessState.ACCEPTING_TRAFFIC);
 
         when(corrosion.write(any(Statement[].class))).thenThrow(new WriteException("refused", -1, null));
+        context.close();
         publishReadiness(registration, ReadinessState.REFUSING_TRAFFIC);
         registration.stop();
         registry.close();

@@ -24,7 +24,6 @@ import org.springframework.boot.autoconfigure.condition.NoneNestedConditions;
 import org.springframework.boot.autoconfigure.ssl.SslAutoConfiguration;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.ssl.SslBundles;
-import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Conditional;
 import org.springframework.core.env.Environment;
@@ -54,12 +53,6 @@ public final class CorrosionAgentClientAutoConfiguration {
         static final class HasLocalNode {}
     }
 
-    @Bean
-    @ConditionalOnMissingBean(Corrosion.class)
-    ContextRestarter corrosionContextRestarter(ConfigurableApplicationContext context) {
-        return new ContextRestarter(context);
-    }
-
     @Bean(destroyMethod = "close")
     @ConditionalOnMissingBean(Corrosion.class)
     CorrosionClient corrosion(
@@ -67,7 +60,6 @@ public final class CorrosionAgentClientAutoConfiguration {
             CorrosionProperties properties,
             Environment environment,
             ResourcePatternResolver resources,
-            ContextRestarter restarter,
             ObjectProvider<SslBundles> bundles) {
         PropertyNames.warnOfUnknown(environment);
         if (!new SchemaFiles(resources).read(properties.schema().locations()).isEmpty()) {
@@ -75,7 +67,7 @@ public final class CorrosionAgentClientAutoConfiguration {
                     "Ignoring the schema files {}: tables are declared by the agent. Copy the files to its schema directory",
                     properties.schema().locations());
         }
-        return restarter.watch(connect(agent, environment, bundles, UnaryOperator.identity()));
+        return connect(agent, environment, bundles, UnaryOperator.identity());
     }
 
     private static CorrosionClient connect(

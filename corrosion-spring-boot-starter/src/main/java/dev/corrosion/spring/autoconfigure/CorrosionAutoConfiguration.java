@@ -186,9 +186,9 @@ public final class CorrosionAutoConfiguration {
     }
 
     @Bean
-    @ConditionalOnMissingBean(Corrosion.class)
-    ContextRestarter corrosionContextRestarter(ConfigurableApplicationContext context) {
-        return new ContextRestarter(context);
+    NodeSupervisor corrosionNodeSupervisor(
+            Corrosion corrosion, ObjectProvider<CorrosionDatabases> databases, ConfigurableApplicationContext context) {
+        return new NodeSupervisor(context, Databases.global(corrosion, databases));
     }
 
     @Bean(destroyMethod = "close")
@@ -198,7 +198,6 @@ public final class CorrosionAutoConfiguration {
             CorrosionProperties properties,
             DatabaseProperties database,
             CorrosionOpener opener,
-            ContextRestarter renewer,
             ConfigurableApplicationContext context) {
         TestIsolation.of(context.getEnvironment()).ifPresent(test -> test.opens(options.database()));
         DatabaseLayout layout = database.layout(properties.schema().locations(), context);
@@ -207,8 +206,7 @@ public final class CorrosionAutoConfiguration {
         boolean dryRun = properties.schema().dryRun();
         NodeOpener node = new NodeOpener(
                 dryRun && own != null ? layout.named(options, own).build() : global, dryRun, opener);
-        return renewer.watch(
-                new RestartableCorrosion(node::open, context::isClosed, HandOverTime.of(context.getEnvironment())));
+        return new RestartableCorrosion(node::open, context::isClosed, HandOverTime.of(context.getEnvironment()));
     }
 
     @Bean(destroyMethod = "close")

@@ -27,7 +27,6 @@ final class EndOfRefresh implements ApplicationContextInitializer<ConfigurableAp
     }
 
     private static void closeNodes(ConfigurableApplicationContext context) {
-        context.getBeansOfType(NamedDatabases.class).values().forEach(NamedDatabases::stop);
         context.getBeansOfType(RestartableCorrosion.class).values().forEach(RestartableCorrosion::stop);
         TrainingRun.deleteFiles();
     }

@@ -22,17 +22,15 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.ssl.SslBundles;
 import org.springframework.context.ConfigurableApplicationContext;
-import org.springframework.context.SmartLifecycle;
 
-/** Owns the nodes of the named databases, or the client of one. They start after the global node, and stop before it. */
-final class NamedDatabases implements SmartLifecycle, AutoCloseable {
+/** Opens the nodes of the named databases, or holds the client of one. */
+final class NamedDatabases implements AutoCloseable {
 
     private static final Logger log = LoggerFactory.getLogger(NamedDatabases.class);
 
@@ -89,7 +87,7 @@ final class NamedDatabases implements SmartLifecycle, AutoCloseable {
                     databases.nodes.put(name, node);
                     return start(name, node, name.equals(named.own()), opener);
                 };
-                databases.add(name, context.getBean(ContextRestarter.class).watch(global.openAnother(open)));
+                databases.add(name, global.openAnother(open));
             }
             return databases;
         } catch (RuntimeException e) {
@@ -165,32 +163,6 @@ final class NamedDatabases implements SmartLifecycle, AutoCloseable {
                     return plan;
                 }));
         return reloaders;
-    }
-
-    private Stream<RestartableCorrosion> restartable() {
-        return opened.values().stream()
-                .filter(RestartableCorrosion.class::isInstance)
-                .map(RestartableCorrosion.class::cast);
-    }
-
-    @Override
-    public void start() {
-        restartable().forEach(RestartableCorrosion::start);
-    }
-
-    @Override
-    public void stop() {
-        restartable().forEach(RestartableCorrosion::stop);
-    }
-
-    @Override
-    public boolean isRunning() {
-        return restartable().anyMatch(RestartableCorrosion::isRunning);
-    }
-
-    @Override
-    public int getPhase() {
-        return Integer.MIN_VALUE;
     }
 
     @Override

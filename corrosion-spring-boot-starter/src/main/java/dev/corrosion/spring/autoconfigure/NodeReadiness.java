@@ -126,7 +126,7 @@ public final class NodeReadiness implements ApplicationRunner, Ordered {
             ownEvent = event;
             try {
                 context.publishEvent(event);
-            } catch (RuntimeException e) { // it would end the subscription, and with it all later changes
+            } catch (Throwable e) { // it would end the subscription, and with it all later changes
                 log.warn("A listener failed to handle a change of readiness", e);
             }
         }

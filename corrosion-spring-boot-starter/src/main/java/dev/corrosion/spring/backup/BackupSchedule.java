@@ -8,6 +8,7 @@ import dev.corrosion.internal.BackupStep;
 import dev.corrosion.internal.Errors;
 import dev.corrosion.internal.FileMode;
 import dev.corrosion.internal.Threads;
+import dev.corrosion.spring.internal.NodeFollower;
 import java.io.Closeable;
 import java.io.IOException;
 import java.time.Clock;
@@ -22,14 +23,13 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.springframework.context.SmartLifecycle;
 import org.springframework.scheduling.support.CronExpression;
 
 /**
  * Makes backups at fixed times and deletes old ones. A backup is due if the newest one is older than the last of these times,
  * so that one that was missed is made up for, and nodes that share the directory make one together.
  */
-public final class BackupSchedule implements SmartLifecycle {
+public final class BackupSchedule implements NodeFollower {
 
     private static final Logger log = LoggerFactory.getLogger(BackupSchedule.class);
 

@@ -1,12 +1,11 @@
 package dev.corrosion.spring.internal;
 
 import java.util.function.Supplier;
-import org.springframework.context.SmartLifecycle;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Sinks;
 
 /** Ends the endless responses of a handler before the web server of the application begins to wait for them. */
-public abstract class MountLifecycle implements SmartLifecycle {
+public abstract class MountLifecycle implements NodeFollower {
 
     private final Supplier<RuntimeException> failure;
     private volatile Sinks.Empty<byte[]> stopping = Sinks.empty();

@@ -1,10 +1,9 @@
 package dev.corrosion.spring.internal;
 
 import org.jspecify.annotations.Nullable;
-import org.springframework.context.SmartLifecycle;
 
 /** Starts a server with a port of its own, and stops it in the same phase as the web server of an application. */
-public abstract class ServerLifecycle implements SmartLifecycle {
+public abstract class ServerLifecycle implements NodeFollower {
 
     /**
      * Phase in which web servers begin their graceful shutdown, after this instance was deregistered from discovery:

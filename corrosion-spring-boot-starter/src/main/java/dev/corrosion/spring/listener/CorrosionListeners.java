@@ -14,13 +14,13 @@ import dev.corrosion.internal.BackOff;
 import dev.corrosion.internal.Pool;
 import dev.corrosion.internal.Threads;
 import dev.corrosion.spring.CorrosionTemplate;
+import dev.corrosion.spring.internal.NodeFollower;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.springframework.context.SmartLifecycle;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Scheduler;
 import reactor.core.scheduler.Schedulers;
@@ -31,7 +31,7 @@ import reactor.core.scheduler.Schedulers;
  * waits for running calls for up to {@code spring.lifecycle.timeout-per-shutdown-phase}.
  */
 @Internal
-public final class CorrosionListeners implements SmartLifecycle, AutoCloseable {
+public final class CorrosionListeners implements NodeFollower, AutoCloseable {
 
     /** Maximum number of threads. Additional listeners share them. */
     private static final int MAX_THREADS = Schedulers.DEFAULT_BOUNDED_ELASTIC_SIZE;

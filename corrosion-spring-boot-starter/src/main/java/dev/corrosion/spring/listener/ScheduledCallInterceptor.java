@@ -1,12 +1,16 @@
 package dev.corrosion.spring.listener;
 
+import dev.corrosion.spring.internal.SpringBean;
 import java.lang.reflect.Array;
 import java.util.Set;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.framework.Advised;
+import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.core.ReactiveAdapter;
+import org.springframework.scheduling.annotation.Scheduled;
+import org.springframework.scheduling.annotation.ScheduledAnnotationBeanPostProcessor;
 import org.springframework.scheduling.support.ScheduledMethodRunnable;
 import reactor.core.publisher.Mono;
 
@@ -29,6 +33,36 @@ final class ScheduledCallInterceptor implements MethodInterceptor {
             return adapter.fromPublisher(Mono.empty());
         }
         return result.isPrimitive() && result != void.class ? Array.get(Array.newInstance(result, 1), 0) : null;
+    }
+
+    /** Has Spring call a method of each kind, and warns if such a call passes. */
+    static void check() {
+        Probe probe = new Probe();
+        ProxyFactory proxies = new ProxyFactory(probe);
+        proxies.addAdvice(new ScheduledCallInterceptor());
+        ScheduledAnnotationBeanPostProcessor spring = new ScheduledAnnotationBeanPostProcessor();
+        spring.postProcessAfterInitialization(proxies.getProxy(Probe.class.getClassLoader()), "probe");
+        spring.getScheduledTasks().forEach(task -> task.getTask().getRunnable().run());
+        if (probe.called) {
+            SpringBean.warn(
+                    "@OncePerCluster, whose methods now run on each instance",
+                    "it calls scheduled methods in another way");
+        }
+    }
+
+    static class Probe {
+        private boolean called;
+
+        @Scheduled(fixedRate = 1)
+        public void plain() {
+            called = true;
+        }
+
+        @Scheduled(fixedRate = 1)
+        public Mono<Void> reactive() {
+            called = true;
+            return Mono.empty();
+        }
     }
 
     /** Looks at the caller of the proxy. */

@@ -41,6 +41,7 @@ public final class ScheduledCallPostProcessor
 
     /** Creates a post-processor for the beans of a factory. */
     public ScheduledCallPostProcessor(ConfigurableListableBeanFactory beans) {
+        ScheduledCallInterceptor.check();
         proxies.setBeanFactory(beans);
         jobs = new ScheduledJobPostProcessor(beans, registrar) {
             @Override

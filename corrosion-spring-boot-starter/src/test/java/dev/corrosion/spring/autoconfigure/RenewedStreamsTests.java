@@ -21,7 +21,6 @@ import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
@@ -32,11 +31,11 @@ import org.reactivestreams.Subscription;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ConfigurableApplicationContext;
-import org.springframework.context.event.ContextRestartedEvent;
+import org.springframework.test.util.ReflectionTestUtils;
 import reactor.core.publisher.BaseSubscriber;
 import reactor.core.publisher.Flux;
 
-/** Tests the streams of an application whose context is paused, as it is when its node takes a new actor ID. */
+/** Tests the streams of an application whose context is paused, or whose node takes a new actor ID. */
 class RenewedStreamsTests {
 
     private static final String SCHEMA = "CREATE TABLE t (id INTEGER NOT NULL PRIMARY KEY, v INTEGER NOT NULL);";
@@ -62,10 +61,12 @@ class RenewedStreamsTests {
 
     /** Does what a node does when it has found its copy, and waits for the next one. */
     private static void renew(ConfigurableApplicationContext context) {
-        AtomicBoolean restarted = new AtomicBoolean();
-        context.addApplicationListener(event -> restarted.compareAndSet(false, event instanceof ContextRestartedEvent));
-        context.getBean(ContextRestarter.class).requestRenewal();
-        await().untilTrue(restarted);
+        Corrosion node = context.getBean(Corrosion.class);
+        Object before = ReflectionTestUtils.getField(node, "node");
+        NodeSupervisor supervisor = context.getBean(NodeSupervisor.class);
+        ReflectionTestUtils.setField(node, "needsNewId", true);
+        await().until(() -> ReflectionTestUtils.getField(node, "node") != before
+                && supervisor.phase() == NodeSupervisor.Phase.OPEN);
     }
 
     @Test

@@ -6,6 +6,8 @@ import static org.awaitility.Awaitility.await;
 
 import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionException;
+import dev.corrosion.Statement;
+import dev.corrosion.internal.Errors;
 import dev.corrosion.internal.Pool;
 import dev.corrosion.internal.Threads;
 import dev.corrosion.node.runtime.NodeContext;
@@ -28,15 +30,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.reactivestreams.Publisher;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.availability.ApplicationAvailability;
 import org.springframework.boot.availability.LivenessState;
 import org.springframework.boot.health.contributor.Status;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
-import org.springframework.context.Lifecycle;
-import org.springframework.context.event.ContextRestartedEvent;
 import org.springframework.test.util.ReflectionTestUtils;
+import reactor.core.publisher.Flux;
 
 /** Throws an {@link Error} on the threads of an application's node. */
 @Tag("medium")
@@ -45,7 +47,6 @@ class ThreadErrorTests {
 
     private final Path directory;
     private final ApplicationContextRunner runner;
-    private final AtomicInteger restarts = new AtomicInteger();
 
     ThreadErrorTests(@TempDir Path directory) {
         this.directory = directory;
@@ -54,8 +55,6 @@ class ThreadErrorTests {
                 .withBean(
                         CorrosionSchema.class,
                         () -> new CorrosionSchema("t", "CREATE TABLE t (id INTEGER NOT NULL PRIMARY KEY);"))
-                .withInitializer(context -> context.addApplicationListener(
-                        event -> restarts.addAndGet(event instanceof ContextRestartedEvent ? 1 : 0)))
                 .withPropertyValues("corrosion.node.data-directory=" + directory, "corrosion.cluster.port=0");
     }
 
@@ -84,7 +83,9 @@ class ThreadErrorTests {
                 throw error;
             });
 
-            await().until(() -> restarts.get() == 1);
+            await().ignoreExceptions()
+                    .until(() ->
+                            template.corrosion().status().warnings().toString().contains("was reopened"));
             template.execute("INSERT INTO t VALUES (2)").block();
             await().until(() -> List.of(1L, 2L).equals(rows.get()));
             assertThat(template.corrosion().actorId()).isEqualTo(id);
@@ -95,7 +96,7 @@ class ThreadErrorTests {
 
     @Tag("long")
     @Test
-    void livenessIsBrokenOnlyWhileANewProcessWouldHelp() {
+    void livenessIsBrokenWhileTheNodeDoesNotOpen() {
         AtomicReference<Runnable> opening = new AtomicReference<>(() -> {});
         AtomicInteger attempts = new AtomicInteger();
         runner.withBean(CorrosionOpener.class, () -> options -> {
@@ -113,12 +114,7 @@ class ThreadErrorTests {
                     });
                     await().until(() -> attempts.get() >= 3);
                     assertThat(health(context)).isEqualTo(Status.DOWN);
-                    assertThat(isBroken(context)).isFalse();
-
-                    opening.set(() -> {
-                        throw new NoClassDefFoundError("simulated");
-                    });
-                    await().until(() -> isBroken(context));
+                    assertThat(isBroken(context)).isTrue();
 
                     opening.set(() -> {});
                     await().until(() -> !isBroken(context));
@@ -162,7 +158,6 @@ class ThreadErrorTests {
     @Test
     void streamsGoOnIfTheirMappingRunsOutOfMemory() {
         runner.run(context -> {
-            context.getBean("corrosionContextRestarter", Lifecycle.class).stop();
             CorrosionTemplate template = context.getBean(CorrosionTemplate.class);
             template.execute("INSERT INTO t VALUES (1)").block();
             AtomicInteger calls = new AtomicInteger();
@@ -177,6 +172,37 @@ class ThreadErrorTests {
                     .containsExactly(1L);
             assertThat(template.changes(mapper, "SELECT id FROM t").blockFirst(Duration.ofMinutes(2)))
                     .isNotNull();
+        });
+    }
+
+    @Test
+    void errorOfTheApplicationFailsOnlyItsStream() {
+        runner.run(context -> {
+            CorrosionTemplate template = context.getBean(CorrosionTemplate.class);
+            template.execute("INSERT INTO t VALUES (1)").block();
+            long shortages = Errors.shortages();
+            String query = "SELECT id FROM t";
+            List<Publisher<?>> streams = List.of(
+                    template.queryOne(Long.class, query),
+                    template.query(Long.class, query),
+                    template.query(Long.class, query).collectList(),
+                    template.execute("DELETE FROM t WHERE id = 2"),
+                    template.live(Long.class, query),
+                    template.changes(Long.class, query),
+                    template.corrosion().live(Statement.of(query)),
+                    template.corrosion().subscribe(Statement.of(query)),
+                    template.corrosion().members());
+
+            for (Publisher<?> stream : streams) {
+                assertThatThrownBy(() -> Flux.from(stream)
+                                .map(value -> new long[Integer.MAX_VALUE])
+                                .blockFirst(Duration.ofSeconds(20)))
+                        .as("stream %d", streams.indexOf(stream))
+                        .hasRootCauseInstanceOf(OutOfMemoryError.class);
+            }
+
+            assertThat(Errors.shortages()).isEqualTo(shortages);
+            assertThat(health(context)).isEqualTo(Status.UP);
         });
     }
 

@@ -8,6 +8,7 @@ import dev.corrosion.config.ConfigUpdates.Events;
 import dev.corrosion.internal.BackOff;
 import dev.corrosion.internal.FailureLog;
 import dev.corrosion.internal.Pool;
+import dev.corrosion.spring.internal.NodeFollower;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -27,7 +28,6 @@ import org.springframework.boot.context.event.ApplicationReadyEvent;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.cloud.context.properties.ConfigurationPropertiesRebinder;
 import org.springframework.context.ConfigurableApplicationContext;
-import org.springframework.context.SmartLifecycle;
 import org.springframework.context.event.EventListener;
 import reactor.core.Disposable;
 import reactor.core.Disposables;
@@ -40,7 +40,7 @@ import reactor.core.scheduler.Scheduler;
  * <p>The application always has rows that the table had at one moment. While it rejects the table, later changes wait too: they may
  * depend on the rejected one, and instances that met them in another order would differ.
  */
-final class ConfigRefresher implements SmartLifecycle {
+final class ConfigRefresher implements NodeFollower {
 
     private static final BackOff RETRY = new BackOff(Duration.ofMillis(200), Duration.ofSeconds(10));
 

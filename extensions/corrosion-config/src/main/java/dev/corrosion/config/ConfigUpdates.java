@@ -74,7 +74,7 @@ final class ConfigUpdates {
                     scoped.recreate(existing, changed);
                     context.publishEvent(new RefreshScopeRefreshedEvent());
                 }
-            } catch (RuntimeException | LinkageError e) {
+            } catch (RuntimeException | Error e) {
                 Rejection rejection = Rejection.of(e, changed.isEmpty() ? change.keys : changed, "");
                 undo(change, existing, changed);
                 throw rejection;
@@ -129,7 +129,7 @@ final class ConfigUpdates {
         try {
             step.run();
             return true;
-        } catch (RuntimeException e) {
+        } catch (RuntimeException | Error e) {
             log.error("Failed to restore the former configuration: {}", Rejection.of(e, change.keys, "").reason);
             return false;
         }

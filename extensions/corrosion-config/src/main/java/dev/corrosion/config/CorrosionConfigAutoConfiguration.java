@@ -5,7 +5,9 @@ import dev.corrosion.spring.CorrosionDatabases;
 import dev.corrosion.spring.CorrosionSchema;
 import dev.corrosion.spring.autoconfigure.CorrosionAutoConfiguration;
 import dev.corrosion.spring.internal.Databases;
+import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
@@ -35,6 +37,20 @@ public final class CorrosionConfigAutoConfiguration {
     @Bean
     static CorrosionSchema corrosionConfigSchema() {
         return ConfigTable.SCHEMA;
+    }
+
+    @Bean
+    @ConditionalOnBean(LoadedConfig.class)
+    SmartInitializingSingleton corrosionConfigRefreshCheck(
+            CorrosionConfigProperties properties, ObjectProvider<ConfigRefresher> refresher) {
+        return () -> {
+            if (properties.refresh() && refresher.getIfAvailable() == null) {
+                LoggerFactory.getLogger(ConfigRefresher.class)
+                        .warn(
+                                "Changes of the table config take effect only at the next start, because Spring Cloud's refresh is off."
+                                        + " Remove spring.cloud.refresh.enabled=false, or set corrosion.config.refresh=false to confirm");
+            }
+        };
     }
 
     /** An application that imports nothing from the table keeps Spring Cloud's way to refresh. */

@@ -1,7 +1,9 @@
 package dev.corrosion.config;
 
+import dev.corrosion.spring.internal.SpringBean;
 import java.util.Set;
 import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.cloud.autoconfigure.RefreshAutoConfiguration.RefreshProperties;
 import org.springframework.cloud.context.properties.ConfigurationPropertiesRebinder;
 import org.springframework.cloud.context.refresh.ConfigDataContextRefresher;
@@ -13,6 +15,16 @@ import org.springframework.context.ConfigurableApplicationContext;
 /** Replaces Spring Cloud's rebinders and refresher, unless the application has classes of its own for them. */
 final class RefreshPostProcessor implements BeanPostProcessor {
 
+    private static final String CHECKS = "the rejection of bad changes of configuration";
+    private static final SpringBean REBINDER =
+            new SpringBean("configurationPropertiesRebinder", ConfigurationPropertiesRebinder.class.getName(), CHECKS);
+    private static final SpringBean LOGGING =
+            new SpringBean("loggingRebinder", LoggingRebinder.class.getName(), "the reset of deleted log levels");
+    private static final SpringBean LEGACY_REFRESHER =
+            new SpringBean("legacyContextRefresher", LegacyContextRefresher.class.getName(), CHECKS);
+    private static final SpringBean REFRESHER =
+            new SpringBean("configDataContextRefresher", ConfigDataContextRefresher.class.getName(), CHECKS);
+
     final ScopedBeans scopedBeans;
     private final ConfigurableApplicationContext context;
 
@@ -23,14 +35,15 @@ final class RefreshPostProcessor implements BeanPostProcessor {
 
     @Override
     public Object postProcessAfterInitialization(Object bean, String name) {
-        if (bean.getClass() == ConfigurationPropertiesRebinder.class) {
+        ConfigurableListableBeanFactory beans = context.getBeanFactory();
+        if (REBINDER.matches(beans, bean, name)) {
             return new SelectiveRebinder(context);
-        } else if (bean.getClass() == LoggingRebinder.class) {
+        } else if (LOGGING.matches(beans, bean, name)) {
             return new LogLevels(context);
-        } else if (bean.getClass() == LegacyContextRefresher.class) {
+        } else if (LEGACY_REFRESHER.matches(beans, bean, name)) {
             return new BootstrapRefresher(context);
         }
-        return bean.getClass() == ConfigDataContextRefresher.class ? new CheckedRefresher(context) : bean;
+        return REFRESHER.matches(beans, bean, name) ? new CheckedRefresher(context) : bean;
     }
 
     /** The refresher of spring-cloud-starter-bootstrap, which may load the imports as well. */

@@ -1,10 +1,10 @@
 package dev.corrosion.config;
 
+import dev.corrosion.spring.internal.SpringBean;
 import java.lang.reflect.Method;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -35,8 +35,8 @@ final class ScopedBeans implements Scope {
     /** Ends the wait of calls, since a bean's constructor or a listener may itself wait for the calling thread. */
     private static final Duration MAX_PAUSE = Duration.ofSeconds(2);
 
-    private static final Method LOCK_OF_BEAN =
-            Objects.requireNonNull(ReflectionUtils.findMethod(GenericScope.class, "getLock", String.class));
+    private static final @Nullable Method LOCK_OF_BEAN =
+            ReflectionUtils.findMethod(GenericScope.class, "getLock", String.class);
 
     /** Calls hold the read lock while they get their bean, and a change holds the write lock. */
     private final ReadWriteLock change = new ReentrantReadWriteLock();
@@ -52,7 +52,12 @@ final class ScopedBeans implements Scope {
     ScopedBeans(ConfigurableListableBeanFactory beans) {
         this.beans = beans;
         this.scope = BeanFactoryUtils.beanOfTypeIncludingAncestors(beans, RefreshScope.class, false, false);
-        ReflectionUtils.makeAccessible(LOCK_OF_BEAN);
+        if (LOCK_OF_BEAN == null) {
+            SpringBean.warn(
+                    "nested calls of @RefreshScope beans without a pause at a change", "GenericScope has no getLock");
+        } else {
+            ReflectionUtils.makeAccessible(LOCK_OF_BEAN);
+        }
         beans.registerScope(RefreshAutoConfiguration.REFRESH_SCOPE_NAME, this);
     }
 
@@ -105,9 +110,11 @@ final class ScopedBeans implements Scope {
 
     /** The scope destroys a bean only after the calls within it have ended, so these must not wait for the change. */
     private boolean isWithinCall() {
-        return created.keySet().stream()
-                .anyMatch(name ->
-                        ReflectionUtils.invokeMethod(LOCK_OF_BEAN, scope, name) instanceof ReentrantReadWriteLock lock
+        Method lockOfBean = LOCK_OF_BEAN;
+        return lockOfBean != null
+                && created.keySet().stream()
+                        .anyMatch(name -> ReflectionUtils.invokeMethod(lockOfBean, scope, name)
+                                        instanceof ReentrantReadWriteLock lock
                                 && lock.getReadHoldCount() > 0);
     }
 

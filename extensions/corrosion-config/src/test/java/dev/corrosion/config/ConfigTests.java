@@ -64,6 +64,15 @@ class ConfigTests {
     }
 
     @Test
+    @ExtendWith(OutputCaptureExtension.class)
+    void warnsIfSpringCloudsRefreshIsOff(CapturedOutput output) {
+        peer();
+        run("a", "--spring.cloud.refresh.enabled=false");
+
+        assertThat(output).containsOnlyOnce("take effect only at the next start");
+    }
+
+    @Test
     void firstStartWaitsForConfigurationOfPeer() {
         Corrosion peer = peer();
         put(peer, "orders", "", "greeting", "hello");

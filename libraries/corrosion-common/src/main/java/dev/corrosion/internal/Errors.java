@@ -1,5 +1,6 @@
 package dev.corrosion.internal;
 
+import dev.corrosion.CorrosionException;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
@@ -55,28 +56,15 @@ public final class Errors {
     }
 
     /** Records a failure if it is a lack of memory, or a consequence of one. Does not allocate, block or throw. */
+    @SuppressWarnings("StaticAssignmentOfThrowable") // it is shown, not thrown
     public static void note(@Nullable Throwable failure) {
         Throwable cause = failure;
         for (int i = 0; cause != null && i < MAX_CAUSES; i++, cause = cause.getCause()) {
             if (cause instanceof OutOfMemoryError) {
                 shortages.incrementAndGet();
             } else if (cause instanceof NoClassDefFoundError && shortages.get() > 0 && lostClass == null) {
-                noteClass(cause);
+                lostClass = cause;
             }
-        }
-    }
-
-    /** The JVM keeps the first failure of an initializer as text in the cause, if it has the memory for that. */
-    @SuppressWarnings("StaticAssignmentOfThrowable") // it is shown, not thrown
-    private static void noteClass(Throwable failure) {
-        try {
-            Throwable first = failure.getCause();
-            if (String.valueOf(failure.getMessage()).startsWith("Could not initialize class")
-                    && (first == null || String.valueOf(first.getMessage()).contains("OutOfMemoryError"))) {
-                lostClass = failure;
-            }
-        } catch (OutOfMemoryError e) {
-            shortages.incrementAndGet(); // the next use of the class fails again
         }
     }
 
@@ -85,7 +73,7 @@ public final class Errors {
         return shortages.get();
     }
 
-    /** Returns the failure to use a class whose initializer ran out of memory. Only another JVM can use that class. */
+    /** Returns the failure to use a class after a lack of memory, which has ended its initializer. Only another JVM can use that class. */
     public static @Nullable Throwable lostClass() {
         return lostClass;
     }
@@ -128,6 +116,16 @@ public final class Errors {
      */
     public static void awaitRoom(Throwable failure) {
         note(failure);
+        pauseWhileFull(failure);
+    }
+
+    /** Returns the exception for an error in code of the application, which counts as a lack of memory only if the heap stays full. */
+    public static CorrosionException ofApplication(Error error) {
+        pauseWhileFull(error);
+        return new CorrosionException("the call ended with " + error, error);
+    }
+
+    private static void pauseWhileFull(Throwable failure) {
         for (int i = 0; failure instanceof OutOfMemoryError && i < MAX_PAUSES && !hasRoom(); i++) {
             LockSupport.parkNanos(PAUSE_NANOS);
         }

@@ -3,16 +3,16 @@ package dev.corrosion.spring.autoconfigure.databases;
 import dev.corrosion.spring.CorrosionDatabases;
 import dev.corrosion.spring.backup.BackupProperties;
 import dev.corrosion.spring.backup.BackupSchedule;
+import dev.corrosion.spring.internal.NodeFollower;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
-import org.springframework.context.SmartLifecycle;
 
 /** Schedules of the backups of the named databases, each in a folder of its name below {@code corrosion.backup.directory}. */
-public final class DatabaseBackups implements SmartLifecycle {
+public final class DatabaseBackups implements NodeFollower {
 
     private final Map<String, BackupSchedule> schedules = new TreeMap<>();
 

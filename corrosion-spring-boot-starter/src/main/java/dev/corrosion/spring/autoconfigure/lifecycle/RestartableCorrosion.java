@@ -28,6 +28,7 @@ import dev.corrosion.internal.OpenTransaction;
 import dev.corrosion.internal.Pool;
 import dev.corrosion.internal.SpooledRows;
 import dev.corrosion.spring.LiveStreams;
+import dev.corrosion.spring.internal.SubscriberErrors;
 import java.lang.ref.WeakReference;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -39,11 +40,13 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.springframework.context.SmartLifecycle;
@@ -72,6 +75,7 @@ public final class RestartableCorrosion implements Corrosion, NodeInternals, Spo
     private final Sinks.Many<Optional<Corrosion>> nodes = Sinks.many().replay().latest();
     private final RestartableOperations operations =
             new RestartableOperations(() -> current().operations());
+    private final List<RestartableCorrosion> named = new CopyOnWriteArrayList<>();
     private volatile @Nullable Corrosion node;
 
     /** The last node that was closed for a new actor ID. Weak, since it has the results of its subscriptions. */
@@ -81,7 +85,7 @@ public final class RestartableCorrosion implements Corrosion, NodeInternals, Spo
     private volatile @Nullable Throwable failure;
 
     private volatile boolean leftOpen;
-    private @Nullable Runnable reopen;
+    private volatile boolean needsNewId;
     private boolean closed;
 
     /** Revocations by {@link #revoke}, which also apply to the next node. */
@@ -105,9 +109,16 @@ public final class RestartableCorrosion implements Corrosion, NodeInternals, Spo
         this(opener, endsForGood, HandOverTime.of(new StandardEnvironment()));
     }
 
-    /** Opens the node of another database of the same context. */
-    public RestartableCorrosion openAnother(Supplier<Corrosion> other) {
-        return new RestartableCorrosion(other, endsForGood, handOverTime);
+    /** Opens the node of a named database, which from then on starts after this node and stops before it. */
+    public RestartableCorrosion openAnother(Supplier<Corrosion> opening) {
+        RestartableCorrosion other = new RestartableCorrosion(opening, endsForGood, handOverTime);
+        named.add(other);
+        return other;
+    }
+
+    /** Returns the nodes of the named databases, and then this one. */
+    public Stream<RestartableCorrosion> all() {
+        return Stream.concat(named.stream(), Stream.of(this));
     }
 
     @Override
@@ -135,22 +146,22 @@ public final class RestartableCorrosion implements Corrosion, NodeInternals, Spo
             node = opened;
             failure = null;
             leftOpen = false;
-            passOnRenewal();
+            needsNewId = false;
+            NodeInternals.of(opened).whenRenewalIsDue(() -> needsNewId = true);
             operations.opened(opened.operations());
             nodes.tryEmitNext(Optional.of(opened)).orThrow();
         }
+        named.forEach(RestartableCorrosion::start);
     }
 
-    /** Applies to each node that is opened. */
-    @Override
-    public synchronized void whenRenewalIsDue(Runnable reopen) {
-        this.reopen = reopen;
-        passOnRenewal();
+    public boolean needsNewId() {
+        return needsNewId;
     }
 
-    /** Announces that the next stop is for a new actor ID or after an error, which the application does not expect. */
-    public void beforeRenewal() {
+    /** Closes the node for a new actor ID or after an error, which the application does not expect. */
+    public synchronized void closeForReopening() {
         renewed = new WeakReference<>(node);
+        closeNode();
     }
 
     /** Records a failure that health shows until another node has been opened. */
@@ -173,15 +184,10 @@ public final class RestartableCorrosion implements Corrosion, NodeInternals, Spo
         return NodeInternals.of(node).hasDiskFailure();
     }
 
-    private void passOnRenewal() {
-        if (reopen != null) {
-            NodeInternals.of(node).whenRenewalIsDue(reopen);
-        }
-    }
-
     @Override
     public synchronized void stop() {
         if (!endsForGood.getAsBoolean()) {
+            named.forEach(RestartableCorrosion::stop);
             closeNode();
         }
     }
@@ -252,7 +258,8 @@ public final class RestartableCorrosion implements Corrosion, NodeInternals, Spo
     Corrosion current() {
         Corrosion open = node;
         if (open == null) {
-            throw new CorrosionException("The node is closed because its application context was stopped or closed");
+            throw new CorrosionException(
+                    "The node is closed because its application context was stopped or closed, or is being reopened");
         }
         return open;
     }
@@ -263,17 +270,20 @@ public final class RestartableCorrosion implements Corrosion, NodeInternals, Spo
 
     /** Returns the stream of the open node, and those of the next ones if the subscriber has an end of its own. */
     private <T> Flux<T> changes(Function<Corrosion, Flux<T>> ofOne, Supplier<Function<Corrosion, Flux<T>>> ofEach) {
-        return Flux.deferContextual(context -> {
-            if (context.hasKey(LiveStreams.class)) {
-                return oneAfterTheOther(ofEach.get());
-            }
-            Corrosion open = current();
-            return ofOne.apply(open)
-                    .concatWith(Mono.defer(() -> open.equals(renewed.get())
-                            ? Mono.error(new SubscriptionLostException("the node is opened again: subscribe again"
-                                    + " without a position, or use CorrosionTemplate, whose streams go on"))
-                            : Mono.empty()));
-        });
+        return Flux.<T>deferContextual(context -> {
+                    if (context.hasKey(LiveStreams.class)) {
+                        return oneAfterTheOther(ofEach.get());
+                    }
+                    Corrosion open = current();
+                    return ofOne.apply(open)
+                            .concatWith(Mono.defer(() -> open.equals(renewed.get())
+                                    ? Mono.error(
+                                            new SubscriptionLostException(
+                                                    "the node is opened again: subscribe again"
+                                                            + " without a position, or use CorrosionTemplate, whose streams go on"))
+                                    : Mono.empty()));
+                })
+                .transform(SubscriberErrors::signalled);
     }
 
     /** Unlike {@link #acrossRestarts}, delivers all that a node has emitted before it turns to the next. */
@@ -372,12 +382,12 @@ public final class RestartableCorrosion implements Corrosion, NodeInternals, Spo
 
     @Override
     public Flux<List<Row>> live(Statement statement) {
-        return acrossRestarts(open -> open.live(statement));
+        return acrossRestarts(open -> open.live(statement)).transform(SubscriberErrors::signalled);
     }
 
     @Override
     public Flux<List<Member>> members() {
-        return acrossRestarts(Corrosion::members);
+        return acrossRestarts(Corrosion::members).transform(SubscriberErrors::signalled);
     }
 
     @Override
