@@ -148,6 +148,7 @@ final class Prober {
         if (!overdue.isEmpty()) {
             List<MemberRecord> suspects = overdue.stream()
                     .map(id -> Objects.requireNonNull(members.get(id)))
+                    .filter(suspect -> mayProbe(suspect.id(), now))
                     .toList();
             budget.draw(suspects, freeDistantProbes()).forEach(suspect -> probe(suspect, now));
         }
@@ -213,17 +214,17 @@ final class Prober {
 
     private void probe(@Nullable MemberRecord target, long now) {
 
-        if (target != null
-                && !isCovered(target.id())
-                && probes.size() < MAX_PROBES
-                && (neighbours.mayProbe(target.id())
-                        || suspicions.isSuspectedSince(
-                                target.id(), now - config.longestSuspicionNanos(members.clusterSize())))) {
+        if (target != null && !isCovered(target.id()) && probes.size() < MAX_PROBES && mayProbe(target.id(), now)) {
             Probe probe = new Probe(numbers + 1, target);
             probe.announced = suspicions.isOverdue(target.id(), now);
             probes.put(target.id(), probe);
             attempt(probe, now);
         }
+    }
+
+    private boolean mayProbe(ActorId member, long now) {
+        return neighbours.mayProbe(member)
+                || suspicions.isSuspectedSince(member, now - config.longestSuspicionNanos(members.clusterSize()));
     }
 
     private boolean isCovered(ActorId member) {

@@ -146,7 +146,8 @@ public final class InitialSync {
                 && goals.values().stream().noneMatch(Goal::inService);
         if (lacksReadyNode) {
             refused = facts.ready() == ReadyNodes.REFUSING
-                    || (refusedByReadyNode && facts.ready().isNone());
+                    || (refusedByReadyNode && (facts.ready().isNone() || facts.ready() == ReadyNodes.NONE_UNCONFIRMED));
+            first = !refused && facts.ready() == ReadyNodes.NONE_UNCONFIRMED;
             return;
         }
         boolean comparedAll = goals.size() == facts.members().size();
@@ -170,7 +171,7 @@ public final class InitialSync {
         } else if (comparedAll && !goals.isEmpty() && start != Start.HEALING) {
             synced = !copying && (start != Start.JOINING || expired || (!hasCluster && facts.hasAllSeeds()));
         }
-        first = !synced && (first || (waiting && expired && mayBeFirst));
+        first = !synced && (waiting ? mayBeFirst : first);
         waiting &= !synced && !expired;
         available = !waiting && !(start != Start.MEMBER && facts.snapshot());
     }
@@ -186,12 +187,10 @@ public final class InitialSync {
         return elapsed >= (hasCluster ? SOURCE_TIMEOUT : SEARCH_TIMEOUT).toNanos();
     }
 
-    /** If no node is ready, an empty node still waits for starting ones that may have data. That wait ends before the application's own. */
-    private long patience(ReadyNodes ready, long timeoutNanos) {
-        long longest = timeoutNanos / 3 * 2;
+    private static long patience(ReadyNodes ready, long timeoutNanos) {
         return switch (ready) {
             case ALONE -> 0;
-            case NONE -> start == Start.JOINING ? longest : Math.min(longest, SEARCH_TIMEOUT.toNanos());
+            case NONE -> SEARCH_TIMEOUT.toNanos();
             default -> timeoutNanos;
         };
     }

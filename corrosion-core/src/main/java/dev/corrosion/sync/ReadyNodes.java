@@ -10,6 +10,8 @@ public enum ReadyNodes {
     SOME,
     /** Other nodes are ready, and one of them refuses this node. */
     REFUSING,
+    /** DNS lists no ready node, but that answer may be outdated, and this node has not reached some that might be ready. */
+    NONE_UNCONFIRMED,
     /** No other node is ready, but some may be starting. */
     NONE,
     /** No other node is ready or starting. */

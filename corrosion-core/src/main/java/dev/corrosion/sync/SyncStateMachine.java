@@ -249,7 +249,7 @@ public final class SyncStateMachine {
                 taken.reason().get(),
                 initial.isRefused() && taken.to() != Phase.STANDALONE,
                 repair().isPresent(),
-                initial.isFirst() && initial.isAvailable());
+                initial.isFirst());
     }
 
     private Optional<String> repair() {
@@ -322,9 +322,14 @@ public final class SyncStateMachine {
         } else if (initial.isCopying()) {
             return "it is fetching transactions, " + initial.missing() + " are left";
         } else if (initial.lacksReadyNode()) {
-            return facts.sync().ready() == ReadyNodes.UNKNOWN
-                    ? "it cannot tell whether other nodes are ready, because DNS has not resolved " + facts.seeds()
-                    : "other nodes are ready, and it has reached none of them. If that lasts, allow UDP between the nodes";
+            return switch (facts.sync().ready()) {
+                case UNKNOWN ->
+                    "it cannot tell whether other nodes are ready, because DNS has not resolved " + facts.seeds();
+                case NONE_UNCONFIRMED ->
+                    "it has not reached all nodes, and waits until DNS has confirmed that none of them is ready";
+                default ->
+                    "DNS lists ready nodes, and it has reached none of them. If that lasts for 30 s, allow UDP between the nodes";
+            };
         } else if (initial.phase() == SyncPhase.COPYING) {
             return "it is waiting for a member to complete its copy. If all members with data are lost for good, restart it";
         } else if (initial.isPeerCopying()) {
@@ -354,7 +359,7 @@ public final class SyncStateMachine {
                 "this node reaches no other holder of its database, and the global database does not show that it is the"
                         + " only one";
             case SEEDS ->
-                "this node reaches none of its seed nodes. Check that they run, and that the firewalls allow UDP. If it is the only node, remove corrosion.cluster.bootstrap";
+                "this node reaches none of its seed nodes. Check that they run and accept its secret, and that the firewalls allow UDP. If it is the only node, remove corrosion.cluster.bootstrap";
             case UNKNOWN, NONE ->
                 "this node was restored or has had other members, which may have newer data. It counts as the only node"
                         + " when it has met none for corrosion.cluster.membership.retention. If it is, run it once with that set to 1s";

@@ -53,11 +53,13 @@ class CrowdLinksTest {
     @ParameterizedTest
     @ValueSource(ints = {1, 4})
     void idlesWritesAndGrowsWithFewLinks(int regions) {
-        try (Crowd crowd = new Crowd(directory, SIZE, regions)) {
+        // With this retention, the first reports to the coordinator are sent within three minutes, and the next after
+        // fifteen.
+        try (Crowd crowd = new Crowd(directory, SIZE, regions, Duration.ofHours(1))) {
             crowd.world.namesRegions = regions > 1;
             crowd.print("current after " + crowd.form() + " s, with " + crowd.load());
             crowd.insert(crowd.draw(1).get(0));
-            crowd.world.run(MINUTE.multipliedBy(2));
+            crowd.world.run(MINUTE.multipliedBy(3));
             assertSoftly(softly -> {
                 idle(crowd, softly);
                 writeAfterSilence(crowd, softly);

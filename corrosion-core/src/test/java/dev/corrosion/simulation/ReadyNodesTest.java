@@ -72,6 +72,37 @@ class ReadyNodesTest {
         becomeReady(6, withVolume, empty);
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void emptyAnswerThatDnsHasKeptFromAColdStartLetsNoRolloutPass(boolean wrongSecret) throws IOException {
+        Machine[] old = {pods.create(GOOD), pods.create(GOOD), pods.create(GOOD)};
+        becomeReady(3, old);
+        pods.delete(old[2]);
+        Machine[] starting = {pods.recreate(old[2]), pods.create(GOOD)};
+        if (wrongSecret) {
+            Stream.of(starting).forEach(pod -> pod.clusterId = WRONG);
+        } else {
+            crowd.divide(List.of(starting));
+        }
+
+        stayUnready(starting);
+    }
+
+    @Test
+    void emptyPodBesideOneThatNeverStartsOutlastsItsTimeout() {
+        pods.create(GOOD);
+        Machine empty = pods.create(GOOD);
+        empty.start();
+        pods.world.run(Duration.ofSeconds(1));
+
+        crowd.hold(
+                "wait without a timeout",
+                List.of(empty),
+                pod -> Pods.state(pod).waitEndsByItself(),
+                Duration.ofSeconds(30));
+        becomeReady(5, empty);
+    }
+
     @Test
     void podsThatReachOnlyEachOtherWaitForTheFirewall() throws IOException {
         Machine replaced = pods.deploy(3, GOOD).get(2);
@@ -153,7 +184,7 @@ class ReadyNodesTest {
         Machine slow = pods.create(GOOD);
 
         stayUnready(wrong);
-        becomeReady(25, slow);
+        becomeReady(80, slow);
         stayUnready(wrong);
     }
 
@@ -173,7 +204,7 @@ class ReadyNodesTest {
         pods.create(WRONG).start();
         pods.world.run(Duration.ofSeconds(15));
 
-        becomeReady(25, good);
+        becomeReady(80, good);
     }
 
     @ParameterizedTest
@@ -203,7 +234,7 @@ class ReadyNodesTest {
         Machine pod = pods.create(GOOD);
         pod.seeds = List.of("all", "ready=misspelled");
         becomeReady(3, pod);
-        pods.world.run(Duration.ofMinutes(6));
+        pods.world.run(Duration.ofSeconds(95));
 
         assertThat(pod.process().node().status().warnings())
                 .anyMatch(warning -> warning.contains("misspelled has never listed"));

@@ -13,7 +13,7 @@ import java.util.function.Predicate;
  * @param reason why the node is not {@linkplain #isCurrent current}, as a sentence for an operator; otherwise empty
  * @param refused whether the node waits for the data of nodes that refuse its secret, certificate or cluster ID
  * @param damaged whether its database is damaged and has not healed yet
- * @param first whether it has stopped waiting for data because no other node was ready, and has not caught up with one since
+ * @param first whether it has found no other node ready, and has not caught up with one since
  */
 @Internal
 public record SyncState(
@@ -61,7 +61,7 @@ public record SyncState(
         /** Tell clients that a service has no instances, which empties their caches. */
         REPORT_ABSENCE(allBut(Phase.UNCONNECTED)),
         /** End a wait for the data of the cluster at the start. */
-        STOP_WAITING(only(Phase.STANDALONE).or(state -> state.synced || state.first)),
+        STOP_WAITING(only(Phase.STANDALONE).or(state -> state.synced || (state.first && state.phase != Phase.JOINING))),
         /** Act on the rows as those of the cluster, as by moving tables or delivering to shared listeners. */
         TRUST_DATA(only(Phase.ISOLATED, Phase.CURRENT, Phase.STANDALONE)),
         /** Destroy data on its own: expire rows, collect tombstones, delete backups. */
@@ -109,6 +109,11 @@ public record SyncState(
 
     public boolean may(Permission permission) {
         return permission.rule.test(this);
+    }
+
+    /** Returns whether no timeout should end a wait for the data: a copy is running, or the node is about to begin as the first one. */
+    public boolean waitEndsByItself() {
+        return copying || first;
     }
 
     /** Is short for {@link Permission#DESTROY_DATA}. */

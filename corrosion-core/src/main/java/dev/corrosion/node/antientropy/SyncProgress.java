@@ -361,11 +361,11 @@ public final class SyncProgress {
         if (next.equals(state)) {
             return;
         }
-        if (next.first() && !state.first()) {
-            log.info("No other node is ready, so this node begins with the data that it has");
-        } else if (state.phase() == SyncState.Phase.JOINING
-                && next.phase() != SyncState.Phase.JOINING
-                && !next.synced()) {
+        boolean givesUp =
+                state.phase() == SyncState.Phase.JOINING && next.phase() != SyncState.Phase.JOINING && !next.synced();
+        if (givesUp && next.first()) {
+            log.info("No other node of this cluster is ready, so this node begins with the data that it has");
+        } else if (givesUp) {
             log.warn(
                     "No member has supplied the data of the cluster in time (seed nodes {}). This node now answers with the"
                             + " data that it has, which is right if it is the first node",

@@ -11,7 +11,9 @@ import dev.corrosion.sync.ReadyNodes;
 import dev.corrosion.sync.SyncStateMachine;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -30,7 +32,16 @@ final class SeedWatch implements SeedView {
     private static final int EMPTY_LOOKUPS = 2;
 
     /** By then the application has become ready, and caches of DNS have expired. */
-    private static final Duration LISTED_WITHIN = Duration.ofMinutes(5);
+    private static final Duration LISTED_WITHIN = Duration.ofSeconds(90);
+
+    /** CoreDNS keeps an empty answer for 30 s. One that lasts longer shows that no node was ready at some time since it was first seen. */
+    private static final long CACHE_EXPIRED = Duration.ofSeconds(33).toNanos();
+
+    /** A node that refuses this one gets the time to see that too. Otherwise the faster of the two would keep the other from starting. */
+    private static final long WAIT_FOR_REFUSER = Duration.ofSeconds(45).toNanos();
+
+    /** Further nodes that refuse this one do not prolong its wait. */
+    private static final int MAX_REFUSERS = 8;
 
     private final NodeContext context;
     private final SeedResolver resolver;
@@ -48,6 +59,9 @@ final class SeedWatch implements SeedView {
 
     private SeedResolver.Found found = SeedResolver.Found.NOTHING;
     private int emptyLookups;
+    private final Set<InetSocketAddress> refusers = new HashSet<>();
+    private long newRefuserAt;
+    private @Nullable Long noneSince;
     private boolean sawNone;
     private boolean sawSome;
     private boolean joining = true;
@@ -105,7 +119,18 @@ final class SeedWatch implements SeedView {
         }
         emptyLookups = found.ready().isEmpty() && found.dnsAnswers() ? emptyLookups + 1 : 0;
         sawSome |= !found.ready().isEmpty();
-        sawNone |= isKnown() && found.ready().stream().allMatch(this::isOwn);
+        long now = context.loop().now();
+        if (isKnown() && ready().isEmpty()) {
+            noneSince = Objects.requireNonNullElse(noneSince, now);
+            sawNone |= now - noneSince >= CACHE_EXPIRED;
+        } else {
+            noneSince = null;
+        }
+        if (joining
+                && refusers.size() < MAX_REFUSERS
+                && refusers.addAll(unreached().filter(connectivity::isRefusedBy).toList())) {
+            newRefuserAt = now;
+        }
         checkReadyName();
         if (resolver.listsAllNodes()
                 && found.addresses().contains(context.transport().address())) {
@@ -150,15 +175,20 @@ final class SeedWatch implements SeedView {
         joining = isJoining;
         boolean hasReadyName = resolver.readyName().isPresent();
         resolver.includeReadyNodes(joining || !sawSome);
-        boolean settling = context.loop().now() - joinedAt < Strangers.STALE_LOOKUPS.toNanos();
+        boolean settling = context.loop().now() - joinedAt < 2 * LISTED_WITHIN.toNanos();
         if (resolver.hasNames()
-                && (joining || (hasReadyName && settling && unheard().findAny().isPresent()))) {
+                && (joining
+                        || (hasReadyName
+                                && settling
+                                && (!sawSome || unheard().findAny().isPresent())))) {
             lookUp();
         }
         // Membership rarely asks further seed nodes once it has a member, which may be another starting node.
-        List<InetSocketAddress> ready = joining ? ready() : List.of();
-        if (!ready.isEmpty() && ready.stream().noneMatch(members::isPresentAt)) {
-            swim.accept(new SwimEvent.SeedsResolved(List.of(ready.get(turn++ % ready.size()))));
+        List<InetSocketAddress> awaited = !joining
+                ? List.of()
+                : hasReadyName && ready().isEmpty() ? unreached().toList() : ready();
+        if (!awaited.isEmpty() && awaited.stream().noneMatch(members::isPresentAt)) {
+            swim.accept(new SwimEvent.SeedsResolved(List.of(awaited.get(turn++ % awaited.size()))));
         }
     }
 
@@ -175,10 +205,22 @@ final class SeedWatch implements SeedView {
         if (!ready.isEmpty()) {
             return ready.stream().anyMatch(connectivity::isRefusedBy) ? ReadyNodes.REFUSING : ReadyNodes.SOME;
         }
+        boolean confirmed = sawNone && (refusers.isEmpty() || context.loop().now() - newRefuserAt >= WAIT_FOR_REFUSER);
+        if (!confirmed && unreached().findAny().isPresent()) {
+            return ReadyNodes.NONE_UNCONFIRMED;
+        }
         return found.addresses().stream().allMatch(this::isOwn)
                         && members.records().stream().noneMatch(MemberRecord::isPresentInThisRun)
                 ? ReadyNodes.ALONE
                 : ReadyNodes.NONE;
+    }
+
+    /** Returns the listed nodes that have not answered. A database that has been in service only waits for its former members. */
+    private Stream<InetSocketAddress> unreached() {
+        Set<InetSocketAddress> reached = addresses(members.records().stream().filter(MemberRecord::isPresentInThisRun));
+        return found.addresses().stream()
+                .filter(address -> !isOwn(address) && !reached.contains(address))
+                .filter(address -> formerMembers == null || formerMembers.contains(address));
     }
 
     private boolean isKnown() {

@@ -135,7 +135,7 @@ public final class EarlyDatabase {
             // merely standalone may have lost its volume, and must not start without its configuration.
             return SyncWaits.await(
                     node,
-                    state -> state.synced() || state.first(),
+                    state -> state.synced() || (state.first() && state.may(SyncState.Permission.ANSWER)),
                     timeout.plus(options.waitForSync() == null ? Duration.ZERO : GRACE));
         }
     }

@@ -15,7 +15,7 @@ import reactor.core.publisher.Mono;
 final class SyncWaits {
     private enum Step {
         REACHED,
-        COPYING,
+        ADVANCING,
         WAITING
     }
 
@@ -28,11 +28,12 @@ final class SyncWaits {
 
     static Flux<Boolean> outcomes(Corrosion node, Predicate<SyncState> wanted, Duration timeout) {
         return node.syncStates()
-                .map(state -> wanted.test(state) ? Step.REACHED : state.copying() ? Step.COPYING : Step.WAITING)
+                .map(state ->
+                        wanted.test(state) ? Step.REACHED : state.waitEndsByItself() ? Step.ADVANCING : Step.WAITING)
                 .distinctUntilChanged()
                 .switchMap(step -> switch (step) {
                     case REACHED -> Mono.just(true);
-                    case COPYING -> Mono.never();
+                    case ADVANCING -> Mono.never();
                     case WAITING -> Mono.delay(timeout, Pool.elastic()).thenReturn(false);
                 });
     }

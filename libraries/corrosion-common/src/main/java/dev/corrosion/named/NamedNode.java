@@ -227,16 +227,16 @@ public final class NamedNode {
 
     /** Emits whether a node has reached a state within the patience. The time in which it is copying does not count. */
     private Mono<Boolean> await(Corrosion node, Predicate<SyncState> condition) {
-        record Progress(boolean isMet, boolean isCopying) {}
+        record Progress(boolean isMet, boolean endsByItself) {}
         return node.syncStates()
-                .map(state -> new Progress(condition.test(state), state.copying()))
+                .map(state -> new Progress(condition.test(state), state.waitEndsByItself()))
                 .distinctUntilChanged()
                 .concatWith(Mono.error(() -> new CorrosionException("the node is closed")))
                 .switchMap(progress -> {
                     if (progress.isMet()) {
                         return Mono.just(true);
                     }
-                    return progress.isCopying()
+                    return progress.endsByItself()
                             ? Mono.never()
                             : Mono.delay(database.patience(), database.scheduler())
                                     .thenReturn(false);
