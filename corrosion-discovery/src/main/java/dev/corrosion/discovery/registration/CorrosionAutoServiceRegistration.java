@@ -10,7 +10,6 @@ import dev.corrosion.internal.FailureLog;
 import dev.corrosion.internal.Pool;
 import dev.corrosion.spring.autoconfigure.NodeReadiness;
 import dev.corrosion.spring.autoconfigure.TestIsolation;
-import dev.corrosion.spring.internal.NodeFollower;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -43,7 +42,7 @@ import reactor.core.publisher.Mono;
  * <p>In a context hierarchy, a parent without a web server and each child with one may have such a bean. The parent's
  * registration is withdrawn when a child registers.
  */
-public final class CorrosionAutoServiceRegistration implements AutoServiceRegistration, SmartLifecycle, NodeFollower {
+public final class CorrosionAutoServiceRegistration implements AutoServiceRegistration, SmartLifecycle {
 
     private static final Logger log = LoggerFactory.getLogger(CorrosionAutoServiceRegistration.class);
 

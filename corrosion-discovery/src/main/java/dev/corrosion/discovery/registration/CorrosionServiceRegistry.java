@@ -280,7 +280,12 @@ public final class CorrosionServiceRegistry implements ServiceRegistry<Corrosion
 
     /** Registers the instances removed by {@link #suspend}, except those deregistered since. */
     void resume() {
-        registrations(Phase.SUSPENDED).forEach(registration -> registerAtStart(registration, HealthReport.UP));
+        registrations(Phase.SUSPENDED).forEach(registration -> registerAtStart(registration, healthOf(registration)));
+    }
+
+    private synchronized HealthReport healthOf(CorrosionRegistration registration) {
+        WantedInstance instance = instances.get(registration.getInstanceId());
+        return instance == null ? HealthReport.UP : instance.health();
     }
 
     /** Deregisters all instances. Failures are logged. Further calls have no effect. */

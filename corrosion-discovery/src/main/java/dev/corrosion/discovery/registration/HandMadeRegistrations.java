@@ -10,7 +10,7 @@ import reactor.core.publisher.Mono;
 /**
  * Ties manual registrations to the lifecycle of the application: removes them before the web server drains, and
  * restores them if the context is started again. Stops after {@link CorrosionAutoServiceRegistration}, which manages
- * its own registrations.
+ * its own registrations. When the node is reopened, that bean keeps running, and this one takes all instances along.
  */
 @Internal
 public final class HandMadeRegistrations implements NodeFollower {

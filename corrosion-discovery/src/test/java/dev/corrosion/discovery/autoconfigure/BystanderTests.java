@@ -33,6 +33,7 @@ import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.web.server.context.WebServerInitializedEvent;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
+import org.springframework.cloud.client.discovery.event.InstanceRegisteredEvent;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.context.annotation.Bean;
@@ -176,8 +177,9 @@ class BystanderTests {
             assertThat(node.actorId().equals(before)).isEqualTo(cause.equals("error"));
             assertWorks(orders);
             assertThat(events)
-                    .noneMatch(event ->
-                            event instanceof ApplicationContextEvent || event instanceof WebServerInitializedEvent);
+                    .noneMatch(event -> event instanceof ApplicationContextEvent
+                            || event instanceof WebServerInitializedEvent
+                            || event instanceof InstanceRegisteredEvent);
         }
     }
 
