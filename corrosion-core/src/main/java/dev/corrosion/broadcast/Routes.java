@@ -102,7 +102,16 @@ public final class Routes {
         int own = ring.indexOf(region.members().get(index));
         return IntStream.range(0, DISTANCES.size()).boxed().flatMap(rank -> Stream.of(
                         ring.get(Math.floorMod(own + DISTANCES.get(rank), ring.size())))
-                .filter(peer -> isNear(peer.id()) || rank * regionSizes.getOrDefault(peer, 0) < ANNOUNCERS_OF_REGION));
+                .filter(peer -> isNear(peer.id())
+                        || hasFewAdjacent(peer.id())
+                        || rank * regionSizes.getOrDefault(peer, 0) < ANNOUNCERS_OF_REGION));
+    }
+
+    /** In a small region, all rings may put a member between the same two others. If these paths break, it would hear of no version. */
+    private boolean hasFewAdjacent(ActorId member) {
+        int place = region.rings().indexOf(member);
+        return place >= 0
+                && Arrays.stream(region.rings().adjacent(place)).distinct().count() <= 2;
     }
 
     private List<BroadcastPeer> others(Stream<BroadcastPeer> peers) {

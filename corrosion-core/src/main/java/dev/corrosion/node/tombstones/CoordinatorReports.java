@@ -27,14 +27,13 @@ final class CoordinatorReports {
     private record Report(ActorId coordinator, long startedAt, Horizon horizon) {}
 
     private final Duration retention;
-    private final RandomGenerator random;
+
     private Map<ActorId, ActorVersions> ledger = Map.of();
     private long writtenAt;
     private @Nullable Report last;
     private long reportedAt;
 
-    CoordinatorReports(Duration retention, RandomGenerator random) {
-        this.random = random;
+    CoordinatorReports(Duration retention) {
         this.retention = retention;
     }
 
@@ -56,7 +55,7 @@ final class CoordinatorReports {
     }
 
     /** Draws the time until a due report is sent. Reports become due on all nodes at once, and their handshakes would fill a slow link. */
-    Duration delay() {
+    Duration delay(RandomGenerator random) {
         return Duration.ofMillis(
                 random.nextLong(1 + retention.dividedBy(SPREADS_PER_RETENTION).toMillis()));
     }

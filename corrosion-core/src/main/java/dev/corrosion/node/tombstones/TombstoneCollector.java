@@ -175,7 +175,7 @@ public final class TombstoneCollector {
         this.retention = context.options().tombstoneRetention();
         this.grace = retention.compareTo(LONGEST_GRACE) < 0 ? retention : LONGEST_GRACE;
         this.lacks = new HorizonMismatches(grace);
-        this.reports = new CoordinatorReports(retention, context.host().newRandom());
+        this.reports = new CoordinatorReports(retention);
         this.completePeerAt = loop.now();
         this.members = members;
         this.partings = new RateLimitedLog(log, RateLimitedLog.MAX_WARNINGS, loop::now);
@@ -216,7 +216,7 @@ public final class TombstoneCollector {
     private void report() {
         otherCoordinator()
                 .filter(coordinator -> reports.isDue(coordinator, rule.horizon(), ledger.snapshot(), loop.now()))
-                .ifPresent(due -> loop.schedule(reports.delay(), () -> otherCoordinator()
+                .ifPresent(due -> loop.schedule(reports.delay(context.host().newRandom()), () -> otherCoordinator()
                         .ifPresent(coordinator -> listener().compareWith(coordinator.id()))));
     }
 
