@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.corrosion.internal.BackupChecksum;
 import dev.corrosion.internal.FileMode;
+import dev.corrosion.protocol.Wire;
+import dev.corrosion.protocol.message.Message;
+import dev.corrosion.protocol.sync.SnapshotPending;
 import dev.corrosion.sql.PlainSql;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -159,6 +162,26 @@ class ReturningClusterTest {
 
         assertThat(world.runUntil(() -> has(b, "old"), Duration.ofMinutes(5))).isTrue();
         assertThat(c.process().node().status().problems()).isEmpty();
+    }
+
+    @Test
+    void nodeWhoseSourceWasLostLongAgoGivesASnapshotAtOnce() {
+        cluster.start(SCHEMA, a, b, c);
+        cluster.write(a, "INSERT INTO t VALUES ('below the horizon', 0)");
+        giveNewNodeOnlyTheHorizon();
+        a.crash(1);
+        world.run(Duration.ofMinutes(2));
+        List<Message> answers = new ArrayList<>();
+        world.watch(new Invariant() {
+            @Override
+            public void delivered(Delivery delivery) {
+                answers.add(Wire.decode(delivery.payload()));
+            }
+        });
+        world.links.heal();
+        world.run(Duration.ofSeconds(60));
+
+        assertThat(answers).filteredOn(SnapshotPending.class::isInstance).hasSizeBetween(1, 10);
     }
 
     @Test

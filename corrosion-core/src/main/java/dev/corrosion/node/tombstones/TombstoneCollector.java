@@ -205,6 +205,7 @@ public final class TombstoneCollector {
     private void scheduleNext() {
         loop.schedule(pause(), () -> {
             returning.removeIf(peer -> members.find(peer).isEmpty());
+            awaitsVersions(rule.horizon()); // so that the wait does not begin with the first request
             keepFirstEpoch();
             report();
             beginGeneration();
@@ -428,13 +429,18 @@ public final class TombstoneCollector {
      */
     public synchronized @Nullable Object snapshotBasis() {
         HorizonFingerprint horizon = known();
-        if (horizon.horizon().isHeldBy(context.committedVersions())) {
+        return awaitsVersions(horizon.horizon()) || listener().isCopy()
+                ? null
+                : List.of(horizon.fingerprint(), returns.get());
+    }
+
+    private synchronized boolean awaitsVersions(Horizon horizon) {
+        if (horizon.isHeldBy(context.committedVersions())) {
             incompleteSince = null;
         } else if (incompleteSince == null) {
             incompleteSince = loop.now();
         }
-        boolean waits = incompleteSince != null && loop.now() - incompleteSince < MAX_INCOMPLETE * grace.toNanos();
-        return waits || listener().isCopy() ? null : List.of(horizon.fingerprint(), returns.get());
+        return incompleteSince != null && loop.now() - incompleteSince < MAX_INCOMPLETE * grace.toNanos();
     }
 
     /**
