@@ -52,6 +52,15 @@ final class JavaBlocks {
                 .toList();
     }
 
+    /** Returns the name of the class that completes the first block with this text. */
+    static String classWith(MarkdownPage page, String text) {
+        return page.javaBlocks().stream()
+                .filter(block -> block.text().contains(text))
+                .map(block -> "Block" + block.line())
+                .findFirst()
+                .orElseThrow();
+    }
+
     /** Has the same line numbers as the page. */
     private static final class Source extends SimpleJavaFileObject {
 
