@@ -67,7 +67,7 @@ class SecretRotationTest {
                 .isThrownBy(() -> cluster.options("a", OLD)
                         .acceptedSecrets(List.of("short"))
                         .build())
-                .withMessageContaining("openssl rand");
+                .withMessageContaining("random-key:$(openssl rand");
     }
 
     @Test

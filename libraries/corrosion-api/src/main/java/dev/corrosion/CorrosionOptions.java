@@ -197,12 +197,12 @@ public record CorrosionOptions(
     }
 
     private static String requireSecret(String text, String setting) {
-        String secret = Secrets.require(text, setting);
+        String secret = Secrets.requireClusterSecret(text, setting);
         if (secret.length() < MIN_SECRET_LENGTH) {
             throw new UnusableSecretException(
                     setting,
-                    "has " + secret.length() + " characters, but needs at least " + MIN_SECRET_LENGTH
-                            + ": create one with `openssl rand -base64 32`");
+                    "has " + secret.length() + " characters, but needs at least " + MIN_SECRET_LENGTH + ": "
+                            + Secrets.howToMakeKey());
         }
         return secret;
     }

@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
  */
 public final class Secrets {
 
-    private static final String GENERATE = "make one with `openssl rand -base64 32`";
+    private static final String MAKE_TOKEN = "make one with `openssl rand -base64 32`";
 
     /** Instructions for finding or creating a secret. */
     private static final Pattern REFERENCE = Pattern.compile("\\{cipher}.*|ENC\\(.*|`\\w+ .*`|openssl .*"
@@ -44,6 +44,18 @@ public final class Secrets {
 
     private Secrets() {}
 
+    /** Returns the advice of all messages that ask for the secret of a cluster or a named database. */
+    @Internal
+    public static String howToMakeKey() {
+        return "make one with `echo " + RANDOM_KEY + "$(openssl rand -base64 32)`";
+    }
+
+    /** Like {@link #require(String, String)}, but recommends a random key, whose prefix means nothing in a token. */
+    @Internal
+    public static String requireClusterSecret(String text, String setting) {
+        return require(text, setting, howToMakeKey());
+    }
+
     /** Returns whether a cluster secret says that it is a random key, which needs no slow derivation. */
     @Internal
     public static boolean isRandomKey(String secret) {
@@ -58,14 +70,18 @@ public final class Secrets {
      * @throws UnusableSecretException if the text protects nothing
      */
     public static String require(String text, String setting) {
-        String secret = TextFile.strip(requireResolved(text, setting));
+        return require(text, setting, MAKE_TOKEN);
+    }
+
+    private static String require(String text, String setting, String howToMake) {
+        String secret = TextFile.strip(requireResolved(text, setting, howToMake));
         if (secret.isEmpty()) {
-            throw new UnusableSecretException(setting, "is empty: " + remedy(setting));
+            throw new UnusableSecretException(setting, "is empty: " + remedy(setting, howToMake));
         }
         boolean instruction = TO_BE_FILLED_IN.matcher(secret).find() && hasOnlyExampleWords(secret);
         if (instruction || IN_BRACKETS.matcher(secret).matches()) {
             throw new UnusableSecretException(
-                    setting, "is an example and not a secret, anybody could guess it: " + remedy(setting));
+                    setting, "is an example and not a secret, anybody could guess it: " + remedy(setting, howToMake));
         }
         return text;
     }
@@ -76,6 +92,10 @@ public final class Secrets {
      * @throws UnusableSecretException if it is one of these
      */
     public static String requireResolved(String text, String setting) {
+        return requireResolved(text, setting, MAKE_TOKEN);
+    }
+
+    private static String requireResolved(String text, String setting, String howToMake) {
         String secret = TextFile.strip(text);
         Optional<Placeholder> placeholder = Placeholder.find(secret);
         if (placeholder.isPresent()) {
@@ -84,7 +104,8 @@ public final class Secrets {
         if (REFERENCE.matcher(secret).matches()) {
             throw new UnusableSecretException(
                     setting,
-                    "describes where to find or how to create a secret, and is not one itself: " + remedy(setting));
+                    "describes where to find or how to create a secret, and is not one itself: "
+                            + remedy(setting, howToMake));
         }
         return text;
     }
@@ -105,18 +126,17 @@ public final class Secrets {
         if (secret.startsWith(RANDOM_KEY) && !isRandomKey(secret)) {
             return Optional.of(
                     "begins with " + RANDOM_KEY + " but does not go on with 32 bytes in Base64, so it counts as an"
-                            + " ordinary secret, which slows the start: make a key with `echo " + RANDOM_KEY
-                            + "$(openssl rand -base64 32)`");
+                            + " ordinary secret, which slows the start: " + howToMakeKey());
         }
         String chosen = isRandomKey(secret) ? secret.substring(RANDOM_KEY.length()) : secret;
         return chosen.chars().distinct().count() <= 2 || hasOnlyExampleWords(secret)
-                ? Optional.of("can be guessed by anybody: replace it (" + GENERATE + ")")
+                ? Optional.of("can be guessed by anybody: replace it (" + howToMakeKey() + ")")
                 : Optional.empty();
     }
 
-    private static String remedy(String setting) {
+    private static String remedy(String setting, String howToMake) {
         return "set " + setting + " (environment variable " + Placeholder.variable(setting)
-                + ") to a secret of your own; " + GENERATE;
+                + ") to a secret of your own; " + howToMake;
     }
 
     private static boolean hasOnlyExampleWords(String secret) {

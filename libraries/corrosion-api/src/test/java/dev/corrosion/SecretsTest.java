@@ -140,6 +140,35 @@ class SecretsTest {
         assertThat(Secrets.weakness("q8Jr0mV5sT2xZ7bN")).isEmpty();
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"q8Jr0mV5", "your-secret-goes-here", "file:/run/secrets/cluster"})
+    void recommendsRandomKeyForCluster(String secret) {
+        assertThatThrownBy(() -> CorrosionOptions.builder()
+                        .database(Path.of("data.db"))
+                        .secret(secret)
+                        .build())
+                .hasMessageContaining("`echo random-key:$(openssl rand -base64 32)`");
+    }
+
+    @Test
+    void recommendsRandomKeyForWeakSecretButNotForToken() {
+        assertThat(Secrets.weakness("mySuperSecretPassword").orElseThrow()).contains("random-key:");
+        assertThatThrownBy(() -> Secrets.require("<token>", "corrosion.agent-token"))
+                .hasMessageContaining("`openssl rand -base64 32`");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "random-key:$(openssl rand -base64 32)",
+                "echo random-key:$(openssl rand -base64 32)",
+                "`echo random-key:$(openssl rand -base64 32)`"
+            })
+    void rejectsRecommendedCommandAsSecret(String text) {
+        assertThatThrownBy(() -> Secrets.requireClusterSecret(text, SETTING))
+                .isInstanceOf(UnusableSecretException.class);
+    }
+
     @Test
     void takesOnlyTheExactFormForARandomKey() {
         String bytes = "AAECAwQFBgcICQoLDA0ODxAREhMUFRYXGBkaGxwdHh8=";

@@ -3,6 +3,7 @@ package dev.corrosion.node.runtime;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.CorrosionOptions;
 import dev.corrosion.InsecureClusterException;
+import dev.corrosion.Secrets;
 import dev.corrosion.internal.HostAndPort;
 import dev.corrosion.transport.network.MachineNetwork;
 import dev.corrosion.transport.network.NetworkAddress;
@@ -62,7 +63,7 @@ public record ClusterBinding(InetSocketAddress address, boolean anyPortIfTaken) 
         return new InsecureClusterException(
                 "this node " + what + ", which other machines can reach, but neither a cluster"
                         + " secret nor certificates are set, so anybody could join. Set corrosion.security.secret to the"
-                        + " same value on all nodes (make one with `openssl rand -base64 32`), or corrosion.security.bundle,"
+                        + " same value on all nodes (" + Secrets.howToMakeKey() + "), or corrosion.security.bundle,"
                         + " or bind to 127.0.0.1");
     }
 

@@ -3,6 +3,7 @@ package dev.corrosion.transport.identity;
 import dev.corrosion.ActorId;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.CorrosionOptions;
+import dev.corrosion.Secrets;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
@@ -77,7 +78,7 @@ public final class ClusterAuthority {
         if (secret.length() < CorrosionOptions.MIN_SECRET_LENGTH) {
             throw new IllegalArgumentException(
                     "the cluster secret has " + secret.length() + " characters instead of at least "
-                            + CorrosionOptions.MIN_SECRET_LENGTH + ": create one with `openssl rand -base64 32`");
+                            + CorrosionOptions.MIN_SECRET_LENGTH + ": " + Secrets.howToMakeKey());
         }
         return new ClusterAuthority(
                 SecretKeys.fromSecret(secret, file == null ? null : new DerivedKeyFile(file)), false);

@@ -2,6 +2,7 @@ package dev.corrosion.transport.quic;
 
 import dev.corrosion.CorrosionException;
 import dev.corrosion.InsecureClusterException;
+import dev.corrosion.Secrets;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.HashSet;
@@ -27,7 +28,7 @@ final class Addresses {
         if (options.loopbackOnly() && !bind.isLoopbackAddress()) {
             throw new InsecureClusterException("refusing to listen on " + bind.getHostAddress()
                     + " without security, since other machines could connect: set corrosion.security.secret to the same"
-                    + " value on all nodes (make one with `openssl rand -base64 32`), or bind a loopback address");
+                    + " value on all nodes (" + Secrets.howToMakeKey() + "), or bind a loopback address");
         }
     }
 

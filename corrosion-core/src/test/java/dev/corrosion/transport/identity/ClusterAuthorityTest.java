@@ -70,7 +70,7 @@ class ClusterAuthorityTest {
     void rejectsShortSecret() {
         assertThatThrownBy(() -> ClusterAuthority.fromSecret("short"))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining("openssl rand");
+                .hasMessageContaining("random-key:$(openssl rand");
     }
 
     @Test

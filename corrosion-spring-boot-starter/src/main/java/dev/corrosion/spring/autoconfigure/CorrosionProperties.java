@@ -342,7 +342,8 @@ public record CorrosionProperties(
     /**
      * Authentication of nodes, revocation and write rules.
      *
-     * @param secret Secret shared by all nodes of the cluster, at least 16 characters. Required if the node can be
+     * @param secret Secret shared by all nodes of the cluster: "random-key:" and 32 random bytes in Base64, or,
+     *     with a slower start, any text of at least 16 characters. Required if the node can be
      *     reached from other machines and no SSL bundle is set.
      * @param acceptedSecrets Additional secrets, at most 4, that are accepted from other nodes while the secret is
      *     replaced node by node.

@@ -89,12 +89,12 @@ public record DatabaseProperties(
         }
 
         private static void checkSecret(String secret, String setting) {
-            if (Secrets.require(secret, setting).length() < CorrosionOptions.MIN_SECRET_LENGTH) {
+            if (Secrets.requireClusterSecret(secret, setting).length() < CorrosionOptions.MIN_SECRET_LENGTH) {
                 throw new InvalidConfigurationPropertyValueException(
                         setting,
                         "******",
-                        "It needs at least " + CorrosionOptions.MIN_SECRET_LENGTH
-                                + " characters: create one with `openssl rand -base64 32`");
+                        "It needs at least " + CorrosionOptions.MIN_SECRET_LENGTH + " characters: "
+                                + Secrets.howToMakeKey());
             }
         }
 

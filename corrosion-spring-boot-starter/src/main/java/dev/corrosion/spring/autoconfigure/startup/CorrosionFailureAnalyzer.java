@@ -3,6 +3,7 @@ package dev.corrosion.spring.autoconfigure.startup;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.InsecureClusterException;
 import dev.corrosion.SchemaException;
+import dev.corrosion.Secrets;
 import dev.corrosion.UnusableSecretException;
 import dev.corrosion.internal.NoAgentException;
 import dev.corrosion.named.NamedDatabaseException;
@@ -111,8 +112,8 @@ public final class CorrosionFailureAnalyzer implements FailureAnalyzer {
 
     private static @Nullable String actionByType(CorrosionException cause) {
         if (cause instanceof InsecureClusterException) {
-            return "Set corrosion.security.secret to the same value on all nodes (at least 16 characters, for example"
-                    + " from `openssl rand -base64 32`), or set corrosion.security.bundle to an SSL bundle with a"
+            return "Set corrosion.security.secret to the same value on all nodes (" + Secrets.howToMakeKey()
+                    + "), or set corrosion.security.bundle to an SSL bundle with a"
                     + " certificate from an authority that all nodes trust, or set corrosion.cluster.host=127.0.0.1 to"
                     + " listen on this machine only.";
         }
