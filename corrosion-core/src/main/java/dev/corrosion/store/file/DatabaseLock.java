@@ -1,6 +1,7 @@
 package dev.corrosion.store.file;
 
 import dev.corrosion.CorrosionException;
+import dev.corrosion.internal.DataDirectory;
 import dev.corrosion.internal.FileMode;
 import dev.corrosion.internal.OpeningException;
 import dev.corrosion.internal.OpeningException.Reason;
@@ -10,7 +11,6 @@ import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.Objects;
 
 /**
  * Prevents a second node from opening the same file: two nodes with one identity would assign the same version to two
@@ -55,11 +55,8 @@ public final class DatabaseLock implements AutoCloseable {
      */
     public static Path realPath(Path database) {
         Path file = database.toAbsolutePath().normalize();
-        Path directory = Objects.requireNonNullElse(file.getParent(), file);
         try {
-            if (!Files.isDirectory(directory)) { // createDirectories() of Java 17 rejects a link to a directory
-                Files.createDirectories(directory);
-            }
+            Path directory = DataDirectory.createFor(file);
             if (Files.exists(file)) {
                 return file.toRealPath();
             }

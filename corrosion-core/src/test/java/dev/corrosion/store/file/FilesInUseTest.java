@@ -163,7 +163,7 @@ class FilesInUseTest {
         requireRows(2);
         try (Stream<Path> left = Files.list(Objects.requireNonNull(file.getParent()))) {
             assertThat(left.map(one -> one.getFileName().toString()))
-                    .containsExactlyInAnyOrder("app.db", "app.db.gate", "app.db.lock");
+                    .containsExactlyInAnyOrder(".gitignore", "app.db", "app.db.gate", "app.db.lock");
         }
     }
 

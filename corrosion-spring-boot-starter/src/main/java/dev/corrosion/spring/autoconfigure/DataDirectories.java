@@ -1,6 +1,7 @@
 package dev.corrosion.spring.autoconfigure;
 
 import dev.corrosion.CorrosionException;
+import dev.corrosion.internal.DataDirectory;
 import dev.corrosion.internal.LockFile;
 import dev.corrosion.node.NodeProvider;
 import java.io.IOException;
@@ -93,14 +94,15 @@ final class DataDirectories {
         if (reservations.containsKey(directory)) {
             return false;
         }
-        LockFile lock = LockFile.tryTake(Files.createDirectories(directory), "start");
+        Path database = directory.resolve(CorrosionProperties.DATABASE_FILE);
+        LockFile lock = LockFile.tryTake(DataDirectory.createFor(database), DataDirectory.RESERVATION);
         if (lock == null) {
             return false;
         }
         reservations.put(directory, lock);
         boolean free = false;
         try {
-            free = !NodeProvider.isOpen(directory.resolve(CorrosionProperties.DATABASE_FILE));
+            free = !NodeProvider.isOpen(database);
             return free;
         } finally {
             if (!free) {

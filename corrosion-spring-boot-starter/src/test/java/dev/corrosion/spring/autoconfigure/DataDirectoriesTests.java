@@ -6,7 +6,9 @@ import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionOptions;
 import dev.corrosion.build.ForeignProcess;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.PathMatcher;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -85,5 +87,34 @@ class DataDirectoriesTests {
                 List.of("../a", "a/b", "a:b", "a b", "\u8ba2\u5355", "\u5e93\u5b58", "x".repeat(300), "x".repeat(301));
         assertThat(names.stream().map(name -> start(name, "")))
                 .allMatch(directory -> directory.matches("corrosion-[-\\w]+"));
+    }
+
+    @Test
+    void gitIgnoresTheFilesOfTheNodeInACreatedDirectory() throws IOException {
+        start("orders", "Orders");
+        for (Path directory : List.of(first, first.resolveSibling("configured"))) {
+            try (Corrosion node = Corrosion.open(CorrosionOptions.builder()
+                    .database(directory.resolve("corrosion.db"))
+                    .port(0)
+                    .build())) {
+                assertThat(node.status().problems()).isEmpty();
+                Files.createFile(directory.resolve("mine.csv"));
+                List<PathMatcher> ignored = Files.readAllLines(directory.resolve(".gitignore")).stream()
+                        .filter(line -> line.startsWith("/"))
+                        .map(line -> directory.getFileSystem().getPathMatcher("glob:" + line.substring(1)))
+                        .toList();
+                assertThat(directory.toFile().list())
+                        .filteredOn(name -> ignored.stream().noneMatch(pattern -> pattern.matches(Path.of(name))))
+                        .containsExactly("mine.csv");
+            }
+        }
+        assertThat(first.resolveSibling(".gitignore")).doesNotExist();
+    }
+
+    @Test
+    void existingDirectoryGetsNoGitignore() throws IOException {
+        Files.createDirectory(first);
+        start("orders", "Orders");
+        assertThat(first.resolve(".gitignore")).doesNotExist();
     }
 }

@@ -2,6 +2,7 @@ package dev.corrosion.cli.backup;
 
 import dev.corrosion.CorrosionException;
 import dev.corrosion.internal.BackupChecksum;
+import dev.corrosion.internal.DataDirectory;
 import dev.corrosion.internal.DatabaseNames;
 import dev.corrosion.internal.Directories;
 import dev.corrosion.internal.FileMode;
@@ -153,7 +154,8 @@ final class DatabaseRestore {
     }
 
     private static boolean isEmpty(Path directory) throws IOException {
-        try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, file -> !file.endsWith("lost+found"))) {
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(
+                directory, file -> !file.endsWith("lost+found") && !file.endsWith(DataDirectory.GIT_IGNORE))) {
             return !files.iterator().hasNext();
         }
     }
