@@ -70,7 +70,11 @@ final class ColumnValues {
         }
     }
 
-    /** @throws IllegalArgumentException if the text does not fit the column */
+    /**
+     * Returns the value to store, or a {@link WrittenDate}, whose value may depend on the other rows.
+     *
+     * @throws IllegalArgumentException if the text does not fit the column
+     */
     Object read(Field field, ColumnKind kind) {
         String text = field.text();
         Object typed = text.startsWith("\\") ? typed(text, kind) : null;
@@ -84,7 +88,7 @@ final class ColumnValues {
             case OTHER -> Numbers.isPlain(bare) ? converted(bare) : text;
             case INTEGER, REAL, DECIMAL -> require(number(TextFile.strip(text), kind), text, "a number");
             case BOOLEAN -> require(truth(bare), text, "true, false, 1 or 0");
-            case DATE -> require(date(bare), text, "a date like 2027-03-01");
+            case DATE -> require(date(text), text, "a date like 2027-03-01 or 1 Mar 2027, with all digits of the year");
         };
     }
 
@@ -130,12 +134,13 @@ final class ColumnValues {
     }
 
     private static @Nullable Object date(String text) {
-        if (ISO_DATE.matcher(text).matches()) {
-            return text;
+        String bare = text.strip();
+        if (ISO_DATE.matcher(bare).matches()) {
+            return bare;
         }
-        return Numbers.isPlain(text) && NUMERIC_DATE.matcher(text).matches()
-                ? Numbers.exact(text, ColumnKind.DATE)
-                : null;
+        return Numbers.isPlain(bare) && NUMERIC_DATE.matcher(bare).matches()
+                ? Numbers.exact(bare, ColumnKind.DATE)
+                : WrittenDate.parse(text);
     }
 
     private Object require(@Nullable Object value, String text, String expected) {

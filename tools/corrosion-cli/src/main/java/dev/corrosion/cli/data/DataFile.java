@@ -47,6 +47,10 @@ final class DataFile {
     /** Each remark with the first line to which it applies. */
     private final Map<String, Long> notes = new LinkedHashMap<>();
 
+    /** Kept from the check to the writing, since the last row may tell how to read the first. */
+    private final Map<String, DateOrder> dateOrders = new LinkedHashMap<>();
+
+    private boolean checking;
     private boolean mayBeEmpty;
     private @Nullable Boolean mustBeJson;
 
@@ -86,6 +90,18 @@ final class DataFile {
         } else {
             new CsvFile(this, beginning).read(in, receiver);
         }
+    }
+
+    /** Reads all rows before any is written, and returns their number. */
+    long check(Reader text) throws IOException {
+        long[] rows = {0};
+        checking = true;
+        read(text, row -> rows[0]++);
+        checking = false;
+        if (!lenient) {
+            dateOrders.values().forEach(order -> order.requireDecided(true));
+        }
+        return rows[0];
     }
 
     /** Refuses a file in the other format. */
@@ -141,7 +157,16 @@ final class DataFile {
                             + (column.isKey() ? "in the primary key" : "NOT NULL"));
         }
         row.columns().add(column);
-        row.values().add(value);
+        row.values().add(value instanceof WrittenDate date ? date(row.line(), column, date) : value);
+    }
+
+    private String date(long line, Column column, WrittenDate date) {
+        DateOrder order = dateOrders.computeIfAbsent(column.name(), named -> new DateOrder(this, named));
+        String value = order.read(line, date);
+        if (!checking && !lenient) {
+            order.requireDecided(false); // a long pipe is written without a check
+        }
+        return value;
     }
 
     /** Tells the user once of something that may not be intended. The remark must be a constant. */

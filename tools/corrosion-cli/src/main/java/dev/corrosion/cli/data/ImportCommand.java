@@ -97,9 +97,7 @@ public final class ImportCommand extends AgentCommand {
 
     /** Reads all rows without writing them, and returns their number. */
     private long check(DataFile data, InputStream in) throws IOException {
-        long[] rows = {0};
-        data.read(new DecodedText(in, data.name, encoding), row -> rows[0]++);
-        return rows[0];
+        return data.check(new DecodedText(in, data.name, encoding));
     }
 
     /** @param rows number of rows, or 0 if it is not known */

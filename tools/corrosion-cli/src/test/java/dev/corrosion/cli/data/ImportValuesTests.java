@@ -36,6 +36,7 @@ class ImportValuesTests {
         agent = new TestAgent(directory, """
                 CREATE TABLE t (id INTEGER PRIMARY KEY, a TEXT DEFAULT 'd', n INTEGER CHECK (n IS NOT 13), r REAL,
                     m DECIMAL(30, 2), b BOOLEAN, d DATE, u UUID, x);
+                CREATE TABLE dates (id INTEGER PRIMARY KEY, d DATE, e TIMESTAMP);
                 CREATE TABLE g (id TEXT PRIMARY KEY, size AS (length(a)), a TEXT);
                 """);
     }
@@ -81,6 +82,20 @@ class ImportValuesTests {
                 arguments("id,u\n1,70", "u", 70L),
                 arguments("id,r\n1,1.23457E+15", "r", 1.23457e15),
                 arguments("id,d\n1,2461465.5", "d", 2461465.5),
+                arguments("id;d\n1;14.03.2026", "d", "2026-03-14"),
+                arguments("id;d\n1;3/14/2026", "d", "2026-03-14"),
+                arguments("id;d\n1;2026/03/14", "d", "2026-03-14"),
+                arguments("id;d\n1;2026-3-14", "d", "2026-03-14"),
+                arguments("id;d\n1;14 Mar 2026", "d", "2026-03-14"),
+                arguments("id;d\n1;14-MAR-2026", "d", "2026-03-14"),
+                arguments("id;d\n1;Saturday, March 14th, 2026", "d", "2026-03-14"),
+                arguments("id;d\n1;03/03/2026", "d", "2026-03-03"),
+                arguments("id;d\n1;14.03.2026 8:30:05,25", "d", "2026-03-14T08:30:05.250"),
+                arguments("id;d\n1;3/14/2026 12:30 AM", "d", "2026-03-14T00:30"),
+                arguments("id;d\n1;Mar 14, 2026, 2:30\u202Fpm", "d", "2026-03-14T14:30"),
+                arguments("id;d\n1;Sat, 14 Mar 2026 08:30:00 GMT", "d", "2026-03-14T08:30:00Z"),
+                arguments("id;d\n1;2026/03/14 08:30:01 +0100", "d", "2026-03-14T08:30:01+01:00"),
+                arguments("{\"id\":1,\"d\":\"14.03.2026\"}", "d", "2026-03-14"),
                 arguments("{\"id\":1,\"a\":true}", "a", "true"),
                 arguments("{\"id\":1,\"u\":false}", "u", "false"),
                 arguments("{\"id\":1,\"b\":true}", "b", 1L),
@@ -111,7 +126,13 @@ class ImportValuesTests {
                 arguments("id,n\n1,9223372036854775808", "would lose digits"),
                 arguments("id,m\n1,12345678901234567.89", "would lose digits"),
                 arguments("id,b\n1,maybe", "is not true, false"),
-                arguments("id,d\n1,01/02/2027", "is not a date"),
+                arguments("id,d\n1,01/02/2027", "line 2: column d: '01/02/2027' may begin with the day or"),
+                arguments("id,d\n1,14 Mar 2026\n2,01.02.2026\n3,2026/03/14", "line 3: column d: '01.02.2026' may"),
+                arguments("id,d\n1,14/03/2026\n2,03/14/2026", "in line 2 begins with the day, but '03/14/2026'"),
+                arguments("id,d\n1,14.03.26", "all digits of the year"),
+                arguments("id,d\n1,29.02.2026", "is not a date"),
+                arguments("id,d\n1,14.03.2026 13:00 AM", "is not a date"),
+                arguments("id,d\n1,14.03.2026 13:00 CST", "is not a date"),
                 arguments("id,d\n1,45352", "is not a date"),
                 arguments("id,d\n1,01.03", "is not a date"),
                 arguments("id,d\n1,2027.10", "is not a date"),
@@ -205,5 +226,23 @@ class ImportValuesTests {
                         1L, "\\x00", 1.125, Double.POSITIVE_INFINITY, 1e20, 1L, 1709251200000L, "12-ab", new byte[] {10
                         });
         assertThat(agent.values("SELECT id, a FROM g ORDER BY id")).containsExactly("", "x", "k", null, "l", "yz");
+    }
+
+    @Test
+    void lastDateDecidesTheOrderOfItsColumn() throws IOException {
+        load("dates", "id,d,e\n" + "1,01/02/2026,01/02/2026\n".repeat(600) + "2,14/03/2026,03/14/2026");
+
+        assertThat(agent.values("SELECT d, e FROM dates WHERE id = 1")).containsExactly("2026-02-01", "2026-01-02");
+    }
+
+    @Test
+    void contradictoryDatesStayTextWithLenientAndThroughAnExport() throws IOException {
+        load("t", "id,d\n1,14/03/2026\n2,03/14/2026\n3,01/02/2026", "--lenient");
+        String exported = agent.run("export", "t").out();
+        clear();
+        load("t", exported);
+
+        assertThat(agent.values("SELECT d FROM t ORDER BY id"))
+                .containsExactly("14/03/2026", "03/14/2026", "01/02/2026");
     }
 }
