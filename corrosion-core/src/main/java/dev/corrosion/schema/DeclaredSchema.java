@@ -8,7 +8,6 @@ import dev.corrosion.internal.ReservedTables;
 import dev.corrosion.sql.SqlNames;
 import dev.corrosion.store.sqlite.SqlErrors;
 import java.sql.Connection;
-import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;
@@ -47,7 +46,7 @@ record DeclaredSchema(List<Table> tables, List<Other> others) {
 
     /** @throws SchemaException with all that SQLite rejects or that cannot be replicated */
     static DeclaredSchema read(List<SchemaSource> sources) {
-        try (Connection scratch = DriverManager.getConnection("jdbc:sqlite::memory:")) {
+        try (Connection scratch = Scratch.open()) {
             ProvidedViews.declare(scratch);
             return new SchemaReader(scratch, sources).read();
         } catch (SQLException e) {

@@ -10,10 +10,10 @@ import dev.corrosion.crdt.replica.SchemaChanges;
 import dev.corrosion.internal.ReservedTables;
 import dev.corrosion.internal.WalFile;
 import dev.corrosion.sql.InsertStatement;
+import dev.corrosion.store.sqlite.NativeLibrary;
 import dev.corrosion.store.sqlite.SqlErrors;
 import java.nio.file.Path;
 import java.sql.Connection;
-import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Instant;
@@ -66,12 +66,13 @@ public final class SchemaMigration {
 
     static Connection openToRead(Path database) throws SQLException {
         if (database.toFile().length() == 0) { // SQLite would delete the WAL of an empty file
-            return DriverManager.getConnection("jdbc:sqlite::memory:");
+            return Scratch.open();
         }
         SQLiteConfig config = new SQLiteConfig();
         config.setBusyTimeout(BUSY_TIMEOUT_MILLIS);
         config.setReadOnly(WalFile.requiresReadOnly(database));
-        Connection connection = config.createConnection("jdbc:sqlite:" + database.toAbsolutePath());
+        Connection connection =
+                NativeLibrary.connect(config, database.toAbsolutePath().toString());
         try (Statement statement = connection.createStatement()) {
             statement.execute("PRAGMA query_only = ON");
             return connection;

@@ -4,14 +4,15 @@ import static dev.corrosion.sql.SqlNames.quote;
 
 import dev.corrosion.sql.PlainSql;
 import dev.corrosion.sql.SqlNames;
+import dev.corrosion.store.sqlite.NativeLibrary;
 import dev.corrosion.store.sqlite.SqlErrors;
 import java.sql.Connection;
-import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.util.Collection;
 import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.sqlite.SQLiteConfig;
 
 /** Tests statements in an empty in-memory database. */
 final class Scratch {
@@ -59,7 +60,7 @@ final class Scratch {
         }
     }
 
-    private static Connection open() throws SQLException {
-        return DriverManager.getConnection("jdbc:sqlite::memory:");
+    static Connection open() throws SQLException {
+        return NativeLibrary.connect(new SQLiteConfig(), ":memory:");
     }
 }

@@ -1,10 +1,10 @@
 package dev.corrosion.store.file;
 
 import dev.corrosion.CorrosionException;
-import dev.corrosion.internal.UnpackedSqlite;
 import dev.corrosion.sql.PlainSql;
 import dev.corrosion.store.sqlite.ConnectionFactory;
 import dev.corrosion.store.sqlite.Indexes;
+import dev.corrosion.store.sqlite.NativeLibrary;
 import dev.corrosion.store.sqlite.SqlErrors;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -171,14 +171,14 @@ public final class FileCheck {
         SQLiteConfig config = new SQLiteConfig();
         config.setReadOnly(true);
         config.setBusyTimeout(ConnectionFactory.BUSY_TIMEOUT_MILLIS);
-        return UnpackedSqlite.deleteAfter(config.createConnection("jdbc:sqlite:" + file));
+        return NativeLibrary.connect(config, file.toString());
     }
 
     /** Opens a database file as if it had no WAL. */
     public static Connection openWithoutWal(Path file) throws SQLException {
         SQLiteConfig config = new SQLiteConfig();
         config.setReadOnly(true);
-        return UnpackedSqlite.deleteAfter(config.createConnection("jdbc:sqlite:" + file.toUri() + "?immutable=1"));
+        return NativeLibrary.connect(config, file.toUri() + "?immutable=1");
     }
 
     /** Makes a connection of {@link #openUnchanged} read as much as it can of a file that is too short or has a damaged schema. */

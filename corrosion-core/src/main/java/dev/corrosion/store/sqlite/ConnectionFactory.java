@@ -2,9 +2,6 @@ package dev.corrosion.store.sqlite;
 
 import dev.corrosion.CorrosionException;
 import dev.corrosion.Synchronous;
-import dev.corrosion.internal.OpeningException;
-import dev.corrosion.internal.OpeningException.Reason;
-import dev.corrosion.internal.UnpackedSqlite;
 import dev.corrosion.memory.Heap;
 import dev.corrosion.sql.PlainSql;
 import java.nio.file.Path;
@@ -13,7 +10,6 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.Objects;
 import java.util.Properties;
-import org.sqlite.NativeLibraryNotFoundException;
 import org.sqlite.SQLiteConfig;
 import org.sqlite.SQLiteConnection;
 import org.sqlite.SQLiteLimits;
@@ -137,7 +133,7 @@ public final class ConnectionFactory {
 
     private static Connection open(Path file, SQLiteConfig config) {
         try {
-            Connection connection = UnpackedSqlite.deleteAfter(config.createConnection("jdbc:sqlite:" + file));
+            Connection connection = NativeLibrary.connect(config, file.toString());
             // On macOS, a plain fsync leaves the data in the cache of the drive. Other systems ignore this setting.
             PlainSql.execute(connection, "PRAGMA fullfsync = ON");
             return connection;
@@ -184,9 +180,6 @@ public final class ConnectionFactory {
     }
 
     static CorrosionException explain(Path file, SQLException e) {
-        if (e.getCause() instanceof NativeLibraryNotFoundException) {
-            return new OpeningException(Reason.NATIVE_LIBRARY, NativeLibrary.advice(), e);
-        }
         int code = SqlErrors.code(e);
         if (code == SqlErrors.NOT_A_DATABASE || code == SqlErrors.CORRUPT) {
             return new CorrosionException(

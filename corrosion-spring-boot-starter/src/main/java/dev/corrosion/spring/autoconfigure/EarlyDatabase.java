@@ -7,11 +7,11 @@ import dev.corrosion.Internal;
 import dev.corrosion.Row;
 import dev.corrosion.Statement;
 import dev.corrosion.SyncState;
-import dev.corrosion.internal.UnpackedSqlite;
 import dev.corrosion.internal.WalFile;
 import dev.corrosion.named.DatabaseLayout;
 import dev.corrosion.node.NodeProvider;
 import dev.corrosion.sql.PlainSql;
+import dev.corrosion.store.sqlite.NativeLibrary;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -60,8 +60,8 @@ public final class EarlyDatabase {
         SQLiteConfig config = new SQLiteConfig();
         config.setBusyTimeout(BUSY_TIMEOUT_MILLIS);
         config.setReadOnly(WalFile.requiresReadOnly(database));
-        try (Connection connection = UnpackedSqlite.deleteAfter(
-                        config.createConnection("jdbc:sqlite:" + database.toAbsolutePath()));
+        try (Connection connection =
+                        NativeLibrary.connect(config, database.toAbsolutePath().toString());
                 java.sql.Statement statement = connection.createStatement()) {
             statement.execute("PRAGMA query_only = ON");
             return PlainSql.number(connection, TABLE, table) == 0

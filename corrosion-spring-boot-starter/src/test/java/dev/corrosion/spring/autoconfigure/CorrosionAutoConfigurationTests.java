@@ -238,6 +238,12 @@ class CorrosionAutoConfigurationTests {
                 .contains("clock", "Renew");
     }
 
+    @Test
+    void explainsAFailureToOpenBeforeThereAreBeans() {
+        assertThat(new CorrosionFailureAnalyzer().analyze(new OpeningException(Reason.NATIVE_LIBRARY, "no library")))
+                .hasFieldOrPropertyWithValue("description", "The Corrosion node could not be opened: no library");
+    }
+
     private static String actionFor(Throwable cause) {
         return new CorrosionFailureAnalyzer()
                 .analyze(new BeanCreationException(

@@ -6,9 +6,9 @@ import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.sql.Connection;
-import java.util.List;
+import java.util.HashSet;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
 /**
@@ -16,6 +16,8 @@ import java.util.regex.Pattern;
  * orderly exit, so each kill would leave one. A library that is loaded needs its file no longer, and Netty deletes its own, too.
  */
 public final class UnpackedSqlite {
+
+    private static final String SUFFIX = "-libsqlitejdbc.so";
 
     /** The random part of the name belongs to one process, so a file that this one has mapped is of use to no other. */
     private static final Pattern NAME = Pattern.compile("sqlite-[\\d.]+-[-0-9a-f]{36}-libsqlitejdbc\\.so");
@@ -45,11 +47,16 @@ public final class UnpackedSqlite {
         return connection;
     }
 
-    private static List<String> mapped() throws IOException {
-        return NAME.matcher(Files.readString(Path.of("/proc/self/maps"), StandardCharsets.ISO_8859_1))
-                .results()
-                .map(MatchResult::group)
-                .distinct()
-                .toList();
+    /** Looks for the end of the name first: a starting JVM needs milliseconds to match a pattern against all mappings. */
+    private static Set<String> mapped() throws IOException {
+        String maps = Files.readString(Path.of("/proc/self/maps"), StandardCharsets.ISO_8859_1);
+        Set<String> names = new HashSet<>();
+        for (int at = maps.indexOf(SUFFIX); at >= 0; at = maps.indexOf(SUFFIX, at + 1)) {
+            String name = maps.substring(maps.lastIndexOf('/', at) + 1, at + SUFFIX.length());
+            if (NAME.matcher(name).matches()) {
+                names.add(name);
+            }
+        }
+        return names;
     }
 }

@@ -6,6 +6,7 @@ import dev.corrosion.SchemaException;
 import dev.corrosion.Secrets;
 import dev.corrosion.UnusableSecretException;
 import dev.corrosion.internal.NoAgentException;
+import dev.corrosion.internal.OpeningException;
 import dev.corrosion.named.NamedDatabaseException;
 import dev.corrosion.spring.autoconfigure.CorrosionAgentClientAutoConfiguration;
 import dev.corrosion.spring.autoconfigure.lifecycle.NotReadyException;
@@ -163,8 +164,10 @@ public final class CorrosionFailureAnalyzer implements FailureAnalyzer {
                                 .contains(CorrosionAgentClientAutoConfiguration.class.getSimpleName()));
     }
 
+    /** An import of configuration opens the node before there are beans. */
     private static boolean opensTheNode(Throwable failure) {
-        return failure instanceof BeanCreationException creation && NODE_BEANS.contains(creation.getBeanName());
+        return failure instanceof OpeningException
+                || (failure instanceof BeanCreationException creation && NODE_BEANS.contains(creation.getBeanName()));
     }
 
     private static List<Throwable> causes(Throwable failure) {

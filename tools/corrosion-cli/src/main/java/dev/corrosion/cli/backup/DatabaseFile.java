@@ -3,10 +3,10 @@ package dev.corrosion.cli.backup;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.Row;
 import dev.corrosion.Statement;
-import dev.corrosion.internal.UnpackedSqlite;
 import dev.corrosion.internal.WalFile;
 import dev.corrosion.sql.PlainSql;
 import dev.corrosion.sql.SqlValues;
+import dev.corrosion.store.sqlite.NativeLibrary;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -74,7 +74,7 @@ public final class DatabaseFile {
         SQLiteConfig config = new SQLiteConfig();
         config.setBusyTimeout(5_000);
         config.setReadOnly(WalFile.requiresReadOnly(file));
-        try (Connection connection = UnpackedSqlite.deleteAfter(config.createConnection("jdbc:sqlite:" + uri(file)))) {
+        try (Connection connection = NativeLibrary.connect(config, uri(file))) {
             PlainSql.execute(connection, "PRAGMA query_only = ON");
             PlainSql.execute(connection, "PRAGMA ignore_check_constraints = ON"); // a row that breaks one is no damage
             work.run(connection);

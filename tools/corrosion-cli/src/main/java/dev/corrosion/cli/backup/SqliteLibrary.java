@@ -1,8 +1,7 @@
 package dev.corrosion.cli.backup;
 
 import dev.corrosion.CorrosionException;
-import java.io.IOException;
-import java.nio.file.Files;
+import dev.corrosion.store.sqlite.NativeLibrary;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
@@ -41,23 +40,10 @@ final class SqliteLibrary {
         System.setProperty(
                 PROPERTY,
                 directories.stream()
-                        .filter(SqliteLibrary::isUsable)
+                        .filter(directory -> NativeLibrary.faultOf(directory).isEmpty())
                         .findFirst()
-                        .orElseThrow(() ->
-                                new CorrosionException("SQLite's library cannot be unpacked into any of " + directories
+                        .orElseThrow(() -> new CorrosionException(
+                                "SQLite cannot be loaded: its library cannot be unpacked into any of " + directories
                                         + "; set TMPDIR to a writable directory that is not mounted with noexec")));
-    }
-
-    private static boolean isUsable(String directory) {
-        try {
-            Path probe = Files.createTempFile(Path.of(directory), "corrosion-", null);
-            try {
-                return probe.toFile().setExecutable(true) && Files.isExecutable(probe);
-            } finally {
-                Files.delete(probe);
-            }
-        } catch (IOException | IllegalArgumentException e) {
-            return false;
-        }
     }
 }
