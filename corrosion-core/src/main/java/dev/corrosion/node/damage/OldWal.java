@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * Recognizes a WAL whose content the file has long had, as when a directory is copied twice without deleting. SQLite would put its
  * pages over the newer ones.
  */
-final class OldWal {
+public final class OldWal {
 
     private OldWal() {}
 
@@ -36,12 +36,52 @@ final class OldWal {
         return true;
     }
 
+    /**
+     * Tells those who read a database without starting its node that the file and its WAL are of different times, and what to do.
+     * Changes neither.
+     */
+    public static Optional<String> mismatch(Path database) {
+        try {
+            Path file = database.toRealPath();
+            Path wal = DamagedFiles.with(file, "-wal");
+            if (file.toFile().length() == 0 || wal.toFile().length() == 0) {
+                return Optional.empty();
+            }
+            if (FileCheck.confirmed(file, () -> find(file, StartCheck.readLastRun(file)))
+                    .isPresent()) {
+                return Optional.of(
+                        wal + " is older than its database, as after a copy into a directory that was not empty."
+                                + " The database is intact without it, so use a copy of " + file + " alone");
+            }
+            return FileCheck.confirmed(file, () -> compareCounts(file))
+                    .map(found -> file + " is damaged (" + found.text()
+                            + "). Use a backup, or copy the files of the stopped node into an empty directory");
+        } catch (SQLException | IOException | RuntimeException e) {
+            return Optional.empty(); // nothing is proven, and reading the rows reports what lasts
+        }
+    }
+
+    private static Optional<Finding> compareCounts(Path file) throws SQLException {
+        try (Connection both = FileCheck.openUnchanged(file);
+                Connection alone = FileCheck.openWithoutWal(file)) {
+            return finding(CheckpointCounts.compare(both, alone));
+        }
+    }
+
+    static Optional<Finding> finding(WalAge age) {
+        return switch (age) {
+            case OLDER -> Optional.of(Finding.ofContent("its WAL is older than it is"));
+            case TOO_NEW -> Optional.of(Finding.ofContent("it is older than its WAL"));
+            case UNKNOWN, NEWER -> Optional.empty();
+        };
+    }
+
     private static Optional<Finding> find(Path file, @Nullable LastRun last) throws SQLException, IOException {
         try (Connection alone = FileCheck.openWithoutWal(file)) {
             boolean complete = last != null && last.endedWith(alone);
             // Without an orderly stop, the file may be in the middle of a checkpoint.
             return isOld(file, alone, complete ? last : null) && isIntact(alone, !complete)
-                    ? Optional.of(Finding.ofContent("its WAL is older than it is"))
+                    ? finding(WalAge.OLDER)
                     : Optional.empty();
         } catch (SQLException e) {
             if (SqlErrors.isCausedByContent(e)) {

@@ -67,7 +67,7 @@ public final class StartCheck {
         this.incidents = incidents;
     }
 
-    private static @Nullable LastRun readLastRun(Path file) {
+    static @Nullable LastRun readLastRun(Path file) {
         try {
             return LastRun.read(file);
         } catch (IOException e) {
@@ -225,9 +225,9 @@ public final class StartCheck {
         boolean crashed = hasWal || (run != null && !run.closed());
         try (Connection connection = FileCheck.openUnchanged(file)) {
             WalAge age = hasWal ? walAge(connection) : WalAge.UNKNOWN;
-            if (age == WalAge.OLDER || age == WalAge.TOO_NEW) {
-                return Optional.of(Finding.ofContent(
-                        age == WalAge.OLDER ? "its WAL is older than it is" : "it is older than its WAL"));
+            Optional<Finding> mismatch = OldWal.finding(age);
+            if (mismatch.isPresent()) {
+                return mismatch;
             }
             doubtfulWal = hasWal && !(age == WalAge.NEWER && run != null && run.isOf(connection));
             // A crash alone damages nothing, so it is a reason for the thorough check only where that is cheap.

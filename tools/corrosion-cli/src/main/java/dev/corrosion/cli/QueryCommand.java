@@ -34,6 +34,8 @@ final class QueryCommand extends AgentCommand {
         agent.refuse("--file, which is read without a node", "--agent", "--token", "--database");
         Path database = file;
         Statement query = sql.statement();
+        DatabaseFile.mismatchOfWal(database)
+                .ifPresent(mismatch -> output.err().println("Warning: rows may be old or missing: " + mismatch));
         output.printResult(printer -> DatabaseFile.read(database, query, 1, rows -> rows.forEach(printer)));
         return SUCCESS;
     }

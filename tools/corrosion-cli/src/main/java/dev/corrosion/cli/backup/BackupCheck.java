@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 
 /** Checks a whole backup before anything of it is restored. */
@@ -42,6 +43,10 @@ final class BackupCheck {
                 }
             }
             return true;
+        }
+        Optional<String> mismatch = DatabaseFile.mismatchOfWal(backup);
+        if (mismatch.isPresent()) {
+            throw refusal(mismatch.get());
         }
         if (!has(backup, "__corrosion_meta")) {
             throw refusal(backup + " is not a backup of a Corrosion node");

@@ -4,6 +4,7 @@ import dev.corrosion.CorrosionException;
 import dev.corrosion.Row;
 import dev.corrosion.Statement;
 import dev.corrosion.internal.WalFile;
+import dev.corrosion.node.damage.OldWal;
 import dev.corrosion.sql.PlainSql;
 import dev.corrosion.sql.SqlValues;
 import dev.corrosion.store.sqlite.NativeLibrary;
@@ -18,6 +19,7 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.sqlite.SQLiteConfig;
@@ -55,6 +57,12 @@ public final class DatabaseFile {
         } catch (SQLException e) {
             throw unreadable(file, e);
         }
+    }
+
+    /** Returns why the rows of a file may be old or mixed, and what to do; see {@link OldWal#mismatch}. */
+    public static Optional<String> mismatchOfWal(Path file) {
+        SqliteLibrary.prepare(file);
+        return OldWal.mismatch(file);
     }
 
     /** Work with an open file. */
