@@ -144,7 +144,8 @@ record StartupState(
     }
 
     SyncProgress progress(NodeContext context, MemberView view, Applier applier) {
-        Optional<String> reason = healing ? Optional.of(Healing.reason()) : Optional.empty();
+        Optional<String> reason =
+                healing ? Optional.of(Healing.reason(context.database().file())) : Optional.empty();
         Optional<String> waiting =
                 damage.map(text -> DamageWatch.reason(context.database().file(), text));
         return new SyncProgress(context, view, applier, start(context.self()), memory, reason, waiting, lostWrites);

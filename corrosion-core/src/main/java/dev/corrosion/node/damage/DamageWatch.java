@@ -75,7 +75,7 @@ public final class DamageWatch implements AutoCloseable {
     /** Returns why a damaged node is not ready that waits for a member. */
     public static String reason(Path file, String damage) {
         return problem(file, damage) + "The node keeps its files until a healthy member answers. "
-                + Repair.adviceInCluster();
+                + Repair.adviceInCluster(file);
     }
 
     private static String problem(Path file, String damage) {

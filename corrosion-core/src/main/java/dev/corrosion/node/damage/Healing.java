@@ -56,9 +56,9 @@ public final class Healing implements AutoCloseable {
     }
 
     /** Returns why a node that begins to heal is not ready. */
-    public static String reason() {
+    public static String reason(Path file) {
         return "the database was damaged, and this node waits for a member that has the data. "
-                + Repair.adviceInCluster();
+                + Repair.adviceInCluster(file);
     }
 
     /** Finds the damaged files, and begins to heal if {@link StartCheck#isHealedBy} has said so. */

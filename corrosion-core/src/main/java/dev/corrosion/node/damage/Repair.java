@@ -1,6 +1,7 @@
 package dev.corrosion.node.damage;
 
 import dev.corrosion.crdt.replica.RowCounts;
+import dev.corrosion.internal.DatabaseNames;
 import dev.corrosion.node.runtime.Incidents;
 import dev.corrosion.store.file.FileCheck;
 import dev.corrosion.store.file.Finding;
@@ -147,15 +148,17 @@ final class Repair {
     static String adviceAlone(Path file) {
         return "Move " + file
                 + " away, with every other file whose name begins like it, and restore the newest backup with"
-                + " 'corrosion restore BACKUP --directory " + file.getParent()
+                + " 'corrosion restore BACKUP --directory " + file.getParent() + DatabaseNames.option(file)
                 + "'. Keep the moved files: they may have"
-                + " rows that no backup has, which sqlite3 can export from a copy for 'corrosion import'";
+                + " rows that no backup has, which sqlite3 can export from a copy for 'corrosion import"
+                + DatabaseNames.option(file) + "'";
     }
 
     /** Returns the advice for a damaged node that finds no healthy member. A restore in its place would lose its later writes. */
-    static String adviceInCluster() {
+    static String adviceInCluster(Path file) {
         return "Start the members that are stopped. If all are lost or damaged, keep them running with their files and add a node, either"
-                + " from the newest backup ('corrosion restore BACKUP --directory NEW_DIRECTORY') or empty and without"
+                + " from the newest backup ('corrosion restore BACKUP --directory NEW_DIRECTORY"
+                + DatabaseNames.option(file) + "') or empty and without"
                 + " corrosion.readiness.wait-for=synced. The damaged nodes then add all the rows that they can read";
     }
 }

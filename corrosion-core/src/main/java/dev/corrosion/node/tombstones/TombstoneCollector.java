@@ -72,7 +72,8 @@ public final class TombstoneCollector {
                     + " meanwhile. It exchanges no changes with other nodes and refuses writes until it can install a"
                     + " snapshot, which it keeps trying; the log says why that fails. If you cannot remove the cause,"
                     + " run 'corrosion backup' on this node, since it may have rows that no other has."
-                    + " Start it with an empty data directory, and bring them back with 'corrosion restore --table'";
+                    + " Start it with an empty data directory, and bring them back with 'corrosion restore --table'."
+                    + " For a named database, empty only its folder, and give both commands --database NAME";
 
     private static final String PARTED =
             "this node and member %s were separated for longer than tombstones are kept, and each may contain rows that"

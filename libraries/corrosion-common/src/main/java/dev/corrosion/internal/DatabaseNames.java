@@ -58,6 +58,12 @@ public final class DatabaseNames {
         return isValid(name) && !name.equals(GLOBAL) && directory.endsWith(Path.of(FOLDER, name)) ? name : null;
     }
 
+    /** Returns what a command in a message needs to select the database of a file: " --database NAME", or nothing for the global one. */
+    public static String option(Path file) {
+        String name = ofDirectory(file.resolveSibling(""));
+        return name == null ? "" : " --database " + name;
+    }
+
     /**
      * Returns a path of the HTTP API for a database. The name is part of the path, so that a server that knows no names refuses
      * it. It would ignore a header or a parameter.

@@ -35,7 +35,8 @@ final class DamagedDatabaseAnalyzer extends AbstractFailureAnalyzer<OpeningExcep
                 .map(backup -> new FailureAnalysis(
                         cause.getMessage(),
                         "Unless the description names a milder step, move the damaged files away, keep them, and restore the newest backup: corrosion restore "
-                                + backup + " --directory " + damaged,
+                                + backup + " --directory " + damaged
+                                + DatabaseNames.option(Path.of(damaged, DatabaseNames.FILE)),
                         cause))
                 .orElse(null);
     }
