@@ -48,6 +48,7 @@ class ModuleDependenciesTests {
                             "dev.corrosion.client",
                             "dev.corrosion.client.protocol.SessionCodec",
                             "dev.corrosion.node.NodeProvider",
+                            "dev.corrosion.store.sqlite.NativeLibrary",
                             "dev.corrosion.jdbc.DataSources")),
             Map.entry(
                     "http",
@@ -131,7 +132,9 @@ class ModuleDependenciesTests {
                             "dev.corrosion.crdt.TableOptions",
                             "dev.corrosion.crdt.replica.ParkedValues",
                             "dev.corrosion.store.file.DatabaseLock",
+                            "dev.corrosion.node.damage.OldWal",
                             "dev.corrosion.store.sqlite.Indexes",
+                            "dev.corrosion.store.sqlite.NativeLibrary",
                             "dev.corrosion.store.sqlite.SqlErrors")),
             Map.entry(
                     "test",

@@ -37,7 +37,8 @@ class NativeLibraryFailureTest {
         assertThat(Files.readAllLines(log))
                 .noneMatch(line -> line.contains("UnsatisfiedLinkError"))
                 .filteredOn(line -> line.startsWith("NATIVE_LIBRARY SQLite cannot be loaded"))
-                .hasSize(3);
+                .hasSize(3)
+                .allMatch(line -> line.contains("-Dorg.sqlite.tmpdir="));
     }
 
     public static void main(String[] args) {

@@ -99,6 +99,5 @@ class TemporaryFilesTest {
                 .contains("SQLITE_TMPDIR");
         assertThat(SqlErrors.explain(new SQLiteException("it failed", SQLiteErrorCode.SQLITE_IOERR_WRITE)))
                 .contains("The disk or its file system failed");
-        assertThat(NativeLibrary.advice()).contains("-Djava.io.tmpdir=", System.getProperty("os.arch"));
     }
 }
