@@ -3,6 +3,7 @@ package dev.corrosion.config;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.CorrosionOptions;
 import dev.corrosion.Row;
+import dev.corrosion.internal.DataDirectory;
 import dev.corrosion.spring.autoconfigure.EarlyAgent;
 import dev.corrosion.spring.autoconfigure.EarlyDatabase;
 import dev.corrosion.spring.autoconfigure.EarlyOptions;
@@ -11,7 +12,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import org.apache.commons.logging.Log;
 import org.jspecify.annotations.Nullable;
@@ -60,11 +60,10 @@ record LocalCopy(
         }
         Path database = EarlyOptions.database(binder);
         // This file exists until the first copy is complete. Without it, a start after a failed or killed one would
-        // find the
-        // empty table of the new database and run without configuration.
+        // find the empty table of the new database and run without configuration.
         Path incomplete = database.resolveSibling(database.getFileName() + "-first-copy");
         if (Files.exists(incomplete) || readFile(database).isEmpty()) {
-            fetch(incomplete);
+            fetch(database, incomplete);
         } else if (!loaded.hasAskedPeers && !timeout.isZero()) {
             catchUp(isBlank(database));
         }
@@ -119,10 +118,9 @@ record LocalCopy(
         }
     }
 
-    private void fetch(Path incomplete) {
+    private void fetch(Path database, Path incomplete) {
         try {
-            Files.createDirectories(
-                    Objects.requireNonNull(incomplete.toAbsolutePath().getParent()));
+            DataDirectory.createFor(database);
             Files.writeString(incomplete, "");
             CorrosionOptions options = EarlyOptions.of(binder, application, resource.resources, ConfigTable.SCHEMA);
             if (!EarlyDatabase.fetch(options, timeout)) {
