@@ -175,7 +175,7 @@ final class ConfigRefresher implements NodeFollower {
     private Disposable follow(ConfigSelection selection, Scheduler thread) {
         FailureLog failures = new FailureLog(log);
         return corrosion
-                .live(ConfigTable.query(selection.namespace()))
+                .live(ConfigTable.watchQuery(selection.namespace()))
                 .delaySubscription(lacksRows ? caughtUp(selection) : Flux.empty())
                 .onBackpressureLatest()
                 .publishOn(thread, 1)
@@ -195,9 +195,10 @@ final class ConfigRefresher implements NodeFollower {
     private Flux<?> caughtUp(ConfigSelection selection) {
         return Flux.merge(
                 corrosion.syncStates().filter(SyncState::synced),
-                corrosion.live(ConfigTable.query(selection.namespace())).skip(1).filter(rows -> corrosion
-                        .unavailable()
-                        .isEmpty()));
+                corrosion
+                        .live(ConfigTable.watchQuery(selection.namespace()))
+                        .skip(1)
+                        .filter(rows -> corrosion.unavailable().isEmpty()));
     }
 
     /** Reads the rows itself: those of an event may be older than those that a requested refresh has applied. */

@@ -3,6 +3,7 @@ package dev.corrosion.config;
 import dev.corrosion.Row;
 import dev.corrosion.Statement;
 import dev.corrosion.spring.CorrosionSchema;
+import dev.corrosion.sql.FixedQuery;
 import java.util.Objects;
 
 /** Replicated table {@code config}, which contains the configuration. */
@@ -63,6 +64,13 @@ final class ConfigTable {
                 "SELECT application, profile, key, CAST(value AS TEXT) AS value, format FROM config"
                         + " WHERE namespace = ? AND value IS NOT NULL ORDER BY application, profile, key",
                 namespace);
+    }
+
+    /** Returns a query whose result changes with that of {@link #query}, and which a node follows without loading the SQL parser. */
+    static Statement watchQuery(String namespace) {
+        return FixedQuery.select("application, profile, key, value, format", "config")
+                .whereEqual("namespace")
+                .statement(namespace);
     }
 
     private static String text(Row row, String column) {

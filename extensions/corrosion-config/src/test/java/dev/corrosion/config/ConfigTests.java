@@ -13,9 +13,14 @@ import dev.corrosion.http.HttpApi;
 import dev.corrosion.http.HttpApiOptions;
 import dev.corrosion.http.server.HttpServer;
 import dev.corrosion.http.server.HttpServerOptions;
+import dev.corrosion.query.QueryEngine;
+import dev.corrosion.sql.FixedQuery;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -60,6 +65,25 @@ class ConfigTests {
     void close() throws Exception {
         for (int i = open.size() - 1; i >= 0; i--) {
             open.get(i).close();
+        }
+    }
+
+    @Test
+    void followsTheTableWithoutTheParserButWithItsPlan() throws SQLException {
+        peer();
+        Corrosion node = run("a").getBean(Corrosion.class);
+        await().until(() -> !node.status().subscriptions().isEmpty());
+        String sql = node.status().subscriptions().get(0).sql();
+        String parsed = sql.replace("SELECT", "select");
+
+        assertThat(FixedQuery.withText(sql)).isNotNull();
+        assertThat(FixedQuery.withText(parsed)).isNull();
+        try (Connection connection =
+                DriverManager.getConnection("jdbc:sqlite:" + node.status().database())) {
+            QueryEngine engine = new QueryEngine(1);
+            assertThat(engine.analyze(connection, Statement.of(sql, "")).plan())
+                    .isEqualTo(
+                            engine.analyze(connection, Statement.of(parsed, "")).plan());
         }
     }
 

@@ -11,7 +11,7 @@
  *       text, because a client could hide a SQL function from the check of its token. {@code ApplicationWrites} marks
  *       transactions in the same way.
  *   <li>Who is alive must not depend on the disk, so a node answers the {@code MemberQueries} from memory.
- *   <li>Discovery gives its queries in parts, as {@code FixedQuery}, so that an application without queries of its own
+ *   <li>Discovery and configuration give their queries in parts, as {@code FixedQuery}, so that an application without queries of its own
  *       never loads the SQL parser. {@code FixedQueryTests} compares their plans with those of the parser.
  * </ul>
  */
