@@ -119,7 +119,11 @@ public final class ClusterTrustManager extends X509ExtendedTrustManager {
                 ? List.of(chain).subList(0, Math.min(chain.length, MAX_CHAIN))
                 : List.of(leaf);
         checkDates(leaf);
-        checkIssued(leaf, sent);
+        if (kind == NodeIdentity.Kind.CERTIFICATES) {
+            checkIssued(leaf, sent);
+        } else {
+            checkSigned(leaf);
+        }
         checkUse(leaf, purpose);
         Optional<ActorId> actor =
                 kind == NodeIdentity.Kind.CERTIFICATES ? ActorUri.find(leaf) : Optional.of(ActorUri.read(leaf));
@@ -146,6 +150,20 @@ public final class ClusterTrustManager extends X509ExtendedTrustManager {
                     new CertPathValidatorException(
                             message, e, null, -1, expired ? BasicReason.EXPIRED : BasicReason.NOT_YET_VALID));
         }
+    }
+
+    /** Whoever has the key of a secret may issue any certificate, so its signature is the whole proof. Loading PKIX would slow the start. */
+    private void checkSigned(X509Certificate leaf) throws CertificateException {
+        GeneralSecurityException mismatch = null;
+        for (TrustAnchor anchor : anchors) {
+            try {
+                leaf.verify(anchor.getTrustedCert().getPublicKey());
+                return;
+            } catch (GeneralSecurityException e) {
+                mismatch = e;
+            }
+        }
+        throw new CertificateException(notIssued(leaf), mismatch);
     }
 
     private void checkIssued(X509Certificate leaf, List<X509Certificate> sent) throws CertificateException {

@@ -88,10 +88,9 @@ public final class EarlyOptions {
 
     /** Returns only what {@link dev.corrosion.Corrosion#preload(CorrosionOptions)} uses. */
     public static CorrosionOptions forPreload(Binder binder) {
-        CorrosionProperties properties = properties(binder);
-        CorrosionOptions.Builder options =
-                CorrosionOptions.builder().database(properties.node().database());
-        CorrosionProperties.Security security = properties.security();
+        var node = binder.bindOrCreate(PREFIX + ".node", CorrosionProperties.Node.class);
+        var security = binder.bindOrCreate(PREFIX + ".security", CorrosionProperties.Security.class);
+        CorrosionOptions.Builder options = CorrosionOptions.builder().database(node.database());
         if (security.bundle() == null) {
             options.secret(security.secret()).acceptedSecrets(security.acceptedSecrets());
         }

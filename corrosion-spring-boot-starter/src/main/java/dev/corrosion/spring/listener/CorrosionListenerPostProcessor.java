@@ -32,6 +32,7 @@ import org.springframework.scheduling.annotation.Async;
 import org.springframework.scheduling.config.TaskManagementConfigUtils;
 import org.springframework.stereotype.Component;
 import org.springframework.util.ClassUtils;
+import org.springframework.util.ReflectionUtils;
 
 /**
  * Finds methods with {@link CorrosionListener}. They are collected while beans are created and registered after all
@@ -86,12 +87,30 @@ public final class CorrosionListenerPostProcessor implements BeanPostProcessor, 
     }
 
     private static Map<Method, CorrosionListener> annotatedMethods(Class<?> type) {
+        if (!declaresListener(type)) {
+            return Map.of();
+        }
         Map<Method, CorrosionListener> methods =
                 MethodIntrospector.selectMethods(type, (MethodIntrospector.MetadataLookup<@Nullable CorrosionListener>)
                         method -> AnnotatedElementUtils.findMergedAnnotation(method, CorrosionListener.class));
         List<Method> all = List.copyOf(methods.keySet());
         methods.keySet().removeIf(method -> all.stream().anyMatch(full -> KotlinFunctions.isOverloadOf(method, full)));
         return methods;
+    }
+
+    /** Looks at each method of a hierarchy once. The search for inherited annotations visits the whole hierarchy for each method. */
+    private static boolean declaresListener(@Nullable Class<?> type) {
+        if (type == null || !AnnotationUtils.isCandidateClass(type, CorrosionListener.class)) {
+            return false;
+        }
+        for (Method method : ReflectionUtils.getDeclaredMethods(type)) {
+            if (method.getDeclaredAnnotations().length > 0
+                    && AnnotatedElementUtils.isAnnotated(method, CorrosionListener.class)) {
+                return true;
+            }
+        }
+        return declaresListener(type.getSuperclass())
+                || Arrays.stream(type.getInterfaces()).anyMatch(CorrosionListenerPostProcessor::declaresListener);
     }
 
     /**
