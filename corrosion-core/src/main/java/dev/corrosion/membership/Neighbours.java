@@ -82,10 +82,13 @@ final class Neighbours {
 
     private Optional<ActorId> nextInUse(int direction) {
         int index = rings.indexOf(self);
-        return IntStream.range(1, rings.size())
-                .mapToObj(distance -> rings.id(rings.next(index, 0, direction * distance)))
-                .filter(id -> !budget.isDeferred(id))
-                .findFirst();
+        for (int distance = 1; distance < rings.size(); distance++) {
+            ActorId id = rings.id(rings.next(index, 0, direction * distance));
+            if (!budget.isDeferred(id)) {
+                return Optional.of(id);
+            }
+        }
+        return Optional.empty();
     }
 
     /** Returns the deferred neighbour to reconnect to: the successor, or else a random one. Null if there is none. */
@@ -144,13 +147,16 @@ final class Neighbours {
     @Nullable MemberRecord after(ActorId member, Predicate<ActorId> skipped) {
         refresh();
         int index = rings.indexOf(member);
-        return IntStream.range(1, rings.size())
-                .mapToObj(distance -> rings.id(rings.next(index, 0, distance)))
-                .takeWhile(id -> !id.equals(self))
-                .filter(skipped.negate())
-                .findFirst()
-                .map(this::member)
-                .orElse(null);
+        for (int distance = 1; distance < rings.size(); distance++) {
+            ActorId id = rings.id(rings.next(index, 0, distance));
+            if (id.equals(self)) {
+                break;
+            }
+            if (!skipped.test(id)) {
+                return member(id);
+            }
+        }
+        return null;
     }
 
     @Nullable MemberRecord predecessor() {

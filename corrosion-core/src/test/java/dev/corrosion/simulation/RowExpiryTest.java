@@ -70,6 +70,21 @@ class RowExpiryTest {
     }
 
     @Test
+    void idleNodeLooksRarelyButDeletesOnTime() {
+        a.seeds = List.of();
+        cluster.start(SCHEMA, a);
+        put(a, "later", 3600);
+        world.run(LONG_ENOUGH);
+        long before = a.process().database().reads;
+        world.run(Duration.ofSeconds(100));
+        assertThat(a.process().database().reads - before).isBetween(20L, 30L);
+
+        put(a, "now", 0);
+        world.run(Duration.ofSeconds(15));
+        assertThat(expiredBy(a)).isOne();
+    }
+
+    @Test
     void deletesRowsWhoseTimeHasPassedAndReportsValuesThatAreNoTimes() {
         a.seeds = List.of();
         cluster.start(SCHEMA, a);

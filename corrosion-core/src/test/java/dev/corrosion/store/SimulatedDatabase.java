@@ -67,6 +67,8 @@ public final class SimulatedDatabase implements Database {
     /** Snapshots that subscriptions have taken. */
     public long snapshots;
 
+    public long reads;
+
     /** Number of checkpoints that have emptied the WAL. */
     private long generation;
 
@@ -222,6 +224,7 @@ public final class SimulatedDatabase implements Database {
 
     @Override
     public <T> T read(ReadTask<T> task) {
+        reads++;
         if (closed) {
             throw new DatabaseClosedException("the database is closed", null);
         }
@@ -235,6 +238,7 @@ public final class SimulatedDatabase implements Database {
 
     @Override
     public <T> T read(ReadTask<T> task, Duration timeout) {
+
         return read(task);
     }
 

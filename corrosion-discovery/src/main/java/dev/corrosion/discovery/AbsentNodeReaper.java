@@ -139,7 +139,7 @@ public final class AbsentNodeReaper implements AutoCloseable {
         if (!availableSince.plusSeconds(CLIENT_SECONDS).isAfter(now)) {
             removeClients(self.actorId().toString(), self.startedAt().toEpochMilli());
         }
-        unmarkClients();
+        unmarkClients(self.startedAt().toEpochMilli());
         boolean lowest = isLowest(nodes);
         absentSince.forEach((node, since) -> {
             if (since.plusSeconds(CLIENT_SECONDS).isAfter(now) || !decidesOnClients(node, lowest)) {
@@ -197,9 +197,9 @@ public final class AbsentNodeReaper implements AutoCloseable {
     }
 
     /** Restores the clients of this node that others marked because they could not reach it. */
-    private void unmarkClients() {
+    private void unmarkClients(long started) {
         String marked = "node_id = ? AND node_started = ? AND status = 'DOWN' AND status_detail = ?";
-        long started = corrosion.status().startedAt().toEpochMilli();
+
         new CatalogWrite()
                 .setStatus(ServiceStatus.UP, "", marked, corrosion.actorId().toString(), started, WITHOUT_AGENT)
                 .commit(corrosion);

@@ -6,7 +6,6 @@ import dev.corrosion.protocol.membership.Rumor;
 import dev.corrosion.protocol.membership.SwimPacket;
 import java.time.Clock;
 import java.time.Duration;
-import java.util.stream.Stream;
 
 /**
  * Rejects implausible incarnations. An incarnation starts with the start time in milliseconds and grows by one with
@@ -25,20 +24,19 @@ final class IncarnationCheck {
     }
 
     boolean isTrueOf(SwimPacket packet) {
-        return areTrue(
-                Stream.concat(Stream.of(packet.from()), packet.gossip().stream().map(Rumor::member)));
+        for (Rumor rumor : packet.gossip()) {
+            if (!isTrueOf(rumor.member())) {
+                return false;
+            }
+        }
+        return isTrueOf(packet.from());
     }
 
     boolean isTrueOf(PushPull view) {
-        return areTrue(Stream.concat(Stream.of(view.from()), view.members().stream()));
+        return isTrueOf(view.from()) && view.members().stream().allMatch(this::isTrueOf);
     }
 
     boolean isTrueOf(MemberRecord member) {
-        return areTrue(Stream.of(member));
-    }
-
-    private boolean areTrue(Stream<MemberRecord> members) {
-        long latest = clock.millis() + MAX_AHEAD.toMillis();
-        return members.allMatch(member -> member.incarnation() <= latest);
+        return member.incarnation() <= clock.millis() + MAX_AHEAD.toMillis();
     }
 }

@@ -94,6 +94,9 @@ final class MemberList {
 
     /** Encodes a packet with the software of the members in its rumors, if that fits into a datagram. */
     Payload encodeWithSoftware(SwimPacket packet) {
+        if (packet.gossip().isEmpty()) {
+            return Wire.payload(packet);
+        }
         Map<ActorId, String> software = softwareOf(packet.gossip().stream().map(Rumor::member));
         Payload payload = Wire.payload(new SwimPacket(packet.from(), packet.body(), packet.gossip(), software));
         return payload.complete().length <= Transport.MAX_DATAGRAM_BYTES ? payload : Wire.payload(packet);

@@ -29,8 +29,9 @@ record ExpiringTable(String name, String key, String expiry) {
      *
      * @param oldest the row that has expired first, with that time; null if none has expired
      * @param invalid whether a row has a value that is not a time
+     * @param hasDueRows whether the time of a row is over, even if the row must not be deleted yet
      */
-    record Survey(ExpiringTable table, @Nullable Row oldest, boolean invalid) {}
+    record Survey(ExpiringTable table, @Nullable Row oldest, boolean invalid, boolean hasDueRows) {}
 
     static Optional<ExpiringTable> of(ReplicatedTable table) {
         String key = Sql.names(table.key());
@@ -38,13 +39,18 @@ record ExpiringTable(String name, String key, String expiry) {
                 .map(expiry -> new ExpiringTable(table.name(), key, expiry));
     }
 
-    /** @param before seconds since 1970 */
-    Survey survey(Connection connection, long before) throws SQLException {
-        List<Row> oldest =
-                Statements.query(connection, Statement.of("SELECT " + key + ", " + expiry + expired(1), before));
+    /**
+     * @param before the second since 1970 before which rows count as expired
+     * @param now the present second
+     */
+    Survey survey(Connection connection, long before, long now) throws SQLException {
+        String select = "SELECT " + key + ", " + expiry + expired(1);
+        boolean hasDueRows =
+                !Statements.query(connection, Statement.of(select, now)).isEmpty();
+        List<Row> oldest = hasDueRows ? Statements.query(connection, Statement.of(select, before)) : List.of();
         List<Row> invalid = Statements.query(
                 connection, Statement.of("SELECT 1" + from() + expiry + " > ? LIMIT 1", TableOptions.MAX_EXPIRY));
-        return new Survey(this, oldest.isEmpty() ? null : oldest.get(0), !invalid.isEmpty());
+        return new Survey(this, oldest.isEmpty() ? null : oldest.get(0), !invalid.isEmpty(), hasDueRows);
     }
 
     /** Deletes the oldest rows first, so that other nodes see the progress. */

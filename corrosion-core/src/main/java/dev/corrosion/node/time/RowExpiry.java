@@ -125,18 +125,27 @@ public final class RowExpiry {
     @SuppressWarnings("FutureReturnValueIgnored") // both outcomes continue
     private void tick() {
         List<ExpiringTable> now = declared();
-        tables.stream().filter(table -> !now.contains(table)).forEach(table -> note(new Survey(table, null, false)));
+        tables.stream()
+                .filter(table -> !now.contains(table))
+                .forEach(table -> note(new Survey(table, null, false, false)));
         tables = now;
         long before = cutoff();
         CompletableFuture.completedFuture(now)
                 .thenApplyAsync(all -> survey(all, before), readers)
-                .thenComposeAsync(surveys -> expire(surveys, before), context.loop()::execute)
-                .whenComplete((done, failure) -> {
+                .thenComposeAsync(
+                        surveys -> expire(surveys, before).thenApply(done -> pauseAfter(surveys)),
+                        context.loop()::execute)
+                .whenComplete((pause, failure) -> {
                     if (failure != null) {
                         log.debug("Failed to look for expired rows: {}", failure.toString());
                     }
-                    context.loop().scheduleTick(TICK, this::tick);
+                    context.loop().scheduleTick(failure == null ? pause : TICK, this::tick);
                 });
+    }
+
+    /** A row that expires after a survey may be deleted only {@link #GRACE} later, so an idle node need not look sooner. */
+    private static Duration pauseAfter(List<Survey> surveys) {
+        return surveys.stream().anyMatch(Survey::hasDueRows) ? TICK : GRACE;
     }
 
     /** Returns the second before which rows may be deleted. */
@@ -147,7 +156,8 @@ public final class RowExpiry {
     private List<Survey> survey(List<ExpiringTable> all, long before) {
         List<Survey> surveys = new ArrayList<>();
         for (ExpiringTable table : all) {
-            surveys.add(context.database().read(connection -> table.survey(connection, before)));
+            surveys.add(context.database()
+                    .read(connection -> table.survey(connection, before, before + GRACE.toSeconds())));
         }
         return surveys;
     }

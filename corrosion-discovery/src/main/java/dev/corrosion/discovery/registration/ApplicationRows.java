@@ -56,7 +56,7 @@ final class ApplicationRows {
 
     private static final Duration CLIENT_CHECK_INTERVAL = Duration.ofMinutes(1);
 
-    private static final Duration ADDRESS_CHECK_INTERVAL = Duration.ofSeconds(2);
+    private static final Duration ADDRESS_CHECK_INTERVAL = Duration.ofSeconds(5);
 
     private static final JsonWriter<Object> JSON = JsonWriter.standard();
 
