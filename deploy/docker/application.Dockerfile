@@ -24,6 +24,8 @@ USER 10001:10001
 VOLUME /data
 # The database and everything temporary, such as the unpacked native libraries, are on the volume.
 ENV CORROSION_NODE_DATADIRECTORY=/data/corrosion SQLITE_TMPDIR=/data
+# glibc would keep freed memory in up to eight arenas for each core of the host.
+ENV MALLOC_ARENA_MAX=2
 EXPOSE 8080 8787/udp
 # Without a shell, SIGTERM reaches the JVM. What the heap leaves free is for SQLite, QUIC and threads.
 ENTRYPOINT ["java", "-XX:MaxRAMPercentage=50", "-XX:+ExitOnOutOfMemoryError", "-Djava.io.tmpdir=/data", "-XX:SharedArchiveFile=application.jsa", "-jar", "application.jar"]
