@@ -19,7 +19,7 @@ import org.springframework.cloud.client.discovery.DiscoveryClient;
 import org.springframework.context.ConfigurableApplicationContext;
 
 /** Tests which threads keep the JVM of an application without a web server alive. It has all modules. */
-@Tag("medium")
+@Tag("long")
 class JobExitTests {
 
     @Test

@@ -48,7 +48,7 @@ class TombstoneCollectionTest {
         return node.status().counters().getOrDefault("corrosion.tombstones.collected", 0L);
     }
 
-    @Tag("medium")
+    @Tag("long")
     @Test
     void collectsTombstonesAndRejectsNodeAfterLongAbsence() {
         Corrosion a = start("a");
@@ -80,7 +80,7 @@ class TombstoneCollectionTest {
         assertThat(a.status().problems()).isEmpty();
     }
 
-    @Tag("medium")
+    @Tag("long")
     @Test
     void installsSnapshotAfterLongAbsenceAndKeepsLocalWrites() {
         Corrosion a = start("a");

@@ -15,7 +15,7 @@ class StormTest {
         run(1, directory);
     }
 
-    @Tag("medium")
+    @Tag("long")
     @Test
     void recoversFromAShortStorm(@TempDir Path directory) {
         run(10, directory);

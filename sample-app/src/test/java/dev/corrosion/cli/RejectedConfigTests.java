@@ -39,7 +39,7 @@ import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.validation.annotation.Validated;
 
 /** Tests changes of the configuration in an application with validation, the actuator, discovery and a gateway. */
-@Tag("medium")
+@Tag("long")
 @NullUnmarked
 class RejectedConfigTests {
 

@@ -44,7 +44,7 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.test.util.ReflectionTestUtils;
 
 /** Applications that find their Config Server through the catalogue of a peer. */
-@Tag("medium")
+@Tag("long")
 @NullUnmarked
 @ExtendWith(OutputCaptureExtension.class)
 class ConfigServerDiscoveryTests {

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
  * The machine of an agent drops all packets. A heartbeat of Spring's client then waits for 180 s, and the client backs off: it tries
  * 30, 120, 270, 540 and 870 s after its last success, each time with the agent that is first in its shuffled list.
  */
-@Tag("medium")
+@Tag("long")
 class DarkAgentTests {
 
     private static final Duration TIMEOUT = Duration.ofMinutes(2);

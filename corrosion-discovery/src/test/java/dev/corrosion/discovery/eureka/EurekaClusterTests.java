@@ -27,7 +27,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import tools.jackson.databind.JsonNode;
 
 /** Clients that change servers, with real nodes connected by an in-memory network. */
-@Tag("medium")
+@Tag("long")
 class EurekaClusterTests {
 
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
@@ -187,7 +187,6 @@ class EurekaClusterTests {
         return Tier.choose(IntStream.of(1), IntStream.rangeClosed(0, 3));
     }
 
-    @Tag("long")
     @Tag("nightly")
     @ParameterizedTest
     @MethodSource("seeds")

@@ -44,7 +44,7 @@ import org.springframework.http.client.ReactorResourceFactory;
  * Changes the table at random, and after each change starts the same application without Corrosion, with the values as plain properties.
  * The running application must reject exactly the values with which that start fails, and otherwise behave like the started one.
  */
-@Tag("medium")
+@Tag("long")
 @Tag("nightly")
 @ExtendWith(OutputCaptureExtension.class)
 class FreshStartOracleTests {

@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.springframework.boot.WebApplicationType;
 
 /** Tests the console in MVC and WebFlux applications over TCP connections. */
-@Tag("medium")
+@Tag("long")
 @NullUnmarked
 class ConsoleInApplicationTests {
 

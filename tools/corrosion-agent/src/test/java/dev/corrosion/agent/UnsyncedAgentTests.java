@@ -64,7 +64,7 @@ class UnsyncedAgentTests {
     }
 
     @Test
-    @Tag("medium")
+    @Tag("long")
     void refusesUntilItHasTheData() throws Exception {
         try (ConfigurableApplicationContext source = run("source", "", context -> {})) {
             register(source, "db");
@@ -97,7 +97,7 @@ class UnsyncedAgentTests {
     }
 
     @Test
-    @Tag("medium")
+    @Tag("long")
     void emptiesNoCacheAfterGivingUpOnItsSeedsButServesWhatItHas() throws Exception {
         try (DatagramSocket silent = new DatagramSocket(0, InetAddress.getLoopbackAddress());
                 ConfigurableApplicationContext agent =
@@ -124,7 +124,7 @@ class UnsyncedAgentTests {
     }
 
     @Test
-    @Tag("medium")
+    @Tag("long")
     void isNotReadyButDropsStoppedInstancesWhileItCannotWrite() throws Exception {
         try (ConfigurableApplicationContext agent = run("full", "", context -> {});
                 CorrosionClient client = CorrosionClient.connect(client(agent));

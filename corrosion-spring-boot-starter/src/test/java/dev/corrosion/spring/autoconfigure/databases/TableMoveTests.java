@@ -27,7 +27,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.support.GenericApplicationContext;
 
 /** An application moves its tables from the global database to a named one. */
-@Tag("medium")
+@Tag("long")
 @NullUnmarked
 class TableMoveTests {
 

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 import reactor.core.publisher.Sinks;
 
 /** Tests clients whose connection is cut or stalls. */
-@Tag("medium")
+@Tag("long")
 @NullUnmarked
 class BrokenSessionTests {
     private static final Statement ALL = Statement.of("SELECT id, title FROM todo");

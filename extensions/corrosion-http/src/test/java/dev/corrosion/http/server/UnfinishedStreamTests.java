@@ -62,7 +62,7 @@ class UnfinishedStreamTests {
                 Arguments.argumentSet("query, node closes", "/v1/queries", LONG_QUERY, nodeCloses));
     }
 
-    @Tag("medium")
+    @Tag("long")
     @ParameterizedTest
     @MethodSource("interruptedStreams")
     void failsInJavaHttpClient(String path, String body, Consumer<TestServer> end) throws Exception {
@@ -85,7 +85,7 @@ class UnfinishedStreamTests {
         omitsLastChunkInHttp11("/v1/subscriptions", QUERY, stopping -> stopping.server.close());
     }
 
-    @Tag("medium")
+    @Tag("long")
     @ParameterizedTest
     @MethodSource("interruptedStreams")
     void omitsLastChunkInHttp11(String path, String body, Consumer<TestServer> end) throws Exception {
@@ -99,7 +99,7 @@ class UnfinishedStreamTests {
         }
     }
 
-    @Tag("medium")
+    @Tag("long")
     @ParameterizedTest
     @MethodSource("interruptedStreams")
     void resetsConnectionInHttp10(String path, String body, Consumer<TestServer> end) throws Exception {
@@ -113,7 +113,7 @@ class UnfinishedStreamTests {
         }
     }
 
-    @Tag("medium")
+    @Tag("long")
     @ParameterizedTest
     @MethodSource("interruptedStreams")
     void resetsStreamInHttp2(String path, String body, Consumer<TestServer> end) throws Exception {

@@ -38,7 +38,7 @@ import org.springframework.jdbc.datasource.SingleConnectionDataSource;
  * each place of a statement.
  */
 @NullUnmarked
-@Tag("medium")
+@Tag("long")
 @ExtendWith(OutputCaptureExtension.class)
 class TemplateOracleTests {
 

@@ -40,7 +40,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 @NullUnmarked
 @Needs({Capability.UNIX_FILES, Capability.SYMBOLIC_LINKS})
-@Tag("medium")
+@Tag("long")
 class AdviceTests {
 
     private static final String SCHEMA = "CREATE TABLE t (id INTEGER PRIMARY KEY, v TEXT);";

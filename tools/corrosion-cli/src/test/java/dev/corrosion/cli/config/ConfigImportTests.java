@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests {@code config import} and {@code config export} by examples. */
-@Tag("medium")
+@Tag("long")
 class ConfigImportTests {
 
     private static final String ON = "spring.config.activate.on-profile: ";
