@@ -26,8 +26,15 @@ public final class DataDirectory {
         if (!Files.isDirectory(directory)) { // createDirectories() of Java 17 rejects a link to a directory
             Files.createDirectories(directory);
             Path ignore = directory.resolve(GIT_IGNORE);
-            FileMode.createPrivate(ignore);
-            Files.writeString(ignore, patterns(String.valueOf(file.getFileName())));
+            try {
+                FileMode.createPrivate(ignore);
+                Files.writeString(ignore, patterns(String.valueOf(file.getFileName())));
+            } catch (IOException e) {
+                // After a full disk, the next start would take the directory for the user's.
+                Files.deleteIfExists(ignore);
+                Files.delete(directory);
+                throw e;
+            }
         }
         return directory;
     }

@@ -19,9 +19,8 @@ final class OpeningFailure {
                     + " corrosion.agent=http://<host of an agent>:8788, which needs no native library.";
 
     private static final String NATIVE_LIBRARY =
-            "Check that sqlite-jdbc 3.51.3 or later and the netty-codec-native-quic jar for this platform, in the version of"
-                    + " netty-codec-classes-quic, are on the class path, and that java.io.tmpdir is writable and not"
-                    + " mounted with noexec.";
+            "Check that java.io.tmpdir is writable and not mounted with noexec, and that sqlite-jdbc 3.51.3 or later and the"
+                    + " netty-codec-native-quic jar for this platform, in the version of netty-codec-classes-quic, are on the class path.";
 
     private static final String CERTIFICATES =
             "Correct the SSL bundle (corrosion.security.bundle, defined by spring.ssl.bundle.pem.*). It must contain the"

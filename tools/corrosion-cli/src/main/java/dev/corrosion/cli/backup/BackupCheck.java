@@ -125,7 +125,7 @@ final class BackupCheck {
         return value(backup, "SELECT coalesce(max(value), '') FROM __corrosion_meta WHERE name = '" + name + "'");
     }
 
-    private static String copyCommand(Path backup) {
+    static String copyCommand(Path backup) {
         return "sqlite3 " + backup + " \"VACUUM INTO 'copy.db'\"";
     }
 

@@ -58,7 +58,8 @@ final class DatabaseRestore {
         Path wal = Path.of(backup.toRealPath() + "-wal");
         if (wal.toFile().length() > 0) {
             throw BackupCheck.refusal("a part of the data is in " + wal
-                    + ". Stop the node that uses the file, or restore from a writable copy of both files");
+                    + ". Stop the node that uses the file. If none does, restore a copy that has the data of both: "
+                    + BackupCheck.copyCommand(backup));
         }
         Path nearest = directory.toAbsolutePath();
         while (!Files.isDirectory(nearest) && nearest.getParent() != null) {

@@ -88,7 +88,11 @@ final class ColumnValues {
             case OTHER -> Numbers.isPlain(bare) ? converted(bare) : text;
             case INTEGER, REAL, DECIMAL -> require(number(TextFile.strip(text), kind), text, "a number");
             case BOOLEAN -> require(truth(bare), text, "true, false, 1 or 0");
-            case DATE -> require(date(text), text, "a date like 2027-03-01 or 1 Mar 2027, with all digits of the year");
+            case DATE ->
+                require(
+                        date(text),
+                        text,
+                        "a date like 2027-03-01 or 1 Mar 2027, with an existing day and all digits of the year");
         };
     }
 

@@ -51,7 +51,11 @@ record WrittenDate(
         if (parts.matches()) {
             String dayFirst = iso(parts, "day", "month");
             String monthFirst = iso(parts, "month", "day");
-            return dayFirst == null && monthFirst == null ? null : new WrittenDate(text, dayFirst, monthFirst);
+            // 01.13.2026 is more likely a typo than a month first, and would swap day and month in the whole column.
+            boolean hasDots = plain.charAt(parts.end("day")) == '.';
+            return dayFirst == null && (monthFirst == null || hasDots)
+                    ? null
+                    : new WrittenDate(text, dayFirst, monthFirst);
         }
         for (Pattern form : ONE_ORDER) {
             String iso = parts.usePattern(form).matches() ? iso(parts, "day", "month") : null;

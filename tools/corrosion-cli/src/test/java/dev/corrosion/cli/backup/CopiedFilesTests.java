@@ -7,9 +7,13 @@ import dev.corrosion.CorrosionOptions;
 import dev.corrosion.Statement;
 import dev.corrosion.cli.TestAgent;
 import dev.corrosion.cli.TestAgent.Result;
+import dev.corrosion.sql.PlainSql;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
 import org.jspecify.annotations.NullUnmarked;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -88,5 +92,21 @@ class CopiedFilesTests {
                 "restore", place(stopped, earlier.wal()).toString(), "--directory=" + directory.resolve("new"));
 
         assertThat(result.err()).contains("nothing was restored", "is older than its database");
+    }
+
+    @Test
+    void filesOfAKilledNodeAreRestoredAsTheRefusalAdvises() throws IOException, SQLException {
+        Path file = place(later.file(), later.wal());
+        Path copy = directory.resolve("copy.db");
+        String target = "--directory=" + directory.resolve("new");
+        assertThat(TestAgent.runWithoutAgent("restore", file.toString(), target).err())
+                .contains("VACUUM INTO");
+
+        try (Connection connection = DriverManager.getConnection("jdbc:sqlite:" + file)) {
+            PlainSql.update(connection, "VACUUM INTO ?", copy.toString());
+        }
+        TestAgent.runWithoutAgent("restore", copy.toString(), target);
+
+        assertThat(query(directory.resolve("new/corrosion.db")).out()).contains("new");
     }
 }
