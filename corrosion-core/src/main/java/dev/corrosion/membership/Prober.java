@@ -132,6 +132,21 @@ final class Prober {
             }
         }
         probeOverdue(now);
+        if (budget.isExhausted()) {
+            deferNeighboursWithoutLink();
+        }
+    }
+
+    /** The successor and the predecessor stay, so that each member keeps its watchers. */
+    private void deferNeighboursWithoutLink() {
+        for (MemberRecord neighbour : neighbours.all()) {
+            if (neighbour.state() == Member.State.ALIVE
+                    && roundTrips.nanosTo(neighbour.address()) < 0
+                    && !neighbour.equals(neighbours.successor(id -> false))
+                    && !neighbour.equals(neighbours.predecessor())) {
+                budget.defer(neighbour.id());
+            }
+        }
     }
 
     /** Probes a suspect that has not refuted: a neighbour at once, and another member when the budget allows it. */

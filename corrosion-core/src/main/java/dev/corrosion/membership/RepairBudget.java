@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A member that returns after an outage is <em>deferred</em> until it has sent a packet itself: it is alive, but gets nothing that other paths
  * can carry. The node reconnects to one deferred neighbour at a time. The slower that handshake is, and the more members the outage has hit,
- * the longer is the pause before the next.
+ * the longer is the pause before the next. A node with an exhausted budget also defers neighbours to which it has never had a link.
  */
 final class RepairBudget {
 
@@ -149,7 +149,8 @@ final class RepairBudget {
         }
     }
 
-    private void returned(ActorId member) {
+    /** Defers a member whose link has not opened on a full network. Each further message would begin the handshake again. */
+    void defer(ActorId member) {
         if (deferred.isEmpty() && !isSpreading()) {
             outageEndedAt = now;
             outageSize = 0;
@@ -158,8 +159,13 @@ final class RepairBudget {
             awaitsAnswer = false;
             contacts.clear();
         }
-        long lost = Objects.requireNonNull(lostAt.remove(member));
         deferred.add(member);
+        outageSize = Math.max(outageSize, deferred.size());
+    }
+
+    private void returned(ActorId member) {
+        defer(member);
+        long lost = Objects.requireNonNull(lostAt.remove(member));
         long expected = lostAt.values().stream()
                 .filter(at -> Math.abs(at - lost) < SAME_OUTAGE)
                 .count();

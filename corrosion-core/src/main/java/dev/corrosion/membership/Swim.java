@@ -157,7 +157,7 @@ public final class Swim {
         return neighbours.onRings();
     }
 
-    /** Returns the members that have returned after an outage, and to which the {@link RepairBudget} has not opened a link yet. */
+    /** Returns the members to which the {@link RepairBudget} has not opened a link yet. */
     public Set<ActorId> deferred() {
         return budget.deferred();
     }
