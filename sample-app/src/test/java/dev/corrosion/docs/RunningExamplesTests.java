@@ -42,8 +42,11 @@ import reactor.core.Disposable;
 @ExtendWith(OutputCaptureExtension.class)
 class RunningExamplesTests {
 
-    @TempDir
-    Path directory;
+    private final Path directory;
+
+    RunningExamplesTests(@TempDir Path directory) {
+        this.directory = directory;
+    }
 
     @Test
     void webFluxServiceCallsAndFollowsAnother(CapturedOutput output) throws Exception {
