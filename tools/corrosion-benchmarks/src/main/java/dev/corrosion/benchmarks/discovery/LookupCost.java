@@ -14,8 +14,8 @@ import org.springframework.cloud.client.discovery.simple.SimpleDiscoveryProperti
 /** Measures the cost of discovery lookups in a single thread that queries all services in turn. */
 final class LookupCost {
 
-    private static final int WARM_UP = 3_000_000;
-    private static final int LOOKUPS = 5_000_000;
+    private static final int WARM_UP = 300_000;
+    private static final int LOOKUPS = 500_000;
     private static final int ROUNDS = 5;
 
     private final DiscoveryClient client;
