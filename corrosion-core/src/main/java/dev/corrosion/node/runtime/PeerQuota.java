@@ -46,7 +46,8 @@ public final class PeerQuota {
     public synchronized boolean acquire(ActorId peer, int places) {
         int has = byPeer.getOrDefault(peer, 0);
         if (has > 0 && places > ofAPeer - has) {
-            lines.warn("Member {} exceeded its limit of {} {} at a time; the request was rejected", peer, has, what);
+            lines.warn(
+                    "Member {} exceeded its limit of {} {} at a time; the request was rejected", peer, ofAPeer, what);
             return false;
         }
         if (acquired > 0 && places > total - acquired) {

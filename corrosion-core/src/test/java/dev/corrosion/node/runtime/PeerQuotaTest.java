@@ -3,6 +3,7 @@ package dev.corrosion.node.runtime;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.corrosion.ActorId;
+import dev.corrosion.node.LogLines;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
@@ -40,5 +41,14 @@ class PeerQuotaTest {
         assertThat(places.acquire(A)).isFalse();
         places.release(B, 50);
         assertThat(places.acquire(B, 50)).as("all places are free again").isTrue();
+    }
+
+    @Test
+    void warningNamesTheLimit() {
+        try (LogLines log = new LogLines()) {
+            places.acquire(A);
+            places.acquire(A, 3);
+            assertThat(log.all()).anyMatch(line -> line.contains(A + " exceeded its limit of 2 places"));
+        }
     }
 }
