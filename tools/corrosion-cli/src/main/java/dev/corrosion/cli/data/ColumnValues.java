@@ -5,9 +5,12 @@ import dev.corrosion.cli.support.Cells;
 import dev.corrosion.cli.support.CsvRecords.Field;
 import dev.corrosion.internal.Texts;
 import dev.corrosion.sql.SqlValues;
+import java.time.Month;
+import java.time.Year;
 import java.util.HexFormat;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -23,8 +26,8 @@ final class ColumnValues {
     private static final String REAL = "\\real:";
 
     private static final int SHOWN_CHARACTERS = 40;
-    private static final Pattern ISO_DATE =
-            Pattern.compile("[-+]?\\d{4,10}-(0[1-9]|1[0-2])-(0[1-9]|[12]\\d|3[01])([T ].*)?|-?infinity");
+    private static final Pattern ISO_DATE = Pattern.compile(
+            "(?<year>[-+]?\\d{4,10})-(?<month>0[1-9]|1[0-2])-(?<day>0[1-9]|[12]\\d|3[01])([T ].*)?|-?infinity");
 
     /** Seconds or milliseconds since 1970, or a Julian day. Five digits are the days that spreadsheets count. */
     private static final Pattern NUMERIC_DATE = Pattern.compile("0|-?[1-9](\\d{0,3}|\\d{5,}(\\.\\d+)?|\\.\\d+E\\d+)");
@@ -139,12 +142,18 @@ final class ColumnValues {
 
     private static @Nullable Object date(String text) {
         String bare = text.strip();
-        if (ISO_DATE.matcher(bare).matches()) {
-            return bare;
+        Matcher iso = ISO_DATE.matcher(bare);
+        if (iso.matches()) {
+            return iso.group("day") == null || dayExists(iso) ? bare : null;
         }
         return Numbers.isPlain(bare) && NUMERIC_DATE.matcher(bare).matches()
                 ? Numbers.exact(bare, ColumnKind.DATE)
                 : WrittenDate.parse(text);
+    }
+
+    private static boolean dayExists(Matcher iso) {
+        Month month = Month.of(Integer.parseInt(iso.group("month")));
+        return Integer.parseInt(iso.group("day")) <= month.length(Year.isLeap(Long.parseLong(iso.group("year"))));
     }
 
     private Object require(@Nullable Object value, String text, String expected) {

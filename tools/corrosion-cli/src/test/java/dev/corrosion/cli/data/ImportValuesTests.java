@@ -131,6 +131,8 @@ class ImportValuesTests {
                 arguments("id,d\n1,14/03/2026\n2,03/14/2026", "in line 2 begins with the day, but '03/14/2026'"),
                 arguments("id,d\n1,14.03.26", "all digits of the year"),
                 arguments("id,d\n1,29.02.2026", "is not a date"),
+                arguments("id,d\n1,2028-02-29\n2,2026-02-29", "'2026-02-29' is not a date"),
+                arguments("id,d\n1,2026-04-31T10:00:00Z", "is not a date"),
                 arguments("id,d\n1,01.02.2026\n2,01.13.2026", "is not a date"),
                 arguments("id,d\n1,14.03.2026 13:00 AM", "is not a date"),
                 arguments("id,d\n1,14.03.2026 13:00 CST", "is not a date"),
