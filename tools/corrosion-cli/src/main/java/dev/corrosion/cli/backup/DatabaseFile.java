@@ -23,6 +23,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.sqlite.SQLiteConfig;
+import org.sqlite.SQLiteErrorCode;
 
 /** Reads the database file of a node that is stopped, or of a backup. */
 public final class DatabaseFile {
@@ -92,7 +93,13 @@ public final class DatabaseFile {
     }
 
     private static CorrosionException unreadable(Path file, Exception cause) {
-        return new CorrosionException("cannot read " + file + ": " + cause.getMessage(), cause);
+        boolean cannotOpenWal = cause instanceof SQLException e
+                && e.getErrorCode() == SQLiteErrorCode.SQLITE_CANTOPEN.code
+                && WalFile.requiresReadOnly(file);
+        String advice = cannotOpenWal
+                ? "; SQLite needs a -shm file to read the WAL, so copy the database and its -wal file into a writable directory"
+                : "";
+        return new CorrosionException("cannot read " + file + ": " + cause.getMessage() + advice, cause);
     }
 
     /** Without a log, a file that cannot be changed is read as it is: SQLite would fail to create a WAL, or leave one behind. */

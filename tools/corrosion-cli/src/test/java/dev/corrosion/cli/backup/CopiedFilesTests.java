@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionOptions;
 import dev.corrosion.Statement;
+import dev.corrosion.build.Capability;
+import dev.corrosion.build.Needs;
 import dev.corrosion.cli.TestAgent;
 import dev.corrosion.cli.TestAgent.Result;
 import dev.corrosion.sql.PlainSql;
@@ -108,5 +110,15 @@ class CopiedFilesTests {
         TestAgent.runWithoutAgent("restore", copy.toString(), target);
 
         assertThat(query(directory.resolve("new/corrosion.db")).out()).contains("new");
+    }
+
+    /** A dangling link stands for a read-only directory, in which root could still create the index. */
+    @Test
+    @Needs(Capability.SYMBOLIC_LINKS)
+    void copyWhoseWalIndexCannotBeCreatedGetsAdvice() throws IOException {
+        Path file = place(later.file(), later.wal());
+        Files.createSymbolicLink(Path.of(file + "-shm"), file.resolveSibling("missing/index"));
+
+        assertThat(query(file).err()).contains("copy the database and its -wal file into a writable directory");
     }
 }
