@@ -1,5 +1,7 @@
 package dev.corrosion.build;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,5 +30,16 @@ public final class TestJvm {
         command.addAll(List.of("-cp", System.getProperty("java.class.path")));
         command.addAll(List.of(arguments));
         return command;
+    }
+
+    /** Runs a JVM to its end, and fails with its log unless it exits with status 0. */
+    public static void run(Path log, String... arguments) throws IOException {
+        Process process = new ProcessBuilder(command(arguments))
+                .redirectErrorStream(true)
+                .redirectOutput(log.toFile())
+                .start();
+        if (process.onExit().join().exitValue() != 0) {
+            throw new AssertionError(Files.readString(log));
+        }
     }
 }

@@ -21,19 +21,13 @@ class NativeLibraryFailureTest {
     void eachAttemptIsExplainedWithoutAStackTrace(@TempDir Path directory) throws IOException {
         Path log = directory.resolve("log");
 
-        Process process = new ProcessBuilder(TestJvm.command(
-                        "-Dorg.sqlite.tmpdir=" + directory.resolve("missing"),
-                        "-Djava.library.path=" + directory,
-                        NativeLibraryFailureTest.class.getName(),
-                        Files.writeString(directory.resolve("node.db"), "not empty")
-                                .toString()))
-                .redirectErrorStream(true)
-                .redirectOutput(log.toFile())
-                .start();
+        TestJvm.run(
+                log,
+                "-Dorg.sqlite.tmpdir=" + directory.resolve("missing"),
+                "-Djava.library.path=" + directory,
+                NativeLibraryFailureTest.class.getName(),
+                Files.writeString(directory.resolve("node.db"), "not empty").toString());
 
-        assertThat(process.onExit().join().exitValue())
-                .as(Files.readString(log))
-                .isZero();
         assertThat(Files.readAllLines(log))
                 .noneMatch(line -> line.contains("UnsatisfiedLinkError"))
                 .filteredOn(line -> line.startsWith("NATIVE_LIBRARY SQLite cannot be loaded"))

@@ -32,18 +32,13 @@ class UnpackedLibraryTest {
                 Files.createFile(temporary.resolve(other)), Files.createFile(temporary.resolve(other + ".lck")));
         Path log = directory.resolve("log");
 
-        Process process = new ProcessBuilder(TestJvm.command(
-                        "-D" + property + "=" + temporary,
-                        UnpackedLibraryTest.class.getName(),
-                        firstUse,
-                        Files.createFile(directory.resolve("empty.db")).toString()))
-                .redirectErrorStream(true)
-                .redirectOutput(log.toFile())
-                .start();
+        TestJvm.run(
+                log,
+                "-D" + property + "=" + temporary,
+                UnpackedLibraryTest.class.getName(),
+                firstUse,
+                Files.createFile(directory.resolve("empty.db")).toString());
 
-        assertThat(process.onExit().join().exitValue())
-                .as(Files.readString(log))
-                .isZero();
         try (Stream<Path> left = Files.list(temporary)) {
             assertThat(left).containsExactlyInAnyOrderElementsOf(ofOthers);
         }
