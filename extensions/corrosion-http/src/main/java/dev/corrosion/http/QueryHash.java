@@ -3,15 +3,15 @@ package dev.corrosion.http;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.Statement;
 import dev.corrosion.internal.Sha256;
+import dev.corrosion.sql.ParameterNumbers;
 import dev.corrosion.sql.SqlToken;
 import dev.corrosion.sql.SqlTokenizer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.util.Arrays;
 import java.util.HexFormat;
-import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,23 +29,23 @@ final class QueryHash {
     static String of(Statement query) {
         try {
             MessageDigest digest = Sha256.newDigest();
-            Map<String, Integer> names = new LinkedHashMap<>();
-            int position = 0;
-            for (SqlToken token : SqlTokenizer.tokenize(query.sql())) {
-                if (token.kind() == SqlToken.Kind.PARAMETER && token.text().startsWith("?")) {
-                    position = token.text().length() == 1
-                            ? position + 1
-                            : Integer.parseInt(token.text().substring(1));
-                    add(digest, "?" + position);
-                } else if (token.kind() == SqlToken.Kind.PARAMETER) {
-                    add(digest, "?" + names.computeIfAbsent(token.text().substring(1), name -> names.size() + 1));
+            List<SqlToken> tokens = SqlTokenizer.tokenize(query.sql());
+            ParameterNumbers numbers = ParameterNumbers.ofStatement(tokens);
+            int previous = 0;
+            for (int i = 0; i < tokens.size(); i++) {
+                SqlToken token = tokens.get(i);
+                if (numbers.at(i) > 0) {
+                    // Hashes must stay, and in them a "?" follows the previous parameter, even if that is not the
+                    // highest.
+                    previous = token.is("?") ? previous + 1 : numbers.at(i);
+                    add(digest, "?" + previous);
                 } else if (token.kind() != SqlToken.Kind.SEMICOLON) {
                     boolean word = token.kind() == SqlToken.Kind.WORD;
                     add(digest, word ? token.text().toLowerCase(Locale.ROOT) : token.text());
                 }
             }
             query.parameters().forEach(value -> add(digest, text(value)));
-            names.keySet().forEach(name -> add(digest, text(query.named().get(name))));
+            numbers.names().forEach(name -> add(digest, text(query.named().get(ParameterNumbers.name(name)))));
             return HexFormat.of().formatHex(digest.digest(), 0, BYTES);
         } catch (CorrosionException e) {
             throw new ApiException(ApiException.BAD_REQUEST, String.valueOf(e.getMessage()), e);

@@ -3,6 +3,7 @@ package dev.corrosion.sql;
 import dev.corrosion.sql.SqlToken.Kind;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
@@ -104,6 +105,10 @@ final class Operands {
 
     int size() {
         return tokens.size();
+    }
+
+    List<SqlToken> all() {
+        return Collections.unmodifiableList(tokens);
     }
 
     SqlToken token(int index) {

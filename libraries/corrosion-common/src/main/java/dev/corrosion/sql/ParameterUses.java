@@ -49,11 +49,10 @@ final class ParameterUses {
     record InList(List<Span> items, int width) {}
 
     private final Operands tokens;
-    private final int[] numbers;
+    private final ParameterNumbers numbers;
     private final Use[] uses;
     private final Map<Integer, Condition> conditions = new HashMap<>();
     private final Map<Integer, InList> lists = new HashMap<>();
-    private final int count;
 
     static ParameterUses of(String sql) {
         return RECENT.get(sql);
@@ -61,22 +60,13 @@ final class ParameterUses {
 
     private ParameterUses(String sql) {
         tokens = new Operands(sql);
-        numbers = new int[tokens.size()];
+        numbers = ParameterNumbers.ofSqlite(tokens.all());
         uses = new Use[tokens.size()];
-        Map<String, Integer> names = new HashMap<>();
-        int highest = 0;
         boolean inserts = false;
         for (int i = 0; i < tokens.size(); i++) {
             String word = tokens.word(i);
             inserts |= word.equals("INTO");
-            if (tokens.token(i).kind() == SqlToken.Kind.PARAMETER) {
-                int next = highest + 1;
-                numbers[i] = word.equals("?")
-                        ? next
-                        : word.startsWith("?")
-                                ? StatementTemplate.numbered(word, sql)
-                                : names.computeIfAbsent(word, name -> next);
-                highest = Math.max(highest, numbers[i]);
+            if (numbers.at(i) > 0) {
                 uses[i] = findUse(i, inserts);
             } else if (word.equals("IN")) {
                 addList(i);
@@ -86,7 +76,6 @@ final class ParameterUses {
                 addComparison(i);
             }
         }
-        count = highest;
     }
 
     Operands tokens() {
@@ -95,12 +84,12 @@ final class ParameterUses {
 
     /** Returns the highest number of a parameter. */
     int count() {
-        return count;
+        return numbers.count();
     }
 
     /** Returns the number that SQLite gives to the parameter at a token; 0 for other tokens. */
     int number(int token) {
-        return numbers[token];
+        return numbers.at(token);
     }
 
     /** Returns the number of the parameter that is the whole expression, possibly in parentheses; otherwise 0. */
@@ -111,7 +100,7 @@ final class ParameterUses {
             first++;
             last--;
         }
-        return first == last ? numbers[first] : 0;
+        return first == last ? numbers.at(first) : 0;
     }
 
     Use use(int token) {

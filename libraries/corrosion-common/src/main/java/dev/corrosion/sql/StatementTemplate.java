@@ -2,7 +2,6 @@ package dev.corrosion.sql;
 
 import dev.corrosion.CorrosionException;
 import dev.corrosion.Statement;
-import dev.corrosion.sql.SqlToken.Kind;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -23,19 +22,18 @@ final class StatementTemplate {
     private final String sql;
     private final String verb;
 
-    /** Numbers of the positional parameters, in order of their appearance. */
-    private final List<Integer> positions;
+    /** Highest number of a parameter. */
+    private final int count;
 
-    /** Names of the other parameters by number, starting at 1, with the form in which they first appear. */
-    private final Map<String, String> names;
+    /** Names of the parameters in the order of their numbers, with the form in which they first appear. */
+    private final Map<String, String> names = new LinkedHashMap<>();
 
-    private StatementTemplate(
-            String original, String sql, String verb, List<Integer> positions, Map<String, String> names) {
+    private StatementTemplate(String original, String sql, String verb, ParameterNumbers numbers) {
         this.original = original;
         this.sql = sql;
         this.verb = verb;
-        this.positions = positions;
-        this.names = names;
+        this.count = numbers.count();
+        numbers.names().forEach(text -> names.put(ParameterNumbers.name(text), text));
     }
 
     /** Returns the template of this text, which must contain a single, permitted statement. */
@@ -46,47 +44,21 @@ final class StatementTemplate {
     private static StatementTemplate parse(String sql) {
         List<SqlToken> tokens = SingleStatement.parse(sql).tokens();
         StatementRules.check(tokens);
-        List<Integer> positions = new ArrayList<>();
-        Map<String, String> names = new LinkedHashMap<>();
-        Map<String, Integer> numbers = new LinkedHashMap<>();
-        int highest = 0;
+        ParameterNumbers numbers = ParameterNumbers.ofStatement(tokens);
+        if (numbers.mixed()) {
+            throw new CorrosionException("the statement mixes ? and :name parameters; use one kind: " + sql);
+        }
         StringBuilder rewritten = new StringBuilder(sql.length() + 16);
         int copied = 0;
-        for (SqlToken token : tokens) {
-            if (token.kind() != Kind.PARAMETER) {
-                continue;
+        for (int i = 0; i < tokens.size(); i++) {
+            if (numbers.at(i) > 0) {
+                rewritten.append(sql, copied, tokens.get(i).start()).append('?').append(numbers.at(i));
+                copied = tokens.get(i).end();
             }
-            int number;
-            if (token.text().startsWith("?")) {
-                number = token.text().length() == 1 ? highest + 1 : numbered(token.text(), sql);
-                highest = Math.max(highest, number);
-                positions.add(number);
-            } else {
-                String name = token.text().substring(1);
-                names.putIfAbsent(name, token.text());
-                number = numbers.computeIfAbsent(name, added -> numbers.size() + 1);
-            }
-            if (!positions.isEmpty() && !names.isEmpty()) {
-                throw new CorrosionException("the statement mixes ? and :name parameters; use one kind: " + sql);
-            }
-            rewritten.append(sql, copied, token.start()).append('?').append(number);
-            copied = token.end();
         }
         rewritten.append(sql, copied, tokens.get(tokens.size() - 1).end());
         String verb = tokens.get(0).text().toUpperCase(Locale.ROOT);
-        return new StatementTemplate(sql, rewritten.toString(), verb, positions, names);
-    }
-
-    static int numbered(String text, String sql) {
-        try {
-            int number = Integer.parseInt(text.substring(1));
-            if (number > 0) {
-                return number;
-            }
-        } catch (NumberFormatException e) {
-            // reported below, like a number that is out of range
-        }
-        throw new CorrosionException("invalid parameter " + text + " in " + sql);
+        return new StatementTemplate(sql, rewritten.toString(), verb, numbers);
     }
 
     /**
@@ -137,15 +109,11 @@ final class StatementTemplate {
 
     private List<@Nullable Object> positional(Statement statement) {
         int passed = statement.parameters().size();
-        int highest = 0;
-        for (int number : positions) {
-            if (number > passed) {
-                throw new CorrosionException(
-                        "parameter " + number + " has no value, only " + passed + " values were passed: " + original);
-            }
-            highest = Math.max(highest, number);
+        if (count > passed) {
+            throw new CorrosionException(
+                    "parameter " + (passed + 1) + " has no value, only " + passed + " values were passed: " + original);
         }
-        requireNone(statement, highest);
+        requireNone(statement, count);
         for (String name : statement.named().keySet()) {
             throw unknown(name);
         }

@@ -3,8 +3,8 @@ package dev.corrosion.internal.access;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.Statement;
 import dev.corrosion.internal.access.RefusedException.Reason;
+import dev.corrosion.sql.ParameterNumbers;
 import dev.corrosion.sql.PlainSql;
-import dev.corrosion.sql.SqlToken;
 import dev.corrosion.sql.SqlTokenizer;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -35,69 +35,49 @@ public final class BoundQuery {
      * @throws RefusedException if the values do not match the parameters of the statement
      */
     public static BoundQuery of(Statement statement) {
-        List<SqlToken> parameters;
+        ParameterNumbers numbers;
         try {
-            parameters = SqlTokenizer.tokenize(statement.sql()).stream()
-                    .filter(token -> token.kind() == SqlToken.Kind.PARAMETER)
-                    .toList();
+            numbers = ParameterNumbers.ofSqlite(SqlTokenizer.tokenize(statement.sql()));
         } catch (CorrosionException e) {
             throw new RefusedException(Reason.INVALID, String.valueOf(e.getMessage()), e);
         }
-        boolean positional = parameters.stream().anyMatch(token -> token.text().startsWith("?"));
-        boolean named = parameters.stream().anyMatch(token -> !token.text().startsWith("?"));
-        if (positional && named) {
+        if (numbers.mixed()) {
             throw RefusedException.invalid("a statement must not mix positional and named parameters");
         }
         return new BoundQuery(
-                statement.sql(), named ? named(statement, parameters) : positional(statement, parameters));
+                statement.sql(),
+                numbers.names().isEmpty() ? positional(statement, numbers.count()) : named(statement, numbers.names()));
     }
 
-    private static List<@Nullable Object> positional(Statement statement, List<SqlToken> parameters) {
+    private static List<@Nullable Object> positional(Statement statement, int count) {
         if (!statement.named().isEmpty()) {
             throw RefusedException.invalid("the statement has no named parameters, but values are given for "
                     + statement.named().keySet());
         }
-        int highest = 0;
-        for (SqlToken parameter : parameters) {
-            highest = Math.max(highest, parameter.text().length() == 1 ? highest + 1 : number(parameter));
-        }
         int given = statement.parameters().size();
-        if (given != highest) {
+        if (given != count) {
             throw RefusedException.invalid(
-                    "the statement has " + highest + " parameters, but " + given + " values are given");
+                    "the statement has " + count + " parameters, but " + given + " values are given");
         }
         return statement.parameters();
     }
 
-    private static int number(SqlToken parameter) {
-        try {
-            return Integer.parseInt(parameter.text().substring(1));
-        } catch (NumberFormatException e) {
-            throw new RefusedException(Reason.INVALID, "invalid parameter: " + parameter.text(), e);
-        }
-    }
-
-    private static List<@Nullable Object> named(Statement statement, List<SqlToken> parameters) {
+    private static List<@Nullable Object> named(Statement statement, List<String> parameters) {
         if (!statement.parameters().isEmpty()) {
             throw RefusedException.invalid("the statement has named parameters, but the values are given by position");
         }
         List<@Nullable Object> values = new ArrayList<>();
-        Set<String> texts = new LinkedHashSet<>();
-        Set<String> used = new LinkedHashSet<>();
-        for (SqlToken parameter : parameters) {
-            if (texts.add(parameter.text())) {
-                String name = parameter.text().substring(1);
-                if (!statement.named().containsKey(name)) {
-                    throw RefusedException.invalid("parameter " + parameter.text() + " has no value");
-                }
-                values.add(statement.named().get(name));
-                used.add(name);
+        Set<String> unused = new LinkedHashSet<>(statement.named().keySet());
+        for (String parameter : parameters) {
+            String name = ParameterNumbers.name(parameter);
+            if (!statement.named().containsKey(name)) {
+                throw RefusedException.invalid("parameter " + parameter + " has no value");
             }
+            values.add(statement.named().get(name));
+            unused.remove(name);
         }
-        for (String name : statement.named().keySet()) {
-            if (!used.contains(name)) {
-                throw RefusedException.invalid("the statement has no parameter :" + name);
-            }
+        for (String name : unused) {
+            throw RefusedException.invalid("the statement has no parameter :" + name);
         }
         return values;
     }
