@@ -58,6 +58,7 @@ import org.apache.ibatis.type.JdbcType;
 import org.jooq.DSLContext;
 import org.jooq.Field;
 import org.jooq.Record;
+import org.jooq.SortField;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -367,6 +368,36 @@ class FrameworkValuesTests {
     @AfterEach
     void restoreZone() {
         TimeZone.setDefault(zone);
+    }
+
+    @Test
+    void jooqSeeksEachRowOnce(@TempDir Path directory) {
+        in(directory).run(context -> {
+            DSLContext jooq = context.getBean(DSLContext.class);
+            Field<String> id = field(name("id"), String.class);
+            Field<Instant> at = field(name("instant"), Instant.class);
+            Map<String, Instant> rows = new HashMap<>();
+            for (int millis : List.of(0, 100, 200, 1100)) {
+                rows.put("r" + millis, Instant.parse("2026-03-01T12:00:00Z").plusMillis(millis));
+            }
+            rows.forEach((key, instant) -> jooq.insertInto(table(name("samples")), id, at)
+                    .values(key, instant)
+                    .execute());
+
+            for (SortField<Instant> order : List.of(at.asc(), at.desc())) {
+                List<String> whole =
+                        jooq.select(id).from("samples").orderBy(order, id).fetch(id);
+                assertThat(whole).hasSize(rows.size());
+                for (int last = 0; last < whole.size(); last++) {
+                    assertThat(jooq.select(id)
+                                    .from("samples")
+                                    .orderBy(order, id)
+                                    .seek(rows.get(whole.get(last)), whole.get(last))
+                                    .fetch(id))
+                            .isEqualTo(whole.subList(last + 1, whole.size()));
+                }
+            }
+        });
     }
 
     @Test

@@ -20,8 +20,11 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
+import java.time.ZoneOffset;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
+import java.util.function.Function;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -31,8 +34,11 @@ import org.springframework.boot.persistence.autoconfigure.EntityScan;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.dao.DataIntegrityViolationException;
+import org.springframework.data.domain.KeysetScrollPosition;
 import org.springframework.data.domain.PageRequest;
+import org.springframework.data.domain.ScrollPosition;
 import org.springframework.data.domain.Sort;
+import org.springframework.data.domain.Window;
 import org.springframework.data.jpa.repository.JpaRepository;
 import org.springframework.data.jpa.repository.Modifying;
 import org.springframework.data.jpa.repository.Query;
@@ -94,7 +100,12 @@ class JpaTests {
         Colour colour;
     }
 
-    interface Samples extends JpaRepository<Sample, UUID> {}
+    interface Samples extends JpaRepository<Sample, UUID> {
+
+        Window<Sample> findFirst2ByOrderByInstantAscIdAsc(ScrollPosition position);
+
+        Window<Sample> findFirst2By(ScrollPosition position, Sort sort);
+    }
 
     interface Todos extends JpaRepository<Todo, String> {
 
@@ -223,6 +234,52 @@ class JpaTests {
                 assertThat(updated.version).isEqualTo(1);
             });
         });
+    }
+
+    @Test
+    void scrollsOverEachRowOnce(@TempDir Path directory) {
+        in(directory).run(context -> {
+            Samples samples = context.getBean(Samples.class);
+            for (List<Integer> offsets : List.of(List.of(0, 100, 200, 1100, 1200), List.of(0, 100, 1100))) {
+                samples.deleteAll();
+                List<UUID> ids = new ArrayList<>();
+                for (int millis : offsets) {
+                    Sample sample = new Sample();
+                    sample.id = new UUID(0, millis);
+                    sample.instant = Instant.parse("2026-03-01T12:00:00Z").plusMillis(millis);
+                    sample.time = LocalDateTime.ofInstant(sample.instant, ZoneOffset.UTC);
+                    sample.price = BigDecimal.valueOf(millis, 3);
+                    ids.add(samples.save(sample).id);
+                }
+
+                assertThat(scroll(samples::findFirst2ByOrderByInstantAscIdAsc, ScrollPosition.keyset()))
+                        .containsExactlyInAnyOrderElementsOf(ids);
+                for (String property : List.of("instant", "time", "price")) {
+                    for (Sort sort :
+                            List.of(Sort.by(property), Sort.by(property).descending())) {
+                        for (KeysetScrollPosition start : List.of(
+                                ScrollPosition.keyset(), ScrollPosition.keyset().backward())) {
+                            assertThat(scroll(position -> samples.findFirst2By(position, sort), start))
+                                    .as("%s from %s", sort, start)
+                                    .containsExactlyInAnyOrderElementsOf(ids);
+                        }
+                    }
+                }
+            }
+        });
+    }
+
+    private static List<UUID> scroll(Function<ScrollPosition, Window<Sample>> query, KeysetScrollPosition start) {
+        List<UUID> ids = new ArrayList<>();
+        Window<Sample> window = query.apply(start);
+        // The limit ends a scroll that goes in circles.
+        while (!window.isEmpty() && ids.size() < 20) {
+            window.forEach(sample -> ids.add(sample.id));
+            KeysetScrollPosition last =
+                    (KeysetScrollPosition) window.positionAt(start.scrollsForward() ? window.size() - 1 : 0);
+            window = query.apply(ScrollPosition.of(last.getKeys(), start.getDirection()));
+        }
+        return ids;
     }
 
     @Test

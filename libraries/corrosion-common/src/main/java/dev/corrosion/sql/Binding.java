@@ -5,7 +5,8 @@ import dev.corrosion.sql.Operands.Span;
 import dev.corrosion.sql.ParameterUses.Comparison;
 import dev.corrosion.sql.ParameterUses.Condition;
 import dev.corrosion.sql.ParameterUses.InList;
-import dev.corrosion.sql.ParameterUses.Use;
+import dev.corrosion.sql.ValuePath.Place;
+import dev.corrosion.sql.ValuePath.Use;
 import dev.corrosion.values.internal.Writers;
 import java.math.BigDecimal;
 import java.time.Instant;
@@ -26,20 +27,30 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Binds the values of one statement. It copies the text, with four exceptions:
+ * Binds the values of one statement, so that a parameter is compared by its value, in whichever form a row has that. What
+ * is said of {@code ?} here also holds for an expression that passes its value on; see {@link ValuePath}.
  *
  * <ul>
  *   <li>{@code IN (?)} gets a parameter for each element of a list.
  *   <li>{@code id = ?} becomes {@code id IN (?, ?)} if rows may have the value in {@link StoredForms#second two forms}.
- *   <li>{@code at >= ?} with an instant becomes {@code (at >= ? AND rtrim(at, 'Z') >= ?)}: the first part uses the index,
- *       and the second is exact.
+ *   <li>{@code at >= ?} with an instant becomes one range for the index, and an exact one of {@link StoredForms#timeKey keys}.
  *   <li>A compared decimal becomes {@code CAST(? AS NUMERIC)}, with which SQLite reads a TEXT column as numbers.
+ *   <li>The {@link PageStart start of a page} is a place in the order of the query, and so compares stored forms.
  * </ul>
  */
 final class Binding {
 
     private static final int MAX_DEPTH = 64;
+    private static final Set<Use> COMPARED = Set.of(Use.EQUALITY, Use.RANGE, Use.LISTED);
     private static final Comparator<@Nullable Object> VALUE_ORDER = Comparator.nullsFirst(Binding::compare);
+
+    /** The form in which an operand gets the values of its parameters. */
+    private enum Form {
+        /** The one that its place asks for. */
+        USUAL,
+        FIRST,
+        SECOND
+    }
 
     private final ParameterValues conversion;
     private final String sql;
@@ -57,6 +68,9 @@ final class Binding {
 
     private boolean rewritten;
     private int depth;
+
+    /** Whether the SQL that is being written looks for the row at which a page starts. */
+    private boolean seeking;
 
     /** Number of the parameter that is being converted, for messages. */
     private int current;
@@ -100,6 +114,10 @@ final class Binding {
     }
 
     private String copy(Span span) {
+        return copy(span, Form.USUAL);
+    }
+
+    private String copy(Span span, Form form) {
         if (++depth > MAX_DEPTH) {
             throw new IllegalArgumentException("its condition is nested in more than " + MAX_DEPTH + " others");
         }
@@ -109,15 +127,20 @@ final class Binding {
             int start = tokens.token(i).start();
             Condition condition = uses.condition(i);
             InList list = uses.list(i);
+            Span decimal = i == span.first() && form != Form.USUAL ? null : comparedDecimal(i);
             String replacement;
             if (condition != null && condition.last() <= span.last() && needsRewrite(condition)) {
                 replacement = condition(condition);
                 i = condition.last();
-            } else if (list != null && needsRewrite(list)) {
-                replacement = list(list);
-                i = tokens.partner(i);
+            } else if (list != null && tokens.partner(list.open()) <= span.last() && needsRewrite(list)) {
+                replacement = in(list);
+                i = tokens.partner(list.open());
+            } else if (decimal != null && decimal.last() <= span.last()) {
+                rewritten = true;
+                replacement = " " + numeric(copy(decimal, Form.FIRST));
+                i = decimal.last();
             } else if (uses.number(i) > 0) {
-                replacement = parameter(uses.number(i), uses.use(i));
+                replacement = parameter(i, uses.place(i).operand().equals(span) ? form : Form.USUAL);
             } else {
                 continue;
             }
@@ -128,13 +151,40 @@ final class Binding {
         return text.append(sql, copied, tokens.token(span.last()).end()).toString();
     }
 
-    private String parameter(int number, Use use) {
+    /** Returns the operand that begins with this token, if it is compared and has a decimal. */
+    private @Nullable Span comparedDecimal(int token) {
+        for (int parameter : uses.parameters(token)) {
+            Place place = uses.place(parameter);
+            if (value(uses.number(parameter)) instanceof BigDecimal && COMPARED.contains(place.use())) {
+                return place.operand();
+            }
+        }
+        return null;
+    }
+
+    private static String numeric(String operand) {
+        return "CAST(" + operand + " AS NUMERIC)";
+    }
+
+    /** Returns SQL that is true for numbers and their texts. */
+    private static String isNumber(String operand) {
+        return operand + " = " + numeric(operand);
+    }
+
+    private String parameter(int token, Form form) {
+        int number = uses.number(token);
+        Place place = uses.place(token);
         Object value = value(number);
-        Object stored = stored(value, use == Use.WITHIN_IN ? Use.OTHER : use);
-        if (use == Use.WITHIN_IN
-                && value != null
-                && stored instanceof String
-                && (value instanceof Collection || value.getClass().isArray())) {
+        Use use = place.calculated() ? Use.OTHER : place.use();
+        if (value instanceof Instant instant && use == Use.RANGE && form != Form.USUAL) {
+            value = StoredForms.sortable(instant);
+            use = Use.OTHER; // The caller sees to the order, so there is nothing to warn of.
+        }
+        boolean isList = value != null
+                && (value instanceof Collection || value.getClass().isArray());
+        Object second = form == Form.SECOND && !place.calculated() ? second(value) : null;
+        Object stored = second == null ? stored(value, isList && place.withinIn() ? Use.OTHER : use) : second;
+        if (isList && place.withinIn() && stored instanceof String) {
             throw new IllegalArgumentException(
                     "a list stands for its elements only in IN (?), without SELECT, VALUES or a function. To compare it as one JSON text, write json(?)");
         }
@@ -142,11 +192,35 @@ final class Binding {
         boolean same = known != null && Objects.deepEquals(bound.get(known - 1), stored);
         rewritten |= known != null && !same;
         String parameter = same ? "?" + known : add(stored);
-        if (value instanceof BigDecimal && (use == Use.EQUALITY || use == Use.RANGE)) {
+        if (value instanceof BigDecimal && use == Use.COLUMN) {
+            // The column may be compared anywhere. NUMERIC would turn 20.00 into an integer, which divides otherwise.
             rewritten = true;
-            return " CAST(" + parameter + " AS NUMERIC)";
+            return " CAST(" + parameter + (stored instanceof Long ? " AS INTEGER)" : " AS REAL)");
         }
         return parameter;
+    }
+
+    private @Nullable Object value(int number) {
+        if (number > given.size()) {
+            return null;
+        }
+        current = number;
+        return given.get(number - 1);
+    }
+
+    /** Returns the value that an operand gets from its parameters. Of several, it takes one that has several forms. */
+    private @Nullable Object value(Span operand) {
+        Object found = null;
+        for (int parameter : uses.parameters(operand.first())) {
+            Place place = uses.place(parameter);
+            Object value = value(uses.number(parameter));
+            if (place.operand().equals(operand)
+                    && (!place.calculated() || value instanceof BigDecimal || ParameterValues.isSimple(value))
+                    && (found == null || second(value) != null || value instanceof Instant)) {
+                found = value;
+            }
+        }
+        return found;
     }
 
     private boolean needsRewrite(Condition condition) {
@@ -155,63 +229,196 @@ final class Binding {
 
     /** Looks at the right operand. */
     private boolean needsRewrite(Comparison comparison) {
-        Object value = value(uses.number(comparison.right()));
-        if (Operands.RANGES.contains(comparison.operator())) {
-            return value instanceof Instant;
-        }
+        Object value = value(comparison.right());
+        boolean own = comparison.isRange() ? value instanceof Instant : needsTwoForms(value);
+        return own || isOptionalDecimal(comparison.right()) || pageStart(comparison) != null;
+    }
+
+    private boolean isOptionalDecimal(Span operand) {
+        return value(operand) instanceof BigDecimal
+                && uses.parameters(operand.first()).stream()
+                        .map(uses::place)
+                        .allMatch(place -> !place.operand().equals(operand) || place.optional());
+    }
+
+    private boolean needsTwoForms(@Nullable Object value) {
         // As a number, a decimal with too many digits would also equal its neighbours.
         return value instanceof BigDecimal decimal ? !Writers.isExact(decimal) : second(value) != null;
     }
 
     private boolean needsRewrite(InList list) {
         for (Span item : list.items()) {
-            Object value = value(uses.number(item));
-            if (!ParameterValues.isStandard(value) || value instanceof BigDecimal || second(value) != null) {
+            Object value = value(item);
+            boolean several = uses.number(item) > 0 && !ParameterValues.isStandard(value);
+            if (several || value instanceof BigDecimal || second(value) != null) {
                 return true;
             }
         }
         return false;
     }
 
+    private @Nullable PageStart pageStart(Comparison comparison) {
+        List<Span> row = tokens.columns(comparison.right());
+        boolean matters = !seeking
+                && row.size() == tokens.columns(comparison.left()).size()
+                && row.stream()
+                        .map(this::value)
+                        .anyMatch(value -> value instanceof Instant || value instanceof BigDecimal);
+        return matters ? PageStart.of(comparison, uses, this::value) : null;
+    }
+
     private String condition(Condition condition) {
         rewritten = true;
         StringJoiner text = new StringJoiner(" AND ", "(", ")");
         for (Comparison one : condition.comparisons()) {
-            text.add(comparison(needsRewrite(one.reversed()) ? one.reversed() : one));
+            text.add(comparison(needsRewrite(one) || !needsRewrite(one.reversed()) ? one : one.reversed()));
         }
         return condition.negated() ? "(NOT " + text + ")" : text.toString();
     }
 
     private String comparison(Comparison comparison) {
-        String left = copy(comparison.left());
+        PageStart start = pageStart(comparison);
+        if (start != null && start.certain()) {
+            return fromRow(comparison, start);
+        }
         String operator = comparison.operator();
-        if (!needsRewrite(comparison)) {
-            return left + " " + operator + " " + copy(comparison.right());
+        Object value = value(comparison.right());
+        if (!comparison.isRange() && needsTwoForms(value)) {
+            return inBothForms(comparison);
         }
-        Object value = value(uses.number(comparison.right()));
-        if (value instanceof Instant instant && Operands.RANGES.contains(operator)) {
-            return left + " " + operator.charAt(0) + "= " + add(StoredForms.indexBound(instant, operator))
-                    + " AND rtrim(" + left + ", 'Z') " + operator + " "
-                    + add(StoredForms.exactBound(instant, operator));
+        String left = copy(comparison.left());
+        String indexed = "";
+        String exact;
+        if (comparison.isRange() && value instanceof Instant) {
+            String right = copy(comparison.right(), Form.FIRST);
+            indexed = StoredForms.indexedRange(left, operator, right) + " AND ";
+            exact = StoredForms.timeKey(left) + " " + operator + " " + StoredForms.timeKey(right);
+        } else if (isOptionalDecimal(comparison.right())) {
+            // The other value may be a text, of which CAST would make 0.
+            String right = copy(comparison.right(), Form.FIRST);
+            String begin = left + " " + operator + " ";
+            exact = "iif(" + isNumber(right) + ", " + begin + numeric(right) + ", " + begin + right + ")";
+        } else {
+            exact = left + " " + operator + " " + copy(comparison.right());
         }
-        return left + (operator.startsWith("=") ? " IN (" : " NOT IN (") + add(stored(value, Use.EQUALITY)) + ", "
-                + add(second(value)) + ")";
+        if (start == null) {
+            return indexed + exact;
+        }
+        // The search for the row is needed only where the two orders differ, which is rare.
+        String stored = asStored(comparison, Form.FIRST);
+        String named = exists(start, comparison.left(), comparison.right(), Form.FIRST);
+        return indexed + "CASE WHEN (" + stored + ") <> (" + exact + ") AND " + named + " THEN " + stored + " ELSE "
+                + exact + " END";
+    }
+
+    private String inBothForms(Comparison equality) {
+        return copy(equality.left()) + (equality.operator().startsWith("=") ? " IN (" : " NOT IN (")
+                + copy(equality.right(), Form.FIRST) + ", " + copy(equality.right(), Form.SECOND) + ")";
+    }
+
+    /**
+     * Compares stored forms. A whole second has two, and the fractions of that second sort between them. The page starts at
+     * the later form if a row has it, and else at the earlier one, so that no row is lost after a deletion.
+     */
+    private String fromRow(Comparison comparison, PageStart start) {
+        List<Span> row = tokens.columns(comparison.right());
+        for (int i = 0; i < row.size(); i++) {
+            if (value(row.get(i)) instanceof Instant instant && second(instant) != null) {
+                Form earlier = start.forward().equals(">") ? Form.SECOND : Form.FIRST;
+                Form later = earlier == Form.FIRST ? Form.SECOND : Form.FIRST;
+                Span column = tokens.columns(comparison.left()).get(i);
+                String ifEarlier = asStored(comparison, earlier);
+                String ifLater = asStored(comparison, later);
+                String indexed = comparison.operator().startsWith(start.forward()) ? ifEarlier : ifLater;
+                String isLater = asStored(new Comparison(column, "=", row.get(i)), later);
+                return (comparison.isRange() ? indexed : inBothForms(comparison)) + " AND CASE WHEN (" + ifEarlier
+                        + ") = (" + ifLater + ") OR " + isLater + " OR " + exists(start, column, row.get(i), later)
+                        + " THEN " + ifLater + " ELSE " + ifEarlier + " END";
+            }
+        }
+        return asStored(comparison, Form.FIRST);
+    }
+
+    /** Returns a comparison of forms as they are stored. That of a decimal depends on the column. */
+    private String asStored(Comparison comparison, Form ofInstants) {
+        List<Span> columns = tokens.columns(comparison.left());
+        List<Span> row = tokens.columns(comparison.right());
+        StringJoiner right = new StringJoiner(", ", "(", ")");
+        for (int i = 0; i < row.size(); i++) {
+            Span item = row.get(i);
+            Object value = value(item);
+            right.add(
+                    value instanceof BigDecimal
+                            ? "iif(typeof(" + copy(columns.get(i), Form.FIRST) + ") = 'text', CAST("
+                                    + copy(item, Form.SECOND) + " AS TEXT), " + copy(item, Form.FIRST) + ")"
+                            : copy(item, value instanceof Instant ? ofInstants : Form.FIRST));
+        }
+        return copy(comparison.left(), Form.FIRST) + " " + comparison.operator() + " " + right;
+    }
+
+    /** Returns SQL that tells whether the query, without its filter, has a row with this stored value. */
+    private String exists(PageStart start, Span column, Span value, Form form) {
+        Span select = start.query().select();
+        Span filter = start.query().filter();
+        seeking = true;
+        String text = "EXISTS (" + copy(new Span(select.first(), filter.first() - 1)) + " "
+                + asStored(new Comparison(column, "=", value), form)
+                + (filter.last() < select.last() ? " " + copy(new Span(filter.last() + 1, select.last())) : "") + ")";
+        seeking = false;
+        return text;
+    }
+
+    private String in(InList list) {
+        rewritten = true;
+        Span operand = list.left();
+        if (operand == null) {
+            return items(list, true);
+        }
+        String left = copy(operand);
+        if (list.width() > 1 || !hasOnlyExactDecimals(list)) {
+            int end = tokens.token(operand.last()).end();
+            return left + sql.substring(end, tokens.token(list.open()).start()) + items(list, true);
+        }
+        // A list ignores a CAST of its items, so texts that are numbers are cast instead. No number is at least '', so
+        // the
+        // index of a numeric column is still used.
+        return (list.negated() ? "(NOT (" : "((") + left + " IN " + items(list, false) + " OR " + left + " >= '' AND "
+                + isNumber(left) + " AND " + numeric(left) + " IN " + items(list, false) + "))";
+    }
+
+    /** Returns whether the list has decimals, and SQLite has a number for each of them. */
+    private boolean hasOnlyExactDecimals(InList list) {
+        List<BigDecimal> decimals = list.items().stream()
+                .flatMap(item -> values(item).stream())
+                .filter(BigDecimal.class::isInstance)
+                .map(BigDecimal.class::cast)
+                .toList();
+        return !decimals.isEmpty() && decimals.stream().allMatch(Writers::isExact);
+    }
+
+    /** Returns the values for which an item of an IN stands. */
+    private List<@Nullable Object> values(Span item) {
+        Object value = value(item);
+        List<@Nullable Object> elements = uses.number(item) == 0 ? null : ParameterValues.elements(value);
+        if (elements == null) {
+            return Collections.singletonList(value);
+        }
+        elements.replaceAll(conversion::plain);
+        return elements;
     }
 
     /** Sorts the values, since the order of a Set differs between processes, and a durable query must stay the same. */
-    private String list(InList list) {
-        rewritten = true;
+    private String items(InList list, boolean bothForms) {
         StringJoiner text = new StringJoiner(",", "(", ")");
         Set<@Nullable Object[]> rows = new TreeSet<>((one, other) -> Arrays.compare(one, other, VALUE_ORDER));
         for (Span item : list.items()) {
-            if (uses.number(item) == 0) {
-                text.add(copy(item));
+            if (uses.number(item) > 0) {
+                values(item).forEach(element -> addRows(rows, element, list.width(), bothForms));
                 continue;
             }
-            Object value = value(uses.number(item));
-            List<@Nullable Object> elements = ParameterValues.elements(value);
-            for (Object element : elements == null ? Collections.singletonList(value) : elements) {
-                addRows(rows, conversion.plain(element), list.width());
+            text.add(copy(item, Form.FIRST));
+            if (bothForms && second(value(item)) != null) {
+                text.add(copy(item, Form.SECOND));
             }
         }
         for (@Nullable Object[] row : rows) {
@@ -223,7 +430,7 @@ final class Binding {
         return text.toString();
     }
 
-    private void addRows(Set<@Nullable Object[]> rows, @Nullable Object element, int width) {
+    private void addRows(Set<@Nullable Object[]> rows, @Nullable Object element, int width, boolean bothForms) {
         List<@Nullable Object> components = width > 1 || element instanceof Object[]
                 ? ParameterValues.tuple(element, width)
                 : Collections.singletonList(element);
@@ -231,7 +438,7 @@ final class Binding {
         @Nullable Object[] second = new Object[width];
         for (int i = 0; i < width; i++) {
             Object value = conversion.plain(components.get(i));
-            Object other = StoredForms.second(value, binaryUuids && width == 1);
+            Object other = bothForms ? StoredForms.second(value, binaryUuids && width == 1) : null;
             first[i] = stored(value, Use.EQUALITY);
             second[i] = other == null ? first[i] : other;
         }
@@ -251,14 +458,6 @@ final class Binding {
 
     private @Nullable Object second(@Nullable Object value) {
         return StoredForms.second(value, binaryUuids);
-    }
-
-    private @Nullable Object value(int number) {
-        if (number == 0 || number > given.size()) {
-            return null;
-        }
-        current = number;
-        return given.get(number - 1);
     }
 
     private String add(@Nullable Object stored) {

@@ -1,7 +1,7 @@
 package dev.corrosion.sql;
 
 import dev.corrosion.internal.Texts;
-import dev.corrosion.sql.ParameterUses.Use;
+import dev.corrosion.sql.ValuePath.Use;
 import java.time.DayOfWeek;
 import java.time.Instant;
 import java.time.Month;
@@ -32,7 +32,7 @@ final class BindingWarnings {
     private BindingWarnings() {}
 
     static void check(String sql, String parameter, Object value, String stored, Use use) {
-        String problem = use == Use.OTHER ? null : problem(value, stored, use);
+        String problem = use == Use.OTHER || use == Use.COLUMN ? null : problem(value, stored, use);
         if (problem != null && WARNED.size() < MAX_WARNINGS && WARNED.add(Objects.hash(sql, problem))) {
             log.warn(
                     "Parameter {} ({}) {}. Statement: {}",
@@ -47,7 +47,7 @@ final class BindingWarnings {
         if (!ParameterValues.isStandard(value)) {
             return jsonProblem(stored, use);
         }
-        if (use != Use.EQUALITY
+        if ((use == Use.STORED || use == Use.RANGE)
                 && value instanceof TemporalAccessor
                 && !(value instanceof ZoneOffset)
                 && stored.startsWith("+")) {

@@ -29,7 +29,10 @@ final class Operands {
     private static final Set<String> CONTINUATIONS =
             words("COLLATE OVER FILTER IS ISNULL NOTNULL NOT IN LIKE GLOB REGEXP MATCH BETWEEN");
 
-    private static final Set<String> CLAUSES = words("SELECT SET VALUES FROM WHERE ON RETURNING");
+    private static final Set<String> CLAUSES = words("SELECT SET VALUES FROM WHERE HAVING BY ON RETURNING");
+    private static final Set<String> ARITHMETIC = words("+ - * / %");
+    private static final Set<String> BEFORE_TABLE = words("FROM JOIN AS MATERIALIZED");
+    private static final Set<String> AFTER_RESULTS = words("FROM WHERE GROUP UNION INTERSECT EXCEPT ORDER LIMIT");
 
     /** The tokens from {@code first} to {@code last}, both included. */
     record Span(int first, int last) {}
@@ -152,6 +155,16 @@ final class Operands {
         return is(before, "SET") || is(before, ",");
     }
 
+    boolean isEquality(int index) {
+        return EQUALITIES.contains(word(index)) && !isAssignment(index);
+    }
+
+    /** Returns whether the subquery with this opening parenthesis is a table of FROM or WITH. */
+    boolean isTable(int open) {
+        return (BEFORE_TABLE.contains(word(open - 1)) && !is(open - 2, "DISTINCT"))
+                || (is(open - 1, ",") && clause(open).equals("FROM"));
+    }
+
     /** Returns whether the token is a name, a literal or a parameter. */
     boolean isAtom(int index) {
         String word = word(index);
@@ -163,22 +176,51 @@ final class Operands {
 
     /** Returns the operand before a comparison; null if its start is not certain. */
     @Nullable Span before(int operator) {
-        int first = termStart(operator - 1);
-        while (TIGHTER.contains(word(first - 1))) {
-            first = termStart(first - 2);
-        }
+        int first = operandStart(termStart(operator - 1));
         boolean whole = STARTS.contains(word(first - 1)) && !isAndOfBetween(first - 1) && !is(first - 2, "IS");
         return whole || isAssignment(first - 1) ? new Span(first, operator - 1) : null;
     }
 
     /** Returns the operand after a comparison; null if its end is not certain. */
     @Nullable Span after(int operator) {
-        int last = termEnd(operator + 1);
+        int last = operandEnd(termEnd(operator + 1));
+        boolean whole = last != NONE && !isOperator(word(last + 1)) && !CONTINUATIONS.contains(word(last + 1));
+        return whole ? new Span(operator + 1, last) : null;
+    }
+
+    /** Returns the whole operand of which a term is a part; null unless its operators yield a number. */
+    @Nullable Span arithmetic(Span term) {
+        Span whole = new Span(operandStart(term.first()), operandEnd(term.last()));
+        if (whole.first() == NONE || whole.last() == NONE) {
+            return null;
+        }
+        for (int i = whole.first(); i <= whole.last(); i = skip(i)) {
+            if (TIGHTER.contains(word(i)) && !ARITHMETIC.contains(word(i)) && !is(i, ".")) {
+                return null;
+            }
+        }
+        return whole;
+    }
+
+    private int operandStart(int term) {
+        int first = term;
+        while (TIGHTER.contains(word(first - 1))) {
+            int previous = termStart(first - 2);
+            first = previous == NONE && isSign(first - 1) ? first - 1 : previous;
+        }
+        return first;
+    }
+
+    private int operandEnd(int term) {
+        int last = term;
         while (last != NONE && TIGHTER.contains(word(last + 1))) {
             last = termEnd(last + 2);
         }
-        boolean whole = last != NONE && !isOperator(word(last + 1)) && !CONTINUATIONS.contains(word(last + 1));
-        return whole ? new Span(operator + 1, last) : null;
+        return last;
+    }
+
+    private boolean isSign(int index) {
+        return is(index, "-") || is(index, "+");
     }
 
     /** Returns the start of the atom, call, parenthesis or CASE that ends with this token. */
@@ -190,21 +232,49 @@ final class Operands {
         return isAtom(last) ? last : NONE;
     }
 
-    private int termEnd(int first) {
+    private int termEnd(int start) {
+        int first = isSign(start) ? start + 1 : start;
         if (is(first, "(") || is(first, "CASE")) {
             return partner(first);
         }
         return !isAtom(first) ? NONE : is(first + 1, "(") ? partner(first + 1) : first;
     }
 
+    /** Returns an expression without the parentheses around it. */
+    Span bare(Span expression) {
+        Span bare = expression;
+        while (is(bare.first(), "(") && partner(bare.first()) == bare.last()) {
+            bare = new Span(bare.first() + 1, bare.last() - 1);
+        }
+        return bare;
+    }
+
     /** Divides the content of a parenthesis at its commas. Empty for a subquery, and if the syntax is wrong. */
     List<Span> items(int open) {
         int close = is(open, "(") ? partner(open) : NONE;
+        return close == NONE || !clause(close - 1).isEmpty() ? List.of() : split(open + 1, close);
+    }
+
+    /** Returns the items of a row value, or else the expression itself. */
+    List<Span> columns(Span expression) {
+        List<Span> items = partner(expression.first()) == expression.last() ? items(expression.first()) : List.of();
+        return items.size() > 1 ? items : List.of(expression);
+    }
+
+    /** Returns the result columns of the SELECT that begins with a token or contains it; empty if there is none. */
+    List<Span> results(int token) {
+        int select = previous(token, Set.of("SELECT"));
+        int first = is(select + 1, "DISTINCT") || is(select + 1, "ALL") ? select + 2 : select + 1;
+        return select == NONE ? List.of() : split(first, next(select, AFTER_RESULTS));
+    }
+
+    /** Divides the tokens before {@code end} at their commas. Empty if a part is. */
+    List<Span> split(int start, int end) {
         List<Span> items = new ArrayList<>();
-        int first = open + 1;
-        for (int i = first; i <= close; i = Math.max(i, partner(i)) + 1) {
-            if (i == close || is(i, ",")) {
-                if (i == first || !clause(close - 1).isEmpty()) {
+        int first = start;
+        for (int i = first; i <= end; i = skip(i)) {
+            if (i == end || is(i, ",")) {
+                if (i == first) {
                     return List.of();
                 }
                 items.add(new Span(first, i - 1));
@@ -212,6 +282,30 @@ final class Operands {
             }
         }
         return items;
+    }
+
+    /** Returns the first of these words from a token on, within its parentheses; otherwise the index at which they end. */
+    int next(int token, Set<String> wanted) {
+        int i = token;
+        while (i < size() && !is(i, ")") && !wanted.contains(word(i))) {
+            i = skip(i);
+        }
+        return i;
+    }
+
+    /** Returns the last of these words up to a token, within its parentheses; otherwise NONE. */
+    int previous(int token, Set<String> wanted) {
+        for (int i = token; i > parent(token); i--) {
+            if (parent(i) == parent(token) && wanted.contains(word(i))) {
+                return i;
+            }
+        }
+        return NONE;
+    }
+
+    /** Returns the index after a token, or after all that it opens. */
+    private int skip(int index) {
+        return Math.max(index, partner(index)) + 1;
     }
 
     private static boolean isOperator(String word) {

@@ -1,12 +1,13 @@
 package dev.corrosion.sql;
 
-import static dev.corrosion.sql.Operands.NONE;
-
 import dev.corrosion.sql.Operands.Span;
+import dev.corrosion.sql.ValuePath.Place;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** What a statement does with each of its parameters, as far as the tokens around it show. Immutable. */
@@ -14,44 +15,36 @@ final class ParameterUses {
 
     private static final RecentTexts<ParameterUses> RECENT = new RecentTexts<>(ParameterUses::new);
 
-    /** Levels of parentheses through which a value is followed. */
-    private static final int MAX_DEPTH = 64;
-
-    /** Functions that return one of their arguments. */
-    private static final Set<String> CHOICES = Set.of("COALESCE", "IFNULL", "IIF");
-
-    private static final Set<String> AFTER_VALUE = Set.of("", ",", "AS", "FROM", "WHERE", "ON", "RETURNING", "UNION");
-
-    enum Use {
-        /** The value goes into a column unchanged. */
-        STORED,
-        /** Operand of {@code =}, {@code <>}, IS or IN. */
-        EQUALITY,
-        /** Operand of {@code <}, {@code <=}, {@code >}, {@code >=} or BETWEEN. */
-        RANGE,
-        /** Somewhere else within the parentheses of an IN, but no argument of a JSON function. */
-        WITHIN_IN,
-        OTHER
-    }
-
     record Comparison(Span left, String operator, Span right) {
+
+        boolean isRange() {
+            return Operands.RANGES.contains(operator);
+        }
 
         Comparison reversed() {
             String mirrored = operator.startsWith("<") ? operator.replace('<', '>') : operator.replace('>', '<');
-            return new Comparison(right, Operands.RANGES.contains(operator) ? mirrored : operator, left);
+            return new Comparison(right, isRange() ? mirrored : operator, left);
         }
     }
 
     /** One comparison, or the two of a BETWEEN, which end with the token {@code last}. */
     record Condition(List<Comparison> comparisons, boolean negated, int last) {}
 
-    /** @param width number of columns before the IN */
-    record InList(List<Span> items, int width) {}
+    /**
+     * @param left the operand before the IN; null if its start is not certain
+     * @param open the opening parenthesis
+     * @param width number of columns before the IN
+     */
+    record InList(@Nullable Span left, boolean negated, int open, List<Span> items, int width) {}
 
     private final Operands tokens;
     private final ParameterNumbers numbers;
-    private final Use[] uses;
-    private final Map<Integer, Condition> conditions = new HashMap<>();
+    private final Place[] places;
+
+    /** The tokens of parameters by the first token of their operand. */
+    private final Map<Integer, List<Integer>> operands = new HashMap<>();
+
+    private final NavigableMap<Integer, Condition> conditions = new TreeMap<>();
     private final Map<Integer, InList> lists = new HashMap<>();
 
     static ParameterUses of(String sql) {
@@ -61,18 +54,20 @@ final class ParameterUses {
     private ParameterUses(String sql) {
         tokens = new Operands(sql);
         numbers = ParameterNumbers.ofSqlite(tokens.all());
-        uses = new Use[tokens.size()];
+        places = new Place[tokens.size()];
         boolean inserts = false;
         for (int i = 0; i < tokens.size(); i++) {
             String word = tokens.word(i);
             inserts |= word.equals("INTO");
             if (numbers.at(i) > 0) {
-                uses[i] = findUse(i, inserts);
+                places[i] = ValuePath.follow(tokens, i, inserts);
+                operands.computeIfAbsent(places[i].operand().first(), first -> new ArrayList<>())
+                        .add(i);
             } else if (word.equals("IN")) {
                 addList(i);
             } else if (word.equals("BETWEEN")) {
                 addBetween(i);
-            } else if (Operands.RANGES.contains(word) || isEquality(i)) {
+            } else if (Operands.RANGES.contains(word) || tokens.isEquality(i)) {
                 addComparison(i);
             }
         }
@@ -94,17 +89,18 @@ final class ParameterUses {
 
     /** Returns the number of the parameter that is the whole expression, possibly in parentheses; otherwise 0. */
     int number(Span expression) {
-        int first = expression.first();
-        int last = expression.last();
-        while (tokens.is(first, "(") && tokens.partner(first) == last) {
-            first++;
-            last--;
-        }
-        return first == last ? numbers.at(first) : 0;
+        Span bare = tokens.bare(expression);
+        return bare.first() == bare.last() ? numbers.at(bare.first()) : 0;
     }
 
-    Use use(int token) {
-        return uses[token];
+    /** @param token a parameter */
+    Place place(int token) {
+        return places[token];
+    }
+
+    /** Returns the tokens of the parameters whose {@link Place#operand} begins with a token. */
+    List<Integer> parameters(int token) {
+        return operands.getOrDefault(token, List.of());
     }
 
     /** Returns the condition that begins with a token. */
@@ -112,7 +108,15 @@ final class ParameterUses {
         return conditions.get(token);
     }
 
-    /** Returns the list of an IN by its opening parenthesis. */
+    /** Returns the comparisons within a part of the statement, each in both directions. */
+    List<Comparison> comparisons(Span part) {
+        return conditions.subMap(part.first(), true, part.last(), true).values().stream()
+                .flatMap(condition -> condition.comparisons().stream())
+                .flatMap(one -> List.of(one, one.reversed()).stream())
+                .toList();
+    }
+
+    /** Returns the list of an IN by the first token of its left operand, or else by its opening parenthesis. */
     @Nullable InList list(int token) {
         return lists.get(token);
     }
@@ -141,93 +145,11 @@ final class ParameterUses {
     private void addList(int in) {
         List<Span> items = tokens.items(in + 1);
         if (!items.isEmpty()) {
-            int left = tokens.termStart(tokens.is(in - 1, "NOT") ? in - 2 : in - 1);
-            lists.put(in + 1, new InList(items, Math.max(1, tokens.items(left).size())));
+            boolean negated = tokens.is(in - 1, "NOT");
+            int operator = negated ? in - 1 : in;
+            Span left = tokens.before(operator);
+            int width = Math.max(1, tokens.items(tokens.termStart(operator - 1)).size());
+            lists.put(left == null ? in + 1 : left.first(), new InList(left, negated, in + 1, items, width));
         }
-    }
-
-    private Use findUse(int parameter, boolean inserts) {
-        Span at = new Span(parameter, parameter);
-        for (int depth = 0; at != null && depth < MAX_DEPTH; depth++, at = enclosing(at)) {
-            int before = at.first() - 1;
-            int after = at.last() + 1;
-            int parent = tokens.parent(at.first());
-            if (Operands.TIGHTER.contains(tokens.word(before)) || Operands.TIGHTER.contains(tokens.word(after))) {
-                break;
-            }
-            int next = tokens.is(after, "NOT") ? after + 1 : after;
-            if (isRange(before) || isRange(next)) {
-                return Use.RANGE;
-            }
-            if (isEquality(before)
-                    || isEquality(after)
-                    || endsIs(before)
-                    || (lists.containsKey(parent) && isItem(at))) {
-                return Use.EQUALITY;
-            }
-            String clause = tokens.clause(at.first());
-            boolean inserted = inserts
-                    && parent == NONE
-                    && (clause.equals("VALUES") || clause.equals("SELECT"))
-                    && (tokens.is(before, clause) || tokens.is(before, ","));
-            if ((inserted || tokens.isAssignment(before)) && AFTER_VALUE.contains(tokens.word(after))) {
-                return Use.STORED;
-            }
-        }
-        return isWithinIn(parameter) ? Use.WITHIN_IN : Use.OTHER;
-    }
-
-    private boolean isWithinIn(int parameter) {
-        int at = parameter;
-        for (int depth = 0;
-                at != NONE && depth < MAX_DEPTH && !tokens.word(parameter + 1).startsWith("->");
-                depth++) {
-            boolean isResult = Set.of("", "SELECT", "VALUES").contains(tokens.clause(at));
-            at = tokens.parent(at);
-            if (!isResult || tokens.word(at - 1).startsWith("JSON")) {
-                return false;
-            }
-            if (tokens.is(at - 1, "IN")) {
-                return true;
-            }
-        }
-        return false;
-    }
-
-    /** Returns the parenthesis, choice or CASE that passes the value of this expression on. */
-    private @Nullable Span enclosing(Span inner) {
-        int open = tokens.parent(inner.first());
-        int close = tokens.partner(open);
-        if (close == NONE) {
-            return null;
-        }
-        if (tokens.is(open, "CASE")) {
-            boolean result = tokens.is(inner.first() - 1, "THEN") || tokens.is(inner.first() - 1, "ELSE");
-            return result ? new Span(open, close) : null;
-        }
-        int first = tokens.termStart(close);
-        return isItem(inner) && (first == open || CHOICES.contains(tokens.word(first))) ? new Span(first, close) : null;
-    }
-
-    private boolean isItem(Span span) {
-        return (tokens.is(span.first() - 1, "(") || tokens.is(span.first() - 1, ","))
-                && (tokens.is(span.last() + 1, ")") || tokens.is(span.last() + 1, ","))
-                && tokens.clause(span.first()).isEmpty();
-    }
-
-    private boolean isRange(int token) {
-        return Operands.RANGES.contains(tokens.word(token))
-                || tokens.is(token, "BETWEEN")
-                || tokens.isAndOfBetween(token);
-    }
-
-    private boolean isEquality(int token) {
-        return Operands.EQUALITIES.contains(tokens.word(token)) && !tokens.isAssignment(token);
-    }
-
-    /** Returns whether the token is the last of {@code IS [NOT] [DISTINCT FROM]}. */
-    private boolean endsIs(int token) {
-        return tokens.is(tokens.is(token, "NOT") ? token - 1 : token, "IS")
-                || (tokens.is(token, "FROM") && tokens.is(token - 1, "DISTINCT"));
     }
 }

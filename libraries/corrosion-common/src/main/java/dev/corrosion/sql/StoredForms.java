@@ -4,13 +4,9 @@ import java.math.BigDecimal;
 import java.nio.ByteBuffer;
 import java.nio.charset.Charset;
 import java.time.Instant;
-import java.time.LocalDateTime;
-import java.time.ZoneOffset;
-import java.time.format.DateTimeFormatter;
 import java.time.temporal.ChronoUnit;
 import java.time.temporal.TemporalAccessor;
 import java.time.temporal.TemporalAmount;
-import java.util.Locale;
 import java.util.TimeZone;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -73,32 +69,22 @@ final class StoredForms {
     }
 
     /**
-     * Returns the bound for stored instants without their final Z, which sort by time. Equal times may still differ in
-     * trailing zeros, so the bound is the first or the last of the equal texts.
+     * Returns SQL for a text by which stored instants sort by time. They have fractions of several lengths, and their final
+     * Z sorts after the digits of a longer one. Without it and the zeros before it, equal times have equal texts.
      */
-    static String exactBound(Instant instant, String operator) {
-        LocalDateTime time = utc(instant);
-        if (operator.equals(">") || operator.equals("<=")) {
-            return String.format(
-                    Locale.ROOT,
-                    "%s:%02d.%09d",
-                    time.truncatedTo(ChronoUnit.MINUTES),
-                    time.getSecond(),
-                    time.getNano());
-        }
-        return time.getNano() == 0 ? time.toString() : DateTimeFormatter.ISO_LOCAL_DATE_TIME.format(time);
+    static String timeKey(String instant) {
+        return "rtrim(" + instant + ", '0.:Z')";
     }
 
-    /** Returns an inclusive bound for instants as they are stored, which an index can use. It admits a few more rows. */
-    static String indexBound(Instant instant, String operator) {
+    /** Returns SQL for a range over instants as they are stored, which an index can use. It admits a few more rows. */
+    static String indexedRange(String stored, String operator, String instant) {
         return operator.startsWith(">")
-                ? exactBound(instant, ">=")
-                : utc(instant).truncatedTo(ChronoUnit.MINUTES) + "Z";
+                ? stored + " >= " + timeKey(instant)
+                : stored + " <= substr(" + instant + ", 1, " + "2000-01-01T00:00".length() + ") || 'Z'";
     }
 
-    private static LocalDateTime utc(Instant instant) {
-        Instant first = LocalDateTime.MIN.toInstant(ZoneOffset.UTC);
-        return LocalDateTime.ofInstant(
-                instant.isAfter(LAST) ? LAST : instant.isBefore(first) ? first : instant, ZoneOffset.UTC);
+    /** Returns the instant, or the last one whose text does not begin with a plus and so sorts first. */
+    static Instant sortable(Instant instant) {
+        return instant.isAfter(LAST) ? LAST : instant;
     }
 }

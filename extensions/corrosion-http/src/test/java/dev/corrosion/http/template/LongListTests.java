@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.corrosion.Statement;
 import dev.corrosion.SubscriptionPlan;
 import dev.corrosion.spring.CorrosionTemplate;
+import java.math.BigDecimal;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.UUID;
@@ -69,6 +70,17 @@ class LongListTests {
                 .thenCancel()
                 .verify();
         assertThat(ids("true")).isEqualTo("bd");
+    }
+
+    @Test
+    @Tag("long")
+    void findsManyDecimals() {
+        List<BigDecimal> prices = IntStream.range(0, 50_000)
+                .mapToObj(cents -> BigDecimal.valueOf(cents, 2))
+                .toList();
+        execute("INSERT INTO t VALUES ('19.900', 0)");
+
+        assertThat(ids("id IN (?)", prices)).isEqualTo("19.900");
     }
 
     @Test

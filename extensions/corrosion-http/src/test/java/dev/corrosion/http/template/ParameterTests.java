@@ -264,6 +264,84 @@ class ParameterTests {
         assertThat(ids("text = ?", new BigDecimal("19.9"))).startsWith("a");
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "# = coalesce(?1, #)",
+                "CASE WHEN ?1 IS NULL THEN # ELSE ?1 END = #",
+                "# = nullif(?1, 0)",
+                "# = round(-?1 * -1, 2)",
+                "# = CAST(?1 AS TEXT)",
+                "CASE # WHEN ?1 THEN 1 END",
+                "?1 IS #",
+                "?1 IN (#)",
+                "# IN (?1, 'x')",
+                "NOT # NOT IN (ifnull(?1, 0))",
+                "# IN (SELECT ?1)",
+                "# = coalesce((SELECT ?1), #)",
+                "(#, 1) IN (VALUES (?1, 0), (?1, 1))",
+                "id IN (WITH w (v) AS (VALUES (?1)) SELECT id FROM t JOIN w ON # = v)",
+                "# BETWEEN coalesce(?1, 0) AND 19.95"
+            })
+    void findsDecimalsWithinExpressions(String condition) {
+        execute("UPDATE t SET text = ?1, amount = ?1 WHERE id = 'a'", new BigDecimal("19.90"));
+        execute("UPDATE t SET text = ?1, amount = ?1 WHERE id = 'b'", new BigDecimal("19.9"));
+        execute("UPDATE t SET text = ?1, amount = ?1 WHERE id = 'c'", new BigDecimal("199"));
+
+        for (String column : List.of("text", "amount")) {
+            for (String digits : List.of("19.90", "19.9")) {
+                assertThat(ids(condition.replace("#", column), new BigDecimal(digits)))
+                        .as("%s in %s", digits, column)
+                        .isEqualTo("ab");
+            }
+        }
+    }
+
+    @Test
+    void tellsLongDecimalsApartWithinExpressions() {
+        BigDecimal wanted = new BigDecimal("12345678901234567.89");
+        execute("UPDATE t SET text = iif(id = 'a', ?, ?)", wanted, wanted.add(new BigDecimal("0.01")));
+
+        assertThat(ids("text = coalesce(?, text)", wanted)).isEqualTo("a");
+    }
+
+    @Test
+    void calculatesWithDecimalsAsNumbers() {
+        BigDecimal twenty = new BigDecimal("20.00");
+        execute("UPDATE t SET text = 'none', end = nullif(?, 20)", twenty);
+
+        assertThat(ids("text = CASE WHEN n = 1 THEN ? ELSE 'none' END", twenty)).isEqualTo("bc");
+        assertThat(ids("coalesce(text, ?) <> 'other'", twenty)).isEqualTo("abc");
+        assertThat(ids("coalesce(text, ?) = ?", twenty, BigDecimal.ZERO)).isEmpty();
+        assertThat(ids("end IS NULL AND text NOT IN (?)", BigDecimal.ZERO)).isEqualTo("abc");
+        assertThat(ids("(SELECT count(*) FILTER (WHERE n > 1) * ? > 30 FROM t)", twenty))
+                .isEqualTo("abc");
+        assertThat(template.queryOne(Double.class, "WITH w (v) AS MATERIALIZED (SELECT ?) SELECT v / 8 FROM w", twenty)
+                        .block())
+                .isEqualTo(2.5);
+    }
+
+    @Test
+    void findsBothFormsOfAUuidWithinExpressions() {
+        UUID id = new UUID(1, 2);
+        execute("UPDATE t SET text = iif(id = 'a', ?, x'00000000000000010000000000000002') WHERE id < 'c'", id);
+
+        assertThat(template.query(String.class, "SELECT id FROM t WHERE text = coalesce(?, text)", id)
+                        .collectList()
+                        .block())
+                .containsExactlyInAnyOrder("a", "b");
+    }
+
+    @Test
+    void subscriptionsWithInstantsAndDecimalsStayIncremental() {
+        Statement query = Statement.of(
+                "SELECT id FROM t WHERE at < coalesce(?, at) AND text IN (?) ORDER BY at",
+                NOON,
+                List.of(new BigDecimal("19.90")));
+
+        assertThat(template.corrosion().explain(query).tier()).isEqualTo(1);
+    }
+
     @Test
     void takesNamedValuesFromAMapARecordOrABean() {
         assertThat(ids("id IN (:ids) AND n > :n", Map.of("ids", List.of("a", "b"), "n", 1, "unused", 0)))
@@ -305,6 +383,8 @@ class ParameterTests {
     @CsvSource(delimiter = '|', quoteCharacter = '~', textBlock = """
             at >= ?1                                              | abc
             t."at">?1                                             | bc
+            at > coalesce(?1, at)                                 | bc
+            at <= (SELECT ?1)                                     | a
             NOT ?1 < at                                           | a
             (?1 IS NULL OR at <= (?1))                            | a
             at NOT BETWEEN ?1 AND ?1                              | bc
@@ -348,7 +428,6 @@ class ParameterTests {
         for (Case one : List.of(
                 new Case("at > ?", time, "unixepoch(?, 'subsec')"),
                 new Case("text > ?", Duration.ofSeconds(30), "toMillis()"),
-                new Case("at > coalesce(?, at)", NOON, "column >= ?"),
                 new Case("(at, id) > (?, 'a')", NOON, "column >= ?"),
                 new Case("at < ?", LocalDate.MAX, "9999-12-31"),
                 new Case("id = ?", List.of("a"), "IN (?)"),

@@ -1,7 +1,9 @@
 package dev.corrosion.http.template;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertAll;
 
+import dev.corrosion.Statement;
 import dev.corrosion.build.Seeds;
 import dev.corrosion.http.template.Ways.Way;
 import dev.corrosion.spring.CorrosionTemplate;
@@ -12,12 +14,16 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
+import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullUnmarked;
@@ -25,6 +31,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -35,7 +42,7 @@ import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 
 /**
  * Compares the template, with a node and with an agent, and JDBC with Spring's {@link JdbcClient} on H2: each Java type in
- * each place of a statement.
+ * each place of a statement. Pages that continue after a row must add up to the whole result.
  */
 @NullUnmarked
 @Tag("long")
@@ -65,6 +72,62 @@ class TemplateOracleTests {
             "# IS DISTINCT FROM :a",
             "id IN (SELECT id FROM t WHERE # >= :a ORDER BY id LIMIT :limit)");
 
+    /** Parameters within expressions, by the condition that means the same. H2 cannot infer the types of most of them. */
+    private static final Map<String, List<String>> EXPRESSIONS = new TreeMap<>(Map.of(
+            "# = :a",
+            List.of(
+                    "# = coalesce(:a, #)",
+                    "ifnull(:a, #) = #",
+                    "# = coalesce(:nothing, (:a))",
+                    "# = iif(id < 0, :b, :a)",
+                    "# = CASE WHEN :a IS NULL THEN # ELSE :a END",
+                    "# = nullif(:a, '-')",
+                    "# = max(:a, :a)",
+                    "(:a IS NULL OR # = :a)",
+                    "CASE # WHEN :a THEN 1 END",
+                    "CASE :a WHEN # THEN 1 END",
+                    ":a IS #",
+                    "# = (SELECT :a)",
+                    "# = coalesce((SELECT :a AS wanted), #)",
+                    "# IN (SELECT :a)",
+                    "# IN (coalesce(:a, #))",
+                    "(#, 1) = (:a, 1)",
+                    "(#, 1) IN (VALUES (:a, 1))",
+                    "id IN (SELECT id FROM t, (SELECT :a AS wanted) WHERE # = wanted)"),
+            "# IN (:a, :b)",
+            List.of(
+                    "# IN (VALUES (:a), (:b))",
+                    "# IN (SELECT :a UNION ALL SELECT :b)",
+                    "id IN (WITH w(v) AS (VALUES (:a), (:b)) SELECT id FROM t JOIN w ON # = v)"),
+            "# <> :a",
+            List.of("# <> coalesce(:a, #)", "# NOT IN (SELECT :a)"),
+            "# >= :a",
+            List.of("# >= coalesce(:a, #)", "# >= (SELECT :a)", "iif(id < 0, #, :a) <= #"),
+            "# BETWEEN :a AND :b",
+            List.of("# BETWEEN coalesce(:a, #) AND coalesce(:b, #)")));
+
+    /**
+     * How the page after the row with the value {@code :a} and the key {@code :id} begins.
+     *
+     * @param unique whether it needs values that differ
+     */
+    private record Paging(String order, String next, boolean unique) {}
+
+    private static final List<Paging> PAGINGS = List.of(
+            new Paging("#, id", "# > :a OR # = :a AND id > :id", false),
+            new Paging("# DESC, id DESC", "# < :a OR # = :a AND id < :id", false),
+            new Paging("t.# DESC, id", ":a > # OR (:a = # AND :id < id)", false),
+            new Paging("2, 1", "# >= :a AND (# > :a OR id > :id)", false),
+            new Paging("v DESC, id DESC", "# <= :a AND NOT (# = :a AND id >= :id)", false),
+            new Paging("#, id", "(#, id) > (:a, :id)", false),
+            new Paging("# DESC, id DESC", "(#, id) < (:a, :id)", false),
+            new Paging("id / 4, #", "id / 4 > :id / 4 OR id / 4 = :id / 4 AND # > :a", true),
+            new Paging("#", "# > :a", true),
+            new Paging("# DESC", "# < :a", true),
+            new Paging("#", "# > coalesce(:a, '')", true));
+
+    private static final Pattern NAME = Pattern.compile(":(\\w+)");
+
     private static Ways ways;
     private static SingleConnectionDataSource database;
     private static JdbcClient h2;
@@ -89,10 +152,8 @@ class TemplateOracleTests {
     void givesTheRowsOfH2(OracleType type, CapturedOutput log) throws ReflectiveOperationException {
         for (long seed : Seeds.few("template", 1).toArray()) {
             Random random = new Random(Objects.hash(seed, type.toString()));
-            List<Object> rows = Stream.generate(() -> type.values().apply(random))
-                    .limit(ROWS)
-                    .toList();
-            insert(type, rows);
+            List<Object> rows = rows(type, random);
+            insert(type, rows, Optional::of);
             readBack(type, rows);
             List<String> conditions = new ArrayList<>(CONDITIONS);
             if (type.h2Type().equals("VARCHAR")) {
@@ -121,7 +182,114 @@ class TemplateOracleTests {
         }
     }
 
-    private static void insert(OracleType type, List<Object> rows) {
+    @ParameterizedTest
+    @MethodSource("dev.corrosion.http.template.OracleType#all")
+    void findsValuesWithinExpressions(OracleType type) {
+        for (long seed : Seeds.few("template", 1).toArray()) {
+            Random random = new Random(Objects.hash(seed, type.toString()));
+            List<Object> rows = rows(type, random);
+            insert(type, rows, value -> value);
+            List<Executable> checks = new ArrayList<>();
+            EXPRESSIONS.forEach((plain, expressions) -> {
+                long choice = random.nextLong();
+                Map<String, Object> values = parameters(type, rows, new Random(choice), value -> value);
+                // H2 compares these types by another order, so the plain condition is the reference.
+                List<Integer> expected = (type.warns() ? ways.jdbc : h2)
+                        .sql(select(type, plain))
+                        .params(type.warns() ? values : parameters(type, rows, new Random(choice), type.forH2()))
+                        .query(Integer.class)
+                        .list();
+                for (String expression : expressions) {
+                    Statement query = positional(select(type, expression), values);
+                    readers(Integer.class)
+                            .forEach((way, reader) -> checks.add(() -> assertThat(reader.apply(query))
+                                    .as(
+                                            "seed %d, %s, %s: %s with %s over %s",
+                                            seed, type, way, expression, values, rows)
+                                    .isEqualTo(expected)));
+                }
+            });
+            assertAll(checks);
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("dev.corrosion.http.template.OracleType#all")
+    void pagesGiveEachRowOnce(OracleType type) {
+        for (long seed : Seeds.few("template", 1).toArray()) {
+            Random random = new Random(Objects.hash(seed, type.toString()));
+            List<Object> rows = rows(type, random);
+            insert(type, rows, value -> value);
+            List<Executable> checks = new ArrayList<>();
+            for (Paging paging : PAGINGS) {
+                String select = "SELECT id, # AS v FROM t WHERE # IS NOT NULL AND "
+                        + (paging.unique() ? "id IN (SELECT min(id) FROM t GROUP BY #) AND " : "");
+                String sql = (select + "(%s) ORDER BY " + paging.order() + " LIMIT %d");
+                int size = 1 + random.nextInt(3);
+                readers(Entry.class).forEach((way, reader) -> {
+                    Function<String, String> text =
+                            next -> String.format(Locale.ROOT, sql, next, size).replace("#", type.column());
+                    Statement whole = Statement.of(
+                            String.format(Locale.ROOT, sql, "true", ROWS).replace("#", type.column()));
+                    checks.add(() -> assertThat(pages(reader, text.apply("true"), text.apply(paging.next()), rows))
+                            .as("seed %d, %s, %s: %s with pages of %d over %s", seed, type, way, paging, size, rows)
+                            .isNotEmpty()
+                            .isEqualTo(reader.apply(whole)));
+                });
+            }
+            assertAll(checks);
+        }
+    }
+
+    record Entry(int id) {}
+
+    private static List<Entry> pages(
+            Function<Statement, List<Entry>> reader, String first, String next, List<Object> rows) {
+        List<Entry> all = new ArrayList<>();
+        List<Entry> page = reader.apply(Statement.of(first));
+        while (!page.isEmpty() && all.size() <= ROWS) {
+            all.addAll(page);
+            int id = page.get(page.size() - 1).id();
+            page = reader.apply(positional(next, Map.of("a", rows.get(id), "id", id)));
+        }
+        return all;
+    }
+
+    private static <T> Map<String, Function<Statement, List<T>>> readers(Class<T> type) {
+        Map<String, Function<Statement, List<T>>> readers = new TreeMap<>();
+        readers.put("JDBC", query -> ways.jdbc
+                .sql(query.sql())
+                .params(query.parameters())
+                .query(type)
+                .list());
+        for (Way way : Way.values()) {
+            readers.put(
+                    "query " + way,
+                    query -> ways.of(way).query(type, query).collectList().block());
+            readers.put("live " + way, query -> ways.of(way).live(type, query).blockFirst());
+        }
+        return readers;
+    }
+
+    /** Gives each occurrence of a name a parameter of its own, as JPA and jOOQ do. */
+    private static Statement positional(String sql, Map<String, Object> values) {
+        Object[] inOrder = NAME.matcher(sql)
+                .results()
+                .map(name -> values.get(name.group(1)))
+                .toArray();
+        return Statement.of(NAME.matcher(sql).replaceAll("?"), inOrder);
+    }
+
+    private static String select(OracleType type, String condition) {
+        return "SELECT id FROM t WHERE " + condition.replace("#", type.column()) + " ORDER BY id";
+    }
+
+    private static List<Object> rows(OracleType type, Random random) {
+        return Stream.generate(() -> type.values().apply(random)).limit(ROWS).toList();
+    }
+
+    /** @param wrapper wraps some of the values that the template writes */
+    private static void insert(OracleType type, List<Object> rows, UnaryOperator<Object> wrapper) {
         h2.sql("DROP TABLE IF EXISTS t").update();
         h2.sql("CREATE TABLE t (id INTEGER PRIMARY KEY, " + type.column() + " " + type.h2Type() + ")")
                 .update();
@@ -136,7 +304,7 @@ class TemplateOracleTests {
                 ways.jdbc.sql(sql).params(id, value).update();
             } else {
                 ways.of(id % 3 == 0 ? Way.EMBEDDED : Way.AGENT)
-                        .execute(sql, id, id % 2 == 0 ? value : Optional.of(value))
+                        .execute(sql, id, id % 2 == 0 ? value : wrapper.apply(value))
                         .block();
             }
         }
