@@ -1,5 +1,6 @@
 package dev.corrosion.jdbc;
 
+import dev.corrosion.internal.Caller;
 import dev.corrosion.internal.Quietly;
 import dev.corrosion.store.ConnectionInterrupter;
 import java.sql.Connection;
@@ -9,6 +10,7 @@ import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
@@ -51,12 +53,13 @@ abstract class BorrowedConnection {
     private final AtomicReference<@Nullable Supplier<SQLException>> end = new AtomicReference<>();
 
     private volatile long lastUse;
-    private volatile Thread lastUser = Thread.currentThread();
+    private volatile Thread lastUser = Caller.current();
+    private final AtomicLong uses = new AtomicLong();
 
     /**
      * Called once, under the permit, after all statements have been closed.
      *
-     * @param connection null if the connection was never attached
+     * @param connection null if no connection is attached
      * @param commit whether the borrower ended it and its changes are to be committed
      */
     abstract void ended(@Nullable Connection connection, boolean commit);
@@ -69,6 +72,27 @@ abstract class BorrowedConnection {
 
     /** Ends the borrowing and rolls back. Never fails, even if it has ended already. */
     abstract void rollBack();
+
+    /** Ends the borrowing from any thread, without waiting for the rollback. */
+    void abort(Supplier<SQLException> reason) {
+        revoke(reason);
+    }
+
+    /** Waits until the connection is attached. It stays so while the caller holds the lock of its JDBC connection. */
+    void hold(Wait wait) throws SQLException {}
+
+    /** Like {@link #hold}, but returns false after a conflict, which the next statement or the commit reports. */
+    boolean holdUnlessConflict(Wait wait) throws SQLException {
+        return true;
+    }
+
+    /** Returns the log to which the borrower adds each statement, within {@link #use}. */
+    StatementLog log() {
+        return StatementLog.NONE;
+    }
+
+    /** Notes a call of the template, and the version that it has reported, or 0. */
+    void usedByTemplate(long version) {}
 
     /**
      * Provides the connection.
@@ -90,6 +114,12 @@ abstract class BorrowedConnection {
         }
     }
 
+    /** Gives up the connection without ending the borrowing; called under the permit. */
+    final void detach() {
+        interrupter.end();
+        connection = null;
+    }
+
     /** Calls the driver, with the timeout and cancellation of the call. */
     final <T> @Nullable T use(CancellableCall run, Work<T> work) throws SQLException {
         return use(driver -> {
@@ -106,11 +136,22 @@ abstract class BorrowedConnection {
 
     /** Calls the driver for something quick, which needs neither a timeout nor cancellation. */
     final <T> @Nullable T use(Work<T> work) throws SQLException {
+        noteUse();
+        return exclusively(work);
+    }
+
+    /** Notes that the borrower is active, and on which thread. */
+    final void noteUse() {
+        lastUser = Caller.current();
+        uses.incrementAndGet();
+    }
+
+    /** Calls the driver on behalf of the node rather than the borrower. */
+    final <T> @Nullable T exclusively(Work<T> work) throws SQLException {
         requireOpen(); // also before the permit, so that a revocation does not compete with the borrower for it
         permit.lock();
         try {
             Connection driver = requireAttached();
-            lastUser = Thread.currentThread();
             try {
                 return work.run(driver);
             } catch (SQLException e) {
@@ -129,9 +170,9 @@ abstract class BorrowedConnection {
         }
     }
 
-    /** Notes the thread that will end the transaction, after another thread has run a statement in it. */
-    final void returnTo(Thread owner) {
-        lastUser = owner;
+    /** Returns whether a result is open. Call it within {@link #use}. */
+    final boolean hasOpenStatements() {
+        return !statements.isEmpty();
     }
 
     /** Prepares a statement, which is closed at the end at the latest. Call it within {@link #use}. */
@@ -196,6 +237,11 @@ abstract class BorrowedConnection {
     /** Returns the thread of the last call, or the borrower. */
     final Thread lastUser() {
         return lastUser;
+    }
+
+    /** Returns a number that grows with each call of the borrower. */
+    final long uses() {
+        return uses.get();
     }
 
     /** Returns the time since the last call; 0 while one is running. */
@@ -298,7 +344,7 @@ abstract class BorrowedConnection {
         requireOpen();
         Connection driver = connection;
         if (driver == null) {
-            throw new IllegalStateException("no connection is attached yet");
+            throw SqlExceptions.closed("result"); // only the metadata of a closed result gets here without hold()
         }
         return driver;
     }

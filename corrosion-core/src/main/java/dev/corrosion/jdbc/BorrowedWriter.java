@@ -1,19 +1,15 @@
 package dev.corrosion.jdbc;
 
 import dev.corrosion.DataSourceOptions;
+import dev.corrosion.WriteException;
 import dev.corrosion.internal.TransactionTimeoutException;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
+import java.util.concurrent.locks.Lock;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -25,6 +21,9 @@ import org.sqlite.SQLiteConnection;
  * Writer connection borrowed for one transaction. The writer thread stays inside the transaction and waits for the
  * borrower to end it, so that begin, commit and all related steps are those of every other write. If the borrower
  * exceeds a timeout, the writer thread revokes the connection and rolls back.
+ *
+ * <p>A transaction that must give up the writer is <i>suspended</i>: it is rolled back, and its {@link StatementLog} is
+ * replayed in a later {@link WriterTurn}. Its statements and savepoints keep referring to this object.
  */
 final class BorrowedWriter extends BorrowedConnection implements SQLiteCommitListener {
 
@@ -33,132 +32,366 @@ final class BorrowedWriter extends BorrowedConnection implements SQLiteCommitLis
     /** Time for the commit or rollback after all other timeouts. */
     private static final Duration GRACE = Duration.ofMinutes(1);
 
-    /** Interval at which an idle transaction looks for urgent writes. */
-    private static final long URGENT_CHECK_NANOS = Duration.ofMillis(100).toNanos();
+    enum Mode {
+        AUTOCOMMIT,
 
-    private final BooleanSupplier urgent;
+        /** A transaction of another process, which cannot wait for a write of this one. */
+        REMOTE,
+
+        SUSPENDABLE
+    }
+
+    private final SharedWriter writer;
+    private final TransactionRunner runner;
     private final DataSourceOptions options;
-    private final WriterStatementCache cache;
-    private final Consumer<BorrowedWriter> onEnd;
-    private final CompletableFuture<Boolean> granted = new CompletableFuture<>();
-    private final CountDownLatch over = new CountDownLatch(1);
-    private volatile boolean committing;
+    private final Mode mode;
+
+    /** Lock of the JDBC connection, which the borrower holds from {@link #hold} to the end of its call. */
+    private final Lock calls;
+
+    private final StatementLog statements;
+
+    /** The current or next turn; null while there is none. Changed under the permit, or while nothing is attached. */
+    private volatile @Nullable WriterTurn turn;
+
+    /** Set when the transaction is suspended. */
+    private volatile RunningTransaction.@Nullable Draft draft;
+
+    /** Whether reads may give other results in the next replay, because only the method's own writes come before it. */
+    private volatile boolean acceptsReads;
+
+    /** Whether earlier transactions of the thread may have been replayed since the last statement. */
+    private volatile boolean passedOthers;
+
+    private volatile boolean usesTemplate;
+    private volatile long reportedVersion;
+    private volatile boolean failedByConflict;
     private volatile boolean rolledBack;
 
-    /** Last SQLite error of a statement. */
-    private volatile @Nullable SQLException lastFailure;
+    // Writer thread only.
+    private long deadline;
+    private long checkedUses;
+    private long idleChecks;
 
-    private volatile @Nullable CompletableFuture<?> outcome;
+    /** Value of {@link #uses} at which the transaction could not be suspended. */
+    private long refusedUses = -1;
 
-    /**
-     * Creates a borrower of the writer.
-     *
-     * @param onEnd called at the end, before the writer thread continues
-     */
-    BorrowedWriter(
-            DataSourceOptions options,
-            WriterStatementCache cache,
-            BooleanSupplier urgent,
-            Consumer<BorrowedWriter> onEnd) {
-        this.urgent = urgent;
+    BorrowedWriter(SharedWriter writer, TransactionRunner runner, DataSourceOptions options, Mode mode, Lock calls) {
+        this.writer = writer;
+        this.runner = runner;
         this.options = options;
-        this.cache = cache;
-        this.onEnd = onEnd;
+        this.mode = mode;
+        this.calls = calls;
+        this.statements = mode == Mode.SUSPENDABLE
+                ? new StatementLog(writer.random(), StatementLog.MAX_BYTES)
+                : StatementLog.NONE;
     }
 
-    /**
-     * Waits until the writer connection is available.
-     *
-     * @throws SQLException if this exceeds the timeout of the options, or nothing can be written
-     */
-    @SuppressWarnings("FutureReturnValueIgnored") // granted receives the failure
-    void acquire(TransactionRunner path) throws SQLException {
-        // Longer than the timeouts of this class, whose messages are more precise.
-        Duration atMost =
-                options.waitTimeout().plus(options.transactionTimeout()).plus(GRACE);
-        CompletableFuture<?> written = path.write(this::serve, atMost);
-        outcome = written;
-        if (granted.isCompletedExceptionally()) {
-            leaveQueue(); // revoked before there was a task to cancel
+    @Override
+    StatementLog log() {
+        return statements;
+    }
+
+    @Override
+    void usedByTemplate(long version) {
+        usesTemplate = true;
+        reportedVersion = Math.max(reportedVersion, version);
+    }
+
+    /** Returns the highest version that a write in this transaction has reported. */
+    long reportedVersion() {
+        return reportedVersion;
+    }
+
+    private boolean hasConflict() {
+        return !isOpen() && failedByConflict;
+    }
+
+    private boolean holdsWriter() {
+        WriterTurn current = turn;
+        return current != null && current.isGranted() && isOpen();
+    }
+
+    @Override
+    void hold(Wait wait) throws SQLException {
+        if (!holdUnlessConflict(wait)) {
+            reportConflict();
         }
-        written.whenComplete((result, failure) -> {
-            if (failure != null) {
-                granted.completeExceptionally(failure);
-            }
-        });
+        if (passedOthers) {
+            writer.reportEarlierConflict(this);
+            passedOthers = false;
+        }
+    }
+
+    /** Throws a conflict, after which the thread's other writes may go on. */
+    void reportConflict() throws SQLException {
+        if (hasConflict()) {
+            writer.remove(this);
+            requireOpen();
+        }
+    }
+
+    @Override
+    boolean holdUnlessConflict(Wait wait) throws SQLException {
         try {
-            granted.get(options.waitTimeout().toNanos(), TimeUnit.NANOSECONDS);
-        } catch (ExecutionException e) {
-            requireOpen(); // revoked while waiting
-            throw SqlExceptions.fromNode(cause(e));
+            acquire(wait);
+            return true;
+        } catch (SQLException e) {
+            if (hasConflict()) {
+                return false;
+            }
+            throw e;
+        }
+    }
+
+    private void acquire(Wait wait) throws SQLException {
+        noteUse();
+        if (!holdsWriter()) {
+            requireOpen();
+            writer.suspendLaterTransactions(this, wait);
+            passedOthers = true;
+            WriterTurn queued = turn;
+            await(queued != null ? queued : writer.passEarlierTransactions(this, wait, null, this::enqueue), wait);
+        }
+    }
+
+    private WriterTurn enqueue(boolean next) {
+        WriterTurn queued = new WriterTurn(this::serve, next, mode != Mode.AUTOCOMMIT);
+        turn = queued;
+        // Longer than the timeouts of this class, whose messages are more precise.
+        queued.enqueue(
+                runner, options.waitTimeout().plus(options.transactionTimeout()).plus(GRACE));
+        if (!isOpen()) {
+            queued.end(false); // revoked before there was a turn to end
+        }
+        return queued;
+    }
+
+    private void await(WriterTurn queued, Wait wait) throws SQLException {
+        try {
+            Throwable refusal = queued.awaitGrant(wait.timeout(), wait.cancelled());
+            if (refusal != null) {
+                revoke(() -> SqlExceptions.fromNode(refusal));
+                requireOpen();
+            } else if (!queued.isGranted()) {
+                requireOpen();
+                throw SqlExceptions.unavailable("cancelled while waiting to write");
+            }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw stopWaiting("interrupted while waiting to write");
+            throw SqlExceptions.unavailable("interrupted while waiting to write");
         } catch (TimeoutException e) {
-            throw stopWaiting("the writer was not available for " + options.waitTimeout()
-                    + " (DataSourceOptions.waitTimeout, or the query timeout of the statement): another"
-                    + " transaction is open for too long, or too many are waiting");
+            throw SqlExceptions.writerUnavailable(wait.timeout());
         }
     }
 
-    /** Stops waiting. If the connection became available at the same moment, it is released. */
-    private SQLException stopWaiting(String message) {
-        Supplier<SQLException> reason = () -> SqlExceptions.unavailable(message);
-        revoke(reason);
-        return reason.get();
-    }
-
-    /** Provides the connection and waits until the borrower has finished; runs on the writer thread. */
-    private void serve(Connection connection) throws SQLException {
-        ((SQLiteConnection) connection).addCommitListener(this);
-        if (attach(connection)) {
-            granted.complete(true);
-            awaitEnd();
-        } else {
-            ((SQLiteConnection) connection).removeCommitListener(this);
-        }
-        if (!committing) {
-            SQLException failure = lastFailure;
-            if (failure != null) {
-                throw failure; // the writer thread checks whether the disk failed
+    /**
+     * Suspends the transaction for a write of its own thread, and gets the writer back directly after that write.
+     *
+     * @param single null if the statements of the write are not known yet
+     * @param submit queues the write so that it runs next
+     * @return null if the transaction has ended, so that the write need not pass it
+     * @throws SQLException if the transaction cannot be suspended
+     */
+    <T> @Nullable T letPass(Wait wait, @Nullable SeparateWrite single, Step<T> submit) throws SQLException {
+        return locked(wait, () -> {
+            try {
+                acquire(wait);
+                return suspend(single, () -> {
+                    // Without the template, the next task of a pool's thread could not be told from a write of the
+                    // method.
+                    acceptsReads = usesTemplate;
+                    enqueue(true);
+                    return submit.run();
+                });
+            } catch (SQLException | WriteException e) {
+                if (isOpen()) {
+                    throw e;
+                }
+                return null;
             }
-            throw new RolledBackException();
+        });
+    }
+
+    /**
+     * Suspends the transaction until its next call.
+     *
+     * @throws SQLException if it keeps the writer
+     */
+    void release(Wait wait) throws SQLException {
+        locked(wait, () -> {
+            WriterTurn current = turn;
+            try {
+                if (current != null && isOpen()) {
+                    await(current, wait); // the replay that follows a write of the method must not see other writes
+                    suspend(null, () -> true);
+                }
+            } catch (SQLException e) {
+                if (isOpen()) {
+                    throw e;
+                }
+            }
+            return null;
+        });
+    }
+
+    interface Step<T> {
+        @Nullable T run() throws SQLException;
+    }
+
+    private <T> @Nullable T locked(Wait wait, Step<T> step) throws SQLException {
+        try {
+            if (!calls.tryLock() && !calls.tryLock(wait.timeout().toNanos(), TimeUnit.NANOSECONDS)) {
+                throw SqlExceptions.writerUnavailable(wait.timeout());
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw SqlExceptions.unavailable("interrupted while waiting to write");
+        }
+        try {
+            return step.run();
+        } finally {
+            calls.unlock();
         }
     }
 
-    private void awaitEnd() {
+    /** Rolls back, after {@code queueing} has queued the tasks that follow. */
+    private <T> @Nullable T suspend(@Nullable SeparateWrite single, Step<T> queueing) throws SQLException {
+        return exclusively(driver -> {
+            if (mode != Mode.SUSPENDABLE || hasOpenStatements()) {
+                throw SqlExceptions.waitsForItself("has an open result. Close the result first");
+            }
+            RunningTransaction.Draft written =
+                    statements.isComplete() ? writer.running().draft(driver, StatementLog.MAX_BYTES) : null;
+            if (written == null) {
+                throw SqlExceptions.waitsForItself(
+                        "is too large for a replay. Split the transaction, or raise the heap (-Xmx)");
+            }
+            if (single != null && statements.hasWrites()) {
+                writer.random().drawFor(null);
+                single.rehearse(driver, written);
+            }
+            WriterTurn ending = turn;
+            draft = written;
+            turn = null;
+            detach();
+            try {
+                return queueing.run();
+            } finally {
+                if (ending != null) {
+                    ending.end(false);
+                }
+            }
+        });
+    }
+
+    /** Provides the connection and waits until the turn is over; runs on the writer thread. */
+    private void serve(WriterTurn current, Connection connection) {
+        SQLiteConnection sqlite = (SQLiteConnection) connection;
+        rolledBack = false;
+        sqlite.addCommitListener(this);
+        try {
+            long started = System.nanoTime();
+            if (attach(connection)) {
+                restore();
+                current.grant();
+                supervise(current, System.nanoTime() - started);
+            }
+        } finally {
+            writer.random().drawFor(null);
+            sqlite.removeCommitListener(this);
+        }
+    }
+
+    /** Begins the transaction, or replays it. */
+    private void restore() {
+        RunningTransaction.Draft suspended = draft;
+        boolean acceptReads = acceptsReads;
+        acceptsReads = false;
+        draft = null;
+        try {
+            exclusively(driver -> {
+                if (suspended == null) {
+                    deadline = System.nanoTime() + options.transactionTimeout().toNanos();
+                    if (mode == Mode.SUSPENDABLE) {
+                        writer.random().install(driver);
+                    }
+                    return null;
+                }
+                String table = suspended.findLostWrite(driver, () -> statements.replay(this, driver, acceptReads));
+                if (table != null) {
+                    throw SqlExceptions.conflict("changed a row of " + table + " that the transaction writes too");
+                }
+                return null;
+            });
+        } catch (SQLException e) {
+            failedByConflict = SqlExceptions.isConflict(e);
+            revoke(() -> SqlExceptions.again(e));
+        } catch (RuntimeException | Error e) {
+            revoke(() -> SqlExceptions.fromNode(e));
+            throw e;
+        }
+    }
+
+    private void supervise(WriterTurn current, long replayNanos) {
         long idleNanos = options.idleTimeout().toNanos();
         long urgentNanos = options.urgentIdleTimeout().toNanos();
-        long deadline = System.nanoTime() + options.transactionTimeout().toNanos();
-        while (over.getCount() > 0) {
-            long left = deadline - System.nanoTime();
-            long idleLeft = idleNanos - idleNanos();
-            long urgentLeft = urgentNanos - idleNanos();
+        while (!current.isOver()) {
+            long idle = idleNanos();
             if (!isOpen()) {
-                await(Long.MAX_VALUE); // the thread that ends it waits for the running call
-            } else if (left <= 0) {
+                current.awaitEnd(Long.MAX_VALUE); // the thread that ends it waits for the running call
+            } else if (deadline - System.nanoTime() <= 0) {
                 String why = "it took longer than " + options.transactionTimeout()
                         + " (DataSourceOptions.transactionTimeout)";
                 warn(revoke(() -> tookTooLong(why, false)), why);
-            } else if (idleLeft <= 0) {
+            } else if (idle >= idleNanos) {
                 String why = "it was idle for " + options.idleTimeout() + " (DataSourceOptions.idleTimeout)";
                 warn(revokeIfIdle(idleNanos, () -> tookTooLong(why, true)), why);
-            } else if (urgentLeft <= 0 && urgent.getAsBoolean()) {
+            } else if (idle >= urgentNanos && writer.isUrgentWaiting()) {
                 String why = "it was idle for " + options.urgentIdleTimeout()
                         + " and a change with priority, such as a registration of a service, was waiting";
                 warn(revokeIfIdle(urgentNanos, () -> tookTooLong(why, true)), why);
             } else {
-                await(Math.min(Math.min(left, idleLeft), Math.max(urgentLeft, URGENT_CHECK_NANOS)));
+                current.awaitEnd(SuspensionRule.CHECK_INTERVAL.toNanos());
+                if (mode == Mode.SUSPENDABLE && calls.tryLock()) {
+                    try {
+                        suspendIfAwaited(current, replayNanos);
+                    } finally {
+                        calls.unlock();
+                    }
+                }
             }
         }
     }
 
-    private void await(long nanos) {
+    private void suspendIfAwaited(WriterTurn current, long replayNanos) {
+        idleChecks = uses() == checkedUses ? idleChecks + 1 : 0;
+        checkedUses = uses();
+        if (current.isOver() || refusedUses == checkedUses) {
+            return;
+        }
+        SuspensionRule.Action action = SuspensionRule.decide(
+                idleChecks,
+                idleNanos() >= replayNanos,
+                usesTemplate,
+                () -> SuspensionRule.isBlocked(lastUser()),
+                writer.database()::isWaiting);
+        if (action == SuspensionRule.Action.KEEP_WRITER) {
+            return;
+        }
+        // An earlier transaction of the thread is next in the queue, and must be replayed before other writes pass it.
+        boolean returns = action == SuspensionRule.Action.LET_WRITES_PASS && !writer.hasEarlierTransaction(this);
         try {
-            over.await(nanos, TimeUnit.NANOSECONDS);
-        } catch (InterruptedException e) {
-            // The writer thread does not end by an interrupt.
-            log.debug("Ignoring an interrupt of the writer thread", e);
+            suspend(null, () -> {
+                if (returns) {
+                    enqueue(true);
+                    writer.database().advanceSingleWrite();
+                }
+                return true;
+            });
+        } catch (SQLException e) {
+            refusedUses = checkedUses;
+            log.debug("The transaction keeps the writer: {}", e.getMessage());
         }
     }
 
@@ -173,7 +406,7 @@ final class BorrowedWriter extends BorrowedConnection implements SQLiteCommitLis
 
     private static SQLException tookTooLong(String why, boolean idle) {
         return new TransactionTimeoutException(
-                "the transaction was rolled back because " + why + "; nothing was written. An open transaction"
+                "the transaction was rolled back because " + why + "; none of its writes is stored. An open transaction"
                         + " blocks all other writes and the changes of peers: keep slow work out of transactions,"
                         + " and end each one",
                 idle);
@@ -181,33 +414,25 @@ final class BorrowedWriter extends BorrowedConnection implements SQLiteCommitLis
 
     @Override
     PreparedStatement createStatement(Connection driver, String sql) throws SQLException {
-        return cache.take(driver, sql);
+        return writer.cache().take(driver, sql);
     }
 
     @Override
     void recycle(String sql, PreparedStatement statement) throws SQLException {
-        cache.put(sql, statement);
+        writer.cache().put(sql, statement);
     }
 
     @Override
     void ended(@Nullable Connection connection, boolean commit) {
-        if (connection != null) {
-            ((SQLiteConnection) connection).removeCommitListener(this);
+        if (!failedByConflict) {
+            writer.remove(this);
         }
-        committing = commit;
-        onEnd.accept(this);
-        granted.completeExceptionally(new RolledBackException());
-        over.countDown();
-        if (connection == null) {
-            leaveQueue();
-        }
-    }
-
-    /** Removes the task from the queue, where it would count as a waiting write until its turn. */
-    private void leaveQueue() {
-        CompletableFuture<?> waiting = outcome;
-        if (waiting != null) {
-            waiting.cancel(false);
+        WriterTurn current = turn;
+        if (current != null) {
+            current.end(commit);
+            if (connection == null) {
+                current.leaveQueue();
+            }
         }
     }
 
@@ -216,10 +441,13 @@ final class BorrowedWriter extends BorrowedConnection implements SQLiteCommitLis
      */
     @Override
     void failed(SQLException failure) {
-        lastFailure = failure;
-        if (rolledBack) {
+        WriterTurn current = turn;
+        if (current != null) {
+            current.failed(failure);
+        }
+        if (rolledBack && !SqlExceptions.isConflict(failure)) {
             String message = "the transaction was rolled back by SQLite because one of its statements failed: "
-                    + failure.getMessage() + "; nothing was written";
+                    + failure.getMessage() + "; none of its writes is stored";
             endOnce(() -> SqlExceptions.rolledBack(message), false);
         }
     }
@@ -236,8 +464,18 @@ final class BorrowedWriter extends BorrowedConnection implements SQLiteCommitLis
 
     @Override
     void commit() throws SQLException {
-        end(() -> SqlExceptions.closed("transaction"));
-        Throwable failure = failureOfOutcome();
+        if (!holdsWriter() && !statements.hasWrites() && (isOpen() || hasConflict())) {
+            rollBack(); // all reads were current before the transaction was suspended
+            return;
+        }
+        try {
+            hold(Wait.upTo(options.waitTimeout()));
+            end(() -> SqlExceptions.closed("transaction"));
+        } catch (SQLException e) {
+            rollBack();
+            throw e;
+        }
+        Throwable failure = awaitOutcome();
         if (failure != null) {
             throw SqlExceptions.fromNode(failure);
         }
@@ -245,31 +483,21 @@ final class BorrowedWriter extends BorrowedConnection implements SQLiteCommitLis
 
     @Override
     void rollBack() {
-        revoke(() -> SqlExceptions.closed("transaction"));
-        Throwable failure = failureOfOutcome();
+        abort(() -> SqlExceptions.closed("transaction"));
+        Throwable failure = awaitOutcome();
         if (!(failure instanceof RolledBackException)) {
             log.debug("The transaction had ended before it was rolled back: {}", String.valueOf(failure));
         }
     }
 
-    private @Nullable Throwable failureOfOutcome() {
-        CompletableFuture<?> ending = outcome;
-        try {
-            if (ending != null) {
-                ending.join();
-            }
-            return null;
-        } catch (CompletionException e) {
-            return cause(e);
-        }
+    @Override
+    void abort(Supplier<SQLException> reason) {
+        revoke(reason);
+        writer.remove(this);
     }
 
-    private static Throwable cause(Exception e) {
-        Throwable cause = e;
-        while ((cause instanceof CompletionException || cause instanceof ExecutionException)
-                && cause.getCause() != null) {
-            cause = cause.getCause();
-        }
-        return cause;
+    private @Nullable Throwable awaitOutcome() {
+        WriterTurn last = turn;
+        return last == null ? null : last.awaitOutcome();
     }
 }

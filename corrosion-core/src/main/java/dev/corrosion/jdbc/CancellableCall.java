@@ -1,10 +1,12 @@
 package dev.corrosion.jdbc;
 
 import dev.corrosion.store.ConnectionInterrupter;
+import dev.corrosion.store.DatabaseOptions;
 import dev.corrosion.store.sqlite.SqlErrors;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLTimeoutException;
+import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -27,21 +29,21 @@ final class CancellableCall {
 
     private final ConnectionInterrupter<SQLException> interrupter = new ConnectionInterrupter<>();
     private final Scheduler timer;
-    private final int timeoutSeconds;
+    private final Duration timeout;
 
     /** Scheduled timeout or repetition; guarded by this. */
     private @Nullable Disposable next;
 
-    /** @param timeoutSeconds 0 for no timeout */
-    CancellableCall(Scheduler timer, int timeoutSeconds) {
+    /** @param timeout zero for no timeout */
+    CancellableCall(Scheduler timer, Duration timeout) {
         this.timer = timer;
-        this.timeoutSeconds = timeoutSeconds;
+        this.timeout = timeout;
     }
 
     synchronized void begin(Connection connection) {
         interrupter.begin(connection);
-        if (timeoutSeconds > 0) {
-            next = timer.schedule(() -> interrupt(this::timedOut), timeoutSeconds, TimeUnit.SECONDS);
+        if (!timeout.isZero()) {
+            next = timer.schedule(() -> interrupt(this::timedOut), timeout.toNanos(), TimeUnit.NANOSECONDS);
         }
     }
 
@@ -68,7 +70,7 @@ final class CancellableCall {
 
     private SQLException timedOut() {
         return new SQLTimeoutException(
-                "the statement was cancelled after its query timeout of " + timeoutSeconds + " s",
+                "the statement was cancelled after its query timeout of " + DatabaseOptions.seconds(timeout),
                 CANCELLED,
                 SQLITE_INTERRUPT);
     }

@@ -2,25 +2,28 @@ package dev.corrosion.jdbc;
 
 import dev.corrosion.CorrosionException;
 import dev.corrosion.DataSourceOptions;
+import dev.corrosion.Statement;
+import dev.corrosion.WriteException;
+import dev.corrosion.WriteResult;
 import dev.corrosion.internal.OpenTransaction;
 import dev.corrosion.internal.Pool;
 import dev.corrosion.internal.access.ApplicationWrites;
 import dev.corrosion.store.Database;
+import dev.corrosion.store.DatabaseOptions;
+import dev.corrosion.store.sqlite.SqlErrors;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.Lock;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import reactor.core.scheduler.Scheduler;
 
 /** Resources shared by all data sources of a node: the connection limit, the readers and the writer. Thread-safe. */
@@ -34,16 +37,12 @@ public final class DataSources implements AutoCloseable {
     /** Maximum number of open connections. An idle one uses no other resource. */
     static final int MAX_CONNECTIONS = 256;
 
-    private static final Logger log = LoggerFactory.getLogger(DataSources.class);
-
     private final TransactionRunner transactions;
+    private final SharedWriter writer;
+    private final DatabaseOptions timeouts;
     private final JdbcReaderPool readers;
-    private final WriterStatementCache cache = new WriterStatementCache();
     private final Semaphore connections = new Semaphore(MAX_CONNECTIONS, true);
-    private final Map<BorrowedWriter, JdbcConnection> writing = new ConcurrentHashMap<>();
-    private final AtomicBoolean warnedOfEarlyCommit = new AtomicBoolean();
     private final Runnable onRead;
-    private final BooleanSupplier urgent;
     private final Scheduler timer = Pool.scheduler("corrosion-jdbc", 1);
     private volatile boolean closed;
 
@@ -51,14 +50,22 @@ public final class DataSources implements AutoCloseable {
      * Creates the resources.
      *
      * @param database database of the node
+     * @param timeouts apply to the calls of the template
      * @param transactions runs transactions on the same database
      * @param onRead called before each read
      * @param urgent whether a change with priority waits for the writer
      */
-    public DataSources(Database database, TransactionRunner transactions, Runnable onRead, BooleanSupplier urgent) {
-        this.urgent = urgent;
+    public DataSources(
+            Database database,
+            DatabaseOptions timeouts,
+            TransactionRunner transactions,
+            RunningTransaction running,
+            Runnable onRead,
+            BooleanSupplier urgent) {
         this.onRead = onRead;
+        this.timeouts = timeouts;
         this.transactions = transactions;
+        this.writer = new SharedWriter(database, running, urgent);
         this.readers = new JdbcReaderPool(() -> database.openReader(JdbcReaderPool.CACHE_KIB), timer);
         readers.reportTo(database.damageSigns());
         database.registerReaders(readers);
@@ -68,40 +75,55 @@ public final class DataSources implements AutoCloseable {
         return new CorrosionDataSource(this, options);
     }
 
-    /**
-     * Prepares a write of this thread; see {@link OpenTransaction#commitEarly}. Returns false if the thread still has an open
-     * transaction that writes, with which the write would deadlock.
-     */
-    public boolean releaseWriter() {
-        for (Map.Entry<BorrowedWriter, JdbcConnection> entry : writing.entrySet()) {
-            BorrowedWriter borrowed = entry.getKey();
-            if (borrowed.isOpen() && borrowed.lastUser().equals(Thread.currentThread())) {
-                entry.getValue().commitEarly();
-                return !borrowed.isOpen();
-            }
-        }
-        return true;
+    /** See {@link dev.corrosion.internal.NodeInternals#callerHasTransaction}. */
+    public boolean callerHasTransaction() {
+        return !writer.ofCaller().isEmpty();
     }
 
-    void warnOfEarlyCommit() {
-        if (warnedOfEarlyCommit.compareAndSet(false, true)) {
-            log.warn(
-                    "Committed the calls of CorrosionTemplate in an open transaction early, so a rollback will not undo them."
-                            + " The transaction waits for a write that cannot take part in it: an Acknowledgement, await,"
-                            + " Corrosion.write, REQUIRES_NEW or NOT_SUPPORTED. Move that call out of the transaction, or"
-                            + " pass all statements to one execute(statements...). Further early commits are not logged",
-                    new CorrosionException("the call that needed the commit"));
+    /** Returns whether a write in an open transaction of the caller has reported this version of the node, or a later one. */
+    public boolean callerHasWritten(long version) {
+        return writer.ofCaller().stream().anyMatch(open -> open.reportedVersion() >= version);
+    }
+
+    /**
+     * Suspends the caller's transactions until their next calls, because the caller waits for other nodes.
+     *
+     * @throws SQLException if one of them keeps the writer
+     */
+    public void releaseWriter() throws SQLException {
+        for (BorrowedWriter open : writer.ofCaller()) {
+            open.release(Wait.upTo(timeouts.writeTimeout()));
+        }
+    }
+
+    /** Queues a single write so that it passes the open transactions of the caller; see {@link SeparateWrite}. */
+    public CompletableFuture<WriteResult> submit(List<Statement> statements, SeparateWrite.Queue queue) {
+        SeparateWrite write = new SeparateWrite(this, statements, queue);
+        try {
+            return writer.passEarlierTransactions(null, Wait.upTo(timeouts.writeTimeout()), write, next -> {
+                writer.reportEarlierConflict(null);
+                return write.submit(next);
+            });
+        } catch (SQLException e) {
+            throw new WriteException(SqlErrors.explain(e), -1, e);
         }
     }
 
     /** See {@link dev.corrosion.internal.NodeInternals#transaction}. */
-    public @Nullable OpenTransaction transaction(
-            DataSource source, Supplier<Connection> connection, TransactionRunner.Part part) {
+    public @Nullable OpenTransaction transaction(DataSource source, Supplier<Connection> connection) {
         try {
-            return owns(source) ? connection.get().unwrap(JdbcConnection.class).joined(part) : null;
+            return owns(source) ? connection.get().unwrap(JdbcConnection.class).joined() : null;
         } catch (SQLException e) {
             throw new CorrosionException("cannot take part in the open transaction: " + e.getMessage(), e);
         }
+    }
+
+    DatabaseOptions timeouts() {
+        return timeouts;
+    }
+
+    RunningTransaction running() {
+        return writer.running();
     }
 
     private boolean owns(DataSource source) {
@@ -148,35 +170,28 @@ public final class DataSources implements AutoCloseable {
      * @throws SQLException on a timeout, or if nothing can be written
      */
     BorrowedConnection borrowWriter(
-            JdbcConnection borrower, DataSourceOptions options, @Nullable ApplicationWrites restriction)
+            BorrowedWriter.Mode mode,
+            Lock calls,
+            DataSourceOptions options,
+            Wait wait,
+            @Nullable ApplicationWrites restriction)
             throws SQLException {
-        requireOpen();
-        if (!releaseWriter()) {
-            throw SqlExceptions.unavailable(
-                    "this thread has an open transaction on another connection and would wait for itself: end that"
-                            + " transaction first, or write within it (no REQUIRES_NEW inside a transaction that"
-                            + " writes)");
-        }
-        BorrowedWriter borrowed = new BorrowedWriter(options, cache, urgent, writing::remove);
-        writing.put(borrowed, borrower);
-        if (closed) {
-            borrowed.revoke(SqlExceptions::nodeClosed);
-            throw SqlExceptions.nodeClosed();
-        }
-        boolean acquired = false;
+        BorrowedWriter borrowed = new BorrowedWriter(
+                writer, restriction == null ? transactions : restricted(restriction), options, mode, calls);
+        writer.add(borrowed);
         try {
-            borrowed.acquire(restriction == null ? transactions : restricted(restriction));
-            if (closed) { // it waited for a transaction that close() has rolled back
-                borrowed.revoke(SqlExceptions::nodeClosed);
-                throw SqlExceptions.nodeClosed();
+            requireOpen();
+            if (mode == BorrowedWriter.Mode.AUTOCOMMIT) {
+                borrowed.hold(wait);
+            } else {
+                borrowed.holdUnlessConflict(wait); // the transaction may begin with a savepoint
             }
-            acquired = true;
-        } finally {
-            if (!acquired) {
-                writing.remove(borrowed);
-            }
+            requireOpen(); // it may have waited for a transaction that close() has rolled back
+            return borrowed;
+        } catch (SQLException | RuntimeException | Error e) {
+            borrowed.abort(() -> SqlExceptions.closed("transaction"));
+            throw e;
         }
-        return borrowed;
     }
 
     private TransactionRunner restricted(ApplicationWrites restriction) {
@@ -191,13 +206,23 @@ public final class DataSources implements AutoCloseable {
                     public void check(Set<String> tables) {
                         restriction.check(tables);
                     }
+
+                    @Override
+                    public boolean runsNext() {
+                        return body.runsNext();
+                    }
+
+                    @Override
+                    public boolean isInteractive() {
+                        return body.isInteractive();
+                    }
                 },
                 timeout);
     }
 
     /** Creates a call with a timeout. */
-    CancellableCall newCall(int timeoutSeconds) {
-        return new CancellableCall(timer, timeoutSeconds);
+    CancellableCall newCall(Duration timeout) {
+        return new CancellableCall(timer, timeout);
     }
 
     boolean isOpen() {
@@ -214,9 +239,7 @@ public final class DataSources implements AutoCloseable {
     @Override
     public void close() {
         closed = true;
-        for (BorrowedWriter borrowed : writing.keySet()) {
-            borrowed.revoke(SqlExceptions::nodeClosed);
-        }
+        writer.abortAll(SqlExceptions::nodeClosed);
         readers.close();
     }
 }

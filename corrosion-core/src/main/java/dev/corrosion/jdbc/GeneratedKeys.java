@@ -71,20 +71,9 @@ final class GeneratedKeys {
         return sql.text() + " RETURNING json_array(" + String.join(", ", columns) + ") AS corrosion_keys";
     }
 
-    /**
-     * Reads the rows that a statement returned, and returns their number.
-     *
-     * @param completed whether the rows contain the keys
-     */
-    long read(ResultSet returned, boolean completed) throws SQLException {
-        long count = 0;
-        while (returned.next()) {
-            count++;
-            if (completed) {
-                keys.add(returned.getString(1));
-            }
-        }
-        return count;
+    /** Adds the keys of the current row of a {@link #complete completed} statement. */
+    void add(ResultSet returned) throws SQLException {
+        keys.add(returned.getString(1));
     }
 
     /** Returns the query whose result contains the keys; its parameter is {@link #json}. */

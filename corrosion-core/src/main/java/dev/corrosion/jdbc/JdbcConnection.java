@@ -1,11 +1,11 @@
 package dev.corrosion.jdbc;
 
 import dev.corrosion.DataSourceOptions;
-import dev.corrosion.WriteException;
+import dev.corrosion.internal.OpenTransaction;
 import dev.corrosion.internal.access.ApplicationWrites;
+import dev.corrosion.sql.PlainSql;
 import java.lang.reflect.Method;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;
@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
@@ -57,8 +58,8 @@ final class JdbcConnection extends ProxyHandler {
     /** Whether a transaction has ended since autocommit was last set. Frameworks run their callbacks after a commit in this state. */
     private boolean completed;
 
-    private boolean onlyTemplate;
-    private @Nullable JoinedTransaction joined;
+    private boolean remote;
+    private volatile @Nullable JoinedTransaction joined;
 
     private JdbcConnection(DataSources node, ReaderShare share, DataSourceOptions options, ReentrantLock lock) {
         super(lock);
@@ -132,6 +133,7 @@ final class JdbcConnection extends ProxyHandler {
                 if (ApplicationWrites.CLIENT_INFO.equals(args[0])) {
                     restriction = new ApplicationWrites(argument(args, 1, String.class));
                 }
+                remote |= OpenTransaction.REMOTE_CLIENT.equals(args[0]);
             }
             case "clearWarnings", "setCatalog", "setSchema", "setHoldability" -> {
                 // accepted without effect, like by the driver: there is one catalog and one holdability
@@ -243,11 +245,19 @@ final class JdbcConnection extends ProxyHandler {
     }
 
     /** Returns the open transaction for the template, even before its first statement. */
-    @Nullable JoinedTransaction joined(TransactionRunner.Part part) {
+    @Nullable JoinedTransaction joined() {
+        JoinedTransaction known = joined;
+        if (known != null) {
+            return known; // without the lock, which a running call of the template holds
+        }
         lock.lock();
         try {
-            if (joined == null && !autoCommit && (!completed || hasBegun())) {
-                joined = new JoinedTransaction(this, part, readOnly);
+            BorrowedConnection running = transaction;
+            if (joined == null && !autoCommit && (!completed || running != null)) {
+                joined = new JoinedTransaction(this, readOnly);
+                if (running != null) {
+                    running.usedByTemplate(0);
+                }
             }
             return joined;
         } finally {
@@ -255,40 +265,18 @@ final class JdbcConnection extends ProxyHandler {
         }
     }
 
-    boolean hasBegun() {
-        return transaction != null;
-    }
-
-    BorrowedConnection borrowForTemplate() throws SQLException {
+    /** @param timeout shortens the timeout of the options for waiting; null to keep it */
+    BorrowedConnection borrowForTemplate(@Nullable Duration timeout, CompletableFuture<?> cancelled)
+            throws SQLException {
         requireOpen();
-        boolean alone = onlyTemplate || !hasBegun();
-        BorrowedConnection running = transaction(options);
-        onlyTemplate = alone;
-        return running;
-    }
-
-    /** See {@link JoinedTransaction#commitEarly}. */
-    void commitEarly() {
-        lock.lock();
-        try {
-            BorrowedConnection running = transaction;
-            if (running != null && onlyTemplate && !readOnly) {
-                running.commit();
-                transaction = null;
-                node.warnOfEarlyCommit();
-            }
-        } catch (SQLException e) {
-            throw new WriteException(String.valueOf(e.getMessage()), -1, e);
-        } finally {
-            lock.unlock();
-        }
+        return transaction(new Wait(waitTimeout(timeout), cancelled));
     }
 
     private Savepoint setSavepoint(@Nullable String name) throws SQLException {
         if (autoCommit) {
             throw new SQLException("a savepoint cannot be set in autocommit mode", "25000");
         }
-        JdbcSavepoint savepoint = new JdbcSavepoint(transaction(options), savepoints++, name);
+        JdbcSavepoint savepoint = new JdbcSavepoint(begun(waitFor(0)), savepoints++, name);
         run(savepoint.transaction(), "SAVEPOINT " + savepoint.sqlName());
         return savepoint;
     }
@@ -300,11 +288,18 @@ final class JdbcConnection extends ProxyHandler {
         run(known.transaction(), verb + known.sqlName());
     }
 
-    private static void run(BorrowedConnection borrowed, String sql) throws SQLException {
+    private void run(BorrowedConnection borrowed, String sql) throws SQLException {
+        if (!borrowed.holdUnlessConflict(waitFor(0))) {
+            return; // Spring would report the failure of a savepoint as a fault of the system, which nobody retries
+        }
         borrowed.use(driver -> {
-            try (PreparedStatement statement = driver.prepareStatement(sql)) {
-                return statement.execute();
-            }
+            PlainSql.execute(driver, sql);
+            return borrowed.log()
+                    .add(
+                            StatementLog.Kind.SAVEPOINT,
+                            sql,
+                            sql.length(),
+                            (again, result) -> PlainSql.execute(again, sql));
         });
     }
 
@@ -318,21 +313,20 @@ final class JdbcConnection extends ProxyHandler {
         if (sql.writes() && readOnly) {
             throw SqlExceptions.readOnly();
         }
+        Wait wait = waitFor(timeoutSeconds);
         if (!autoCommit) {
-            return transaction(optionsWith(timeoutSeconds));
+            return transaction(wait);
         }
-        DataSourceOptions limited = optionsWith(timeoutSeconds);
         return borrowForStatement(
                 sql.writes()
-                        ? node.borrowWriter(this, limited, restriction)
-                        : node.borrowReader(false, share.ofStatement, limited));
+                        ? node.borrowWriter(BorrowedWriter.Mode.AUTOCOMMIT, lock, options, wait, restriction)
+                        : node.borrowReader(false, share.ofStatement, options.withWaitTimeout(wait.timeout())));
     }
 
     /** Returns a connection for reading metadata of statements and tables. */
     BorrowedConnection borrowToDescribe() throws SQLException {
         requireOpen();
-        BorrowedConnection running = transaction;
-        return running != null ? running : borrowReader();
+        return transaction != null ? transaction(waitFor(0)) : borrowReader();
     }
 
     /** Borrows a separate reader, even within a transaction, until {@link #done}. */
@@ -347,21 +341,34 @@ final class JdbcConnection extends ProxyHandler {
         return borrowed;
     }
 
-    private DataSourceOptions optionsWith(int timeoutSeconds) {
-        Duration timeout = Duration.ofSeconds(timeoutSeconds);
-        boolean shorter = timeoutSeconds > 0 && timeout.compareTo(options.waitTimeout()) < 0;
-        return shorter ? options.withWaitTimeout(timeout) : options;
+    private Wait waitFor(int timeoutSeconds) {
+        return Wait.upTo(waitTimeout(timeoutSeconds == 0 ? null : Duration.ofSeconds(timeoutSeconds)));
     }
 
-    private BorrowedConnection transaction(DataSourceOptions limited) throws SQLException {
-        onlyTemplate = false;
+    private Duration waitTimeout(@Nullable Duration limit) {
+        return limit != null && limit.compareTo(options.waitTimeout()) < 0 ? limit : options.waitTimeout();
+    }
+
+    /** Returns the transaction, ready for a statement. */
+    private BorrowedConnection transaction(Wait wait) throws SQLException {
+        BorrowedConnection running = begun(wait);
+        running.hold(wait);
+        return running;
+    }
+
+    private BorrowedConnection begun(Wait wait) throws SQLException {
         BorrowedConnection running = transaction;
-        if (running == null) {
-            running = readOnly
-                    ? node.borrowReader(true, share.ofTransaction, limited)
-                    : node.borrowWriter(this, limited, restriction);
-            transaction = running;
-            requireStillOpen(running);
+        if (running != null) {
+            return running;
+        }
+        BorrowedWriter.Mode mode = remote ? BorrowedWriter.Mode.REMOTE : BorrowedWriter.Mode.SUSPENDABLE;
+        running = readOnly
+                ? node.borrowReader(true, share.ofTransaction, options.withWaitTimeout(wait.timeout()))
+                : node.borrowWriter(mode, lock, options, wait, restriction);
+        transaction = running;
+        requireStillOpen(running);
+        if (joined != null) {
+            running.usedByTemplate(0);
         }
         return running;
     }
@@ -419,7 +426,7 @@ final class JdbcConnection extends ProxyHandler {
         }
         BorrowedConnection running = transaction;
         if (running != null) {
-            running.revoke(SqlExceptions::connectionClosed);
+            running.abort(SqlExceptions::connectionClosed);
         }
         statementConnections.forEach(borrowed -> borrowed.revoke(SqlExceptions::connectionClosed));
         node.connectionClosed();

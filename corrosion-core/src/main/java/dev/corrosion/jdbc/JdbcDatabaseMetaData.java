@@ -84,8 +84,8 @@ final class JdbcDatabaseMetaData extends ProxyHandler {
         }
 
         @Override
-        public <T> @Nullable T use(BorrowedConnection.Work<T> work) throws SQLException {
-            return borrowed.use(work);
+        public boolean next(ResultSet rows) throws SQLException {
+            return Boolean.TRUE.equals(borrowed.use(driver -> rows.next()));
         }
 
         @Override

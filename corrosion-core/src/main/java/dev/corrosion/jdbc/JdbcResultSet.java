@@ -23,8 +23,8 @@ final class JdbcResultSet extends ProxyHandler {
 
     /** Statement or metadata query to which the result belongs. */
     interface Owner {
-        /** Calls the driver with the timeout of the statement. */
-        <T> @Nullable T use(BorrowedConnection.Work<T> work) throws SQLException;
+        /** Moves the driver's result to its next row, with the timeout of the statement. */
+        boolean next(ResultSet rows) throws SQLException;
 
         /** Called when all rows have been read or the result has been closed; may be called more than once. */
         void done(boolean closed) throws SQLException;
@@ -169,8 +169,7 @@ final class JdbcResultSet extends ProxyHandler {
     }
 
     private boolean next() throws SQLException {
-        Boolean more = owner.use(driver -> rows.next());
-        if (!Boolean.TRUE.equals(more)) {
+        if (!owner.next(rows)) {
             owner.done(false);
             return false;
         }

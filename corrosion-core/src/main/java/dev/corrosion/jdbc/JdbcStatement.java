@@ -8,6 +8,7 @@ import java.sql.ResultSet;
 import java.sql.ResultSetMetaData;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -267,7 +268,7 @@ final class JdbcStatement extends ProxyHandler {
 
     /** Calls the driver with the timeout of the statement; {@link Statement#cancel} can interrupt the call. */
     <T> @Nullable T use(BorrowedConnection borrowed, BorrowedConnection.Work<T> work) throws SQLException {
-        CancellableCall run = connection.node().newCall(queryTimeout);
+        CancellableCall run = connection.node().newCall(Duration.ofSeconds(queryTimeout));
         running = run;
         try {
             return borrowed.use(run, work);

@@ -6,31 +6,33 @@ import dev.corrosion.Statement;
 import dev.corrosion.WriteException;
 import dev.corrosion.WriteResult;
 import dev.corrosion.internal.OpenTransaction;
-import dev.corrosion.sql.PlainSql;
+import dev.corrosion.sql.ParameterBinder;
+import dev.corrosion.store.DatabaseOptions;
+import dev.corrosion.store.DeadlineException;
 import dev.corrosion.store.sqlite.SqlErrors;
 import dev.corrosion.store.sqlite.Statements;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.sql.SQLTimeoutException;
+import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Runs statements of the template in one transaction of a JDBC connection, under the lock of that connection. */
 final class JoinedTransaction implements OpenTransaction {
 
-    private static final String SAVEPOINT = "corrosion_call";
-
     private final JdbcConnection connection;
-    private final TransactionRunner.Part part;
+    private final DataSources node;
     private final boolean readOnly;
-    private final Thread owner = Thread.currentThread();
 
     private volatile boolean open = true;
     private volatile boolean outdated;
 
-    JoinedTransaction(JdbcConnection connection, TransactionRunner.Part part, boolean readOnly) {
+    JoinedTransaction(JdbcConnection connection, boolean readOnly) {
         this.connection = connection;
-        this.part = part;
+        this.node = connection.node();
         this.readOnly = readOnly;
     }
 
@@ -39,15 +41,8 @@ final class JoinedTransaction implements OpenTransaction {
     }
 
     @Override
-    public boolean holdsWriter() {
-        return open && !readOnly && connection.hasBegun();
-    }
-
-    @Override
-    public void commitEarly() {
-        if (open) {
-            connection.commitEarly();
-        }
+    public boolean isReadOnly() {
+        return readOnly;
     }
 
     @Override
@@ -56,65 +51,165 @@ final class JoinedTransaction implements OpenTransaction {
     }
 
     @Override
-    public @Nullable WriteResult write(List<Statement> statements) {
+    public boolean isOutdated() {
+        return outdated;
+    }
+
+    @Override
+    public WriteResult write(List<Statement> statements, Limits limits) {
+        List<Statement> kept = statements.stream().map(JoinedTransaction::copy).toList();
+        Duration timeout = shorter(node.timeouts().writeTimeout(), limits.timeout());
+        connection.lock().lock();
         try {
-            return readOnly ? null : use(driver -> writeAll(driver, statements));
+            BorrowedConnection borrowed = borrow(timeout, limits);
+            WriteResult result = Objects.requireNonNull(
+                    call(borrowed, timeout, limits, driver -> write(borrowed, driver, kept, limits)));
+            borrowed.usedByTemplate(result.version());
+            return result;
+        } catch (SQLTimeoutException e) {
+            throw new DeadlineException("the write did not finish within " + DatabaseOptions.seconds(timeout)
+                    + " and was cancelled with its transaction. Make it smaller, or raise the write timeout");
         } catch (SQLException e) {
             throw new WriteException(SqlErrors.explain(e), -1, e);
+        } finally {
+            connection.lock().unlock();
         }
     }
 
-    private WriteResult writeAll(Connection driver, List<Statement> statements) throws SQLException {
-        PlainSql.execute(driver, "SAVEPOINT " + SAVEPOINT);
+    private @Nullable WriteResult write(
+            BorrowedConnection borrowed, Connection driver, List<Statement> statements, Limits limits)
+            throws SQLException {
+        RunningTransaction running = node.running();
+        StatementLog.Entry entry = borrowed.log()
+                .add(StatementLog.Kind.WRITE, statements.get(0).sql(), sizeOf(statements), (again, result) -> {
+                    try {
+                        note(running.write(again, statements), result);
+                    } catch (WriteException e) {
+                        throw e.getCause() instanceof SQLException cause ? cause : new SQLException(e.getMessage(), e);
+                    }
+                });
         try {
-            WriteResult result = part.run(driver, statements);
-            PlainSql.execute(driver, "RELEASE " + SAVEPOINT);
-            return result;
-        } catch (RuntimeException | Error e) {
-            try {
-                PlainSql.execute(driver, "ROLLBACK TO " + SAVEPOINT);
-                PlainSql.execute(driver, "RELEASE " + SAVEPOINT);
-            } catch (SQLException gone) {
-                // SQLite has rolled back the whole transaction. The borrowed writer notices that by a SQLException.
-                throw e.getCause() instanceof SQLException cause ? cause : gone;
+            return Savepoints.atomically(driver, unused -> {
+                WriteResult result = running.write(driver, statements);
+                requireWanted(limits);
+                note(result, entry);
+                return result;
+            });
+        } catch (SQLException | RuntimeException | Error e) {
+            if (violatesConstraint(e)) { // the method has learnt something about the rows
+                entry.undone((again, result) -> result.count(failingStatement(running, again, statements)));
+                entry.count(((WriteException) e).statementIndex());
+            } else {
+                entry.forget();
             }
             throw e;
         }
     }
 
-    @Override
-    public boolean query(Statement statement, Consumer<Row> rows) {
+    private static boolean violatesConstraint(Throwable failure) {
+        return failure instanceof WriteException
+                && failure.getCause() instanceof SQLException cause
+                && SqlErrors.code(cause) == SqlErrors.CONSTRAINT;
+    }
+
+    /** Returns the index of the statement that fails, or -1. Changes nothing. */
+    private static int failingStatement(RunningTransaction running, Connection driver, List<Statement> statements)
+            throws SQLException {
         try {
-            return !outdated && use(driver -> read(driver, statement, rows)) != null;
+            Savepoints.withoutEffect(driver, unused -> running.write(driver, statements));
+            return -1;
+        } catch (WriteException e) {
+            return e.statementIndex();
         } catch (SQLException e) {
+            // OR ROLLBACK has ended the replay, so no later statement may run.
             throw new CorrosionException(SqlErrors.explain(e), e);
         }
     }
 
-    private static boolean read(Connection driver, Statement statement, Consumer<Row> rows) throws SQLException {
-        if (JdbcSql.parse(statement.sql()).writes()) { // unlike a reader, the writer would run WITH ... DELETE
-            throw new CorrosionException(
-                    "the statement is not a query: use execute or returning for " + statement.sql());
-        }
-        Statements.forEachRow(driver, statement, rows);
-        return true;
+    private static void note(WriteResult result, StatementLog.Entry entry) {
+        result.rowsAffectedBy().forEach(entry::count);
+        result.returned().forEach(rows -> rows.forEach(entry::row));
     }
 
-    /** Returns null if the transaction has ended. */
-    private <T> @Nullable T use(BorrowedConnection.Work<T> work) throws SQLException {
+    @Override
+    public void query(Statement statement, Consumer<Row> rows, Limits limits) {
+        Statement kept = copy(statement);
+        Duration timeout = shorter(node.timeouts().readTimeout(), limits.timeout());
         connection.lock().lock();
         try {
-            if (!open) {
-                return null;
+            if (JdbcSql.parse(kept.sql()).writes()) { // unlike a reader, the writer would run WITH ... DELETE
+                throw new CorrosionException(
+                        "the statement is not a query: use execute or returning for " + statement.sql());
             }
-            BorrowedConnection borrowed = connection.borrowForTemplate();
-            try {
-                return borrowed.use(work);
-            } finally {
-                borrowed.returnTo(owner);
-            }
+            BorrowedConnection borrowed = borrow(limits.timeout(), limits);
+            call(borrowed, timeout, limits, driver -> read(borrowed, driver, kept, rows));
+        } catch (SQLTimeoutException e) {
+            throw new DeadlineException("the read did not finish within " + DatabaseOptions.seconds(timeout)
+                    + " and was cancelled. Make the query cheaper, by an index or a LIMIT, or raise the query timeout");
+        } catch (SQLException e) {
+            throw new CorrosionException(SqlErrors.explain(e), e);
         } finally {
             connection.lock().unlock();
         }
+    }
+
+    private static boolean read(BorrowedConnection borrowed, Connection driver, Statement query, Consumer<Row> rows)
+            throws SQLException {
+        StatementLog.Entry entry = borrowed.log()
+                .add(
+                        StatementLog.Kind.READ,
+                        query.sql(),
+                        sizeOf(List.of(query)),
+                        (again, result) -> Statements.forEachRow(again, query, result::row));
+        try {
+            Statements.forEachRow(driver, query, rows.andThen(entry::row));
+            return true;
+        } catch (SQLException | RuntimeException | Error e) {
+            entry.forget();
+            throw e;
+        }
+    }
+
+    private BorrowedConnection borrow(@Nullable Duration timeout, Limits limits) throws SQLException {
+        if (!open) {
+            throw SqlExceptions.closed("transaction");
+        }
+        requireWanted(limits);
+        return connection.borrowForTemplate(timeout, limits.cancelled());
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored") // cancel() does not fail
+    private <T> @Nullable T call(
+            BorrowedConnection borrowed, Duration timeout, Limits limits, BorrowedConnection.Work<T> work)
+            throws SQLException {
+        CancellableCall call = node.newCall(timeout);
+        limits.cancelled().thenRun(call::cancel);
+        return borrowed.use(call, driver -> {
+            requireWanted(limits); // the call ignores a cancellation that comes before its start
+            return work.run(driver);
+        });
+    }
+
+    private static void requireWanted(Limits limits) {
+        if (limits.cancelled().isDone()) {
+            throw new CorrosionException("the call was cancelled by its subscriber");
+        }
+    }
+
+    private static Duration shorter(Duration timeout, @Nullable Duration other) {
+        return other != null && other.compareTo(timeout) < 0 ? other : timeout;
+    }
+
+    private static Statement copy(Statement statement) {
+        return ParameterBinder.map(statement, StatementLog::copy);
+    }
+
+    private static long sizeOf(List<Statement> statements) {
+        long bytes = 0;
+        for (Statement statement : statements) {
+            bytes += StatementLog.sizeOf(statement.sql(), statement.parameters())
+                    + StatementLog.sizeOf("", statement.named().values());
+        }
+        return bytes;
     }
 }

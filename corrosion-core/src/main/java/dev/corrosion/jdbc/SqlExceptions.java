@@ -1,6 +1,8 @@
 package dev.corrosion.jdbc;
 
 import dev.corrosion.OverloadedException;
+import dev.corrosion.internal.OpenTransaction;
+import dev.corrosion.internal.Texts;
 import dev.corrosion.internal.access.RefusedException;
 import dev.corrosion.store.sqlite.DatabaseClosedException;
 import dev.corrosion.store.sqlite.SqlErrors;
@@ -12,6 +14,7 @@ import java.sql.SQLNonTransientException;
 import java.sql.SQLSyntaxErrorException;
 import java.sql.SQLTransactionRollbackException;
 import java.sql.SQLTransientConnectionException;
+import java.time.Duration;
 import java.util.Objects;
 import org.sqlite.SQLiteErrorCode;
 import org.sqlite.SQLiteException;
@@ -24,6 +27,7 @@ final class SqlExceptions {
 
     private static final int SQLITE_ERROR = 1;
     private static final int SQLITE_READONLY = 8;
+    private static final int MAX_SHOWN_SQL = 1000;
 
     private SqlExceptions() {}
 
@@ -109,6 +113,43 @@ final class SqlExceptions {
     /** The transaction was rolled back without a request of its owner. */
     static SQLException rolledBack(String message) {
         return new SQLTransactionRollbackException(message, "40000");
+    }
+
+    static SQLException writerUnavailable(Duration waited) {
+        return unavailable("the writer was not available for " + waited
+                + " (DataSourceOptions.waitTimeout, or the timeout of the call or its transaction): another"
+                + " transaction is open for too long, or too many are waiting");
+    }
+
+    /** @param obstacle what keeps the caller's transaction from being suspended, and a remedy */
+    static SQLException waitsForItself(String obstacle) {
+        return unavailable(
+                "this call would wait for itself: it needs the writer, but the open transaction of this thread "
+                        + obstacle + ", or make the call after the transaction");
+    }
+
+    /** @param effect what the other write has done */
+    static SQLException conflict(String effect) {
+        return new SQLTransactionRollbackException(
+                "the transaction was rolled back, and none of its writes is stored. Repeat it, or make its writes on its"
+                        + " own thread, without REQUIRES_NEW, an Acknowledgement or Corrosion.write. While the transaction"
+                        + " was waiting, another write or the clock " + effect,
+                OpenTransaction.SERIALIZATION_FAILURE);
+    }
+
+    static boolean isConflict(SQLException failure) {
+        return OpenTransaction.SERIALIZATION_FAILURE.equals(failure.getSQLState());
+    }
+
+    /** Returns a statement for a message. */
+    static String shown(String sql) {
+        return Texts.oneLine(Texts.shortened(sql, MAX_SHOWN_SQL));
+    }
+
+    /** Returns a failure of the replay of a transaction, with the stack of the thread that learns of it. */
+    static SQLException again(SQLException failure) {
+        return new SQLTransactionRollbackException(
+                failure.getMessage(), isConflict(failure) ? failure.getSQLState() : "40000", failure);
     }
 
     static SQLException readOnly() {

@@ -33,6 +33,40 @@ final class StatementExecution implements JdbcResultSet.Owner {
                 throw new SQLDataException(e.getMessage(), "22000", e);
             }
         }
+
+        /** Adds this statement to the log of a transaction, with the text that was prepared for it. */
+        StatementLog.Entry log(BorrowedConnection borrowed, String text, long maxRows) {
+            StatementLog log = borrowed.log();
+            BoundStatement kept = log.isComplete()
+                    ? new BoundStatement(
+                            sql, values.stream().map(StatementLog::copy).toList())
+                    : this;
+            return log.add(
+                    sql.writes() ? StatementLog.Kind.WRITE : StatementLog.Kind.READ,
+                    sql.text(),
+                    StatementLog.sizeOf(text, values),
+                    (driver, result) -> kept.rerun(borrowed, driver, text, maxRows, result));
+        }
+
+        private void rerun(
+                BorrowedConnection borrowed, Connection driver, String text, long maxRows, StatementLog.Entry result)
+                throws SQLException {
+            PreparedStatement prepared = borrowed.prepare(driver, text);
+            try {
+                prepared.setLargeMaxRows(maxRows);
+                bind(prepared);
+                if (prepared.execute()) {
+                    try (ResultSet rows = prepared.getResultSet()) {
+                        result.readAgain(rows);
+                    }
+                } else {
+                    result.count(prepared.getLargeUpdateCount());
+                }
+                borrowed.releaseStatement(text, prepared);
+            } finally {
+                borrowed.close(prepared);
+            }
+        }
     }
 
     private final JdbcStatement statement;
@@ -47,6 +81,7 @@ final class StatementExecution implements JdbcResultSet.Owner {
     /** SQL from which the open statement was prepared. */
     private String prepares = "";
 
+    private StatementLog.@Nullable Entry logged;
     private @Nullable JdbcResultSet rows;
     private @Nullable ResultSet result;
     private long updateCount = -1;
@@ -84,23 +119,44 @@ final class StatementExecution implements JdbcResultSet.Owner {
         prepares = text;
         prepared.setLargeMaxRows(statement.maxRows());
         entry.bind(prepared);
-        if (kind == Kind.QUERY) {
-            return prepared.executeQuery();
+        StatementLog.Entry noted = entry.log(current, text, statement.maxRows());
+        logged = noted;
+        try {
+            if (kind == Kind.QUERY) {
+                return prepared.executeQuery();
+            }
+            boolean hasRows = prepared.execute();
+            if (hasRows && kind == Kind.ANY && text.equals(entry.sql().text())) {
+                return prepared.getResultSet();
+            }
+            updateCount =
+                    count(prepared, hasRows, keys, !text.equals(entry.sql().text()), noted);
+        } catch (SQLException e) {
+            noted.failed(e);
+            throw e;
         }
-        boolean hasRows = prepared.execute();
-        if (hasRows && kind == Kind.ANY && text.equals(entry.sql().text())) {
-            return prepared.getResultSet();
-        }
-        updateCount = hasRows ? read(prepared, keys, !text.equals(entry.sql().text())) : prepared.getLargeUpdateCount();
         reusable = true;
         return null;
     }
 
-    /** Reads the rows of a RETURNING clause that the caller did not request: one for each changed row. */
-    private static long read(PreparedStatement prepared, GeneratedKeys keys, boolean ofKeys) throws SQLException {
-        try (ResultSet returned = prepared.getResultSet()) {
-            return keys.read(returned, ofKeys);
+    /** Returns the number of changed rows. A RETURNING clause that the caller did not request has one row for each. */
+    private static long count(
+            PreparedStatement prepared, boolean hasRows, GeneratedKeys keys, boolean ofKeys, StatementLog.Entry noted)
+            throws SQLException {
+        if (!hasRows) {
+            long count = prepared.getLargeUpdateCount();
+            noted.count(count);
+            return count;
         }
+        long count = 0;
+        try (ResultSet returned = prepared.getResultSet()) {
+            for (; noted.next(returned); count++) {
+                if (ofKeys) {
+                    keys.add(returned);
+                }
+            }
+        }
+        return count;
     }
 
     /**
@@ -135,11 +191,21 @@ final class StatementExecution implements JdbcResultSet.Owner {
         }
         prepared.clearParameters();
         entry.bind(prepared);
-        long count = prepared.execute() ? read(prepared, keys, !text.equals(own)) : prepared.getLargeUpdateCount();
-        if (!same) {
-            current.releaseStatement(text, prepared);
+        StatementLog.Entry noted = entry.log(current, text, 0);
+        try {
+            long count = count(prepared, prepared.execute(), keys, !text.equals(own), noted);
+            if (!same) {
+                current.releaseStatement(text, prepared);
+            }
+            return count;
+        } catch (SQLException e) {
+            noted.failed(e);
+            throw e;
+        } finally {
+            if (!same) {
+                current.close(prepared);
+            }
         }
-        return count;
     }
 
     /** Prepares the statement without running it. */
@@ -205,12 +271,20 @@ final class StatementExecution implements JdbcResultSet.Owner {
     }
 
     @Override
-    public <T> @Nullable T use(BorrowedConnection.Work<T> work) throws SQLException {
+    public boolean next(ResultSet found) throws SQLException {
         BorrowedConnection current = borrowed;
-        if (current == null) {
+        StatementLog.Entry noted = logged;
+        if (current == null || noted == null) {
             throw SqlExceptions.closed("result");
         }
-        return statement.use(current, work);
+        return Boolean.TRUE.equals(statement.use(current, driver -> {
+            try {
+                return noted.next(found);
+            } catch (SQLException e) {
+                noted.failed(e);
+                throw e;
+            }
+        }));
     }
 
     /** Commits in autocommit mode when all rows of a write have been read. */

@@ -1,11 +1,8 @@
 package dev.corrosion.jdbc;
 
-import dev.corrosion.Statement;
-import dev.corrosion.WriteResult;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
@@ -21,12 +18,16 @@ public interface TransactionRunner {
 
         /** Gets the replicated tables that it has changed, before the commit. An exception rolls back everything. */
         default void check(Set<String> tables) {}
-    }
 
-    /** Runs statements in the transaction of a {@link Body}, which waits for them. */
-    @FunctionalInterface
-    interface Part {
-        WriteResult run(Connection connection, List<Statement> statements);
+        /** See {@link dev.corrosion.store.WriteTask#runsNext}. */
+        default boolean runsNext() {
+            return false;
+        }
+
+        /** See {@link dev.corrosion.store.WriteTask#isInteractive}. */
+        default boolean isInteractive() {
+            return false;
+        }
     }
 
     /**

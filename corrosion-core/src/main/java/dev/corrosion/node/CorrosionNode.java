@@ -3,6 +3,7 @@ package dev.corrosion.node;
 import dev.corrosion.AcknowledgedWrite;
 import dev.corrosion.Acknowledgement;
 import dev.corrosion.ActorId;
+import dev.corrosion.AwaitTimeoutException;
 import dev.corrosion.Backup;
 import dev.corrosion.BackupProgress;
 import dev.corrosion.Corrosion;
@@ -53,10 +54,12 @@ import dev.corrosion.node.tombstones.TombstoneCollector;
 import dev.corrosion.node.verify.Verifier;
 import dev.corrosion.sql.MemberQueries;
 import dev.corrosion.store.Database;
+import dev.corrosion.store.DatabaseOptions;
 import dev.corrosion.store.sqlite.Statements;
 import dev.corrosion.subscription.Subscriptions;
 import java.nio.file.Path;
 import java.sql.Connection;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -161,7 +164,9 @@ final class CorrosionNode implements Corrosion, NodeInternals, SpooledRows.Sourc
         this.disk = new DiskProbe(context.host(), context.database());
         this.dataSources = new DataSources(
                 context.database(),
+                DatabaseOptions.of(options),
                 replication.writer()::writeAlone,
+                replication.writer(),
                 replication::beforeRead,
                 replication::isPriorityWaiting);
         ClockSkew clocks = new ClockSkew(context, membership);
@@ -254,24 +259,17 @@ final class CorrosionNode implements Corrosion, NodeInternals, SpooledRows.Sourc
         if (statements.isEmpty()) {
             throw new WriteException("a transaction needs at least one statement", -1, null);
         }
-        if (!dataSources.releaseWriter()) {
-            throw new WriteException(
-                    "this thread has a JDBC transaction open and would wait for itself: write in that transaction, or"
-                            + " after it",
-                    -1,
-                    null);
-        }
-        return replication.writer().write(statements);
+        return dataSources.submit(statements, replication.writer()::write);
     }
 
     @Override
     public @Nullable OpenTransaction transaction(DataSource source, Supplier<Connection> connection) {
-        return dataSources.transaction(source, connection, replication.writer()::writePart);
+        return dataSources.transaction(source, connection);
     }
 
     @Override
-    public void releaseWriter() {
-        dataSources.releaseWriter();
+    public boolean callerHasTransaction() {
+        return dataSources.callerHasTransaction();
     }
 
     @Override
@@ -281,13 +279,31 @@ final class CorrosionNode implements Corrosion, NodeInternals, SpooledRows.Sourc
 
     @Override
     public AcknowledgedWrite write(Acknowledgement wanted, Statement... statements) {
-        return Futures.join(replication.acknowledgements().collect(write(statements), wanted));
+        CompletableFuture<AcknowledgedWrite> answers =
+                replication.acknowledgements().collect(write(statements), wanted);
+        try {
+            dataSources.releaseWriter(); // the peers may be waiting for an acknowledgement of this node
+        } catch (SQLException e) {
+            log.debug("Waiting for acknowledgements while a transaction holds the writer: {}", e.getMessage());
+        }
+        return Futures.join(answers);
     }
 
     @Override
     public void await(ActorId actorId, long version, Duration timeout) {
         requireOpen();
-        Futures.join(awaited(actorId, version, timeout));
+        if (actorId.equals(actorId()) && dataSources.callerHasWritten(version)) {
+            return; // the caller's transaction sees its own write
+        }
+        CompletableFuture<Void> applied = awaited(actorId, version, timeout);
+        if (!applied.isDone() && !timeout.isZero()) {
+            try {
+                dataSources.releaseWriter(); // the node applies no version while a transaction holds the writer
+            } catch (SQLException e) {
+                throw new AwaitTimeoutException(String.valueOf(e.getMessage()));
+            }
+        }
+        Futures.join(applied);
     }
 
     /** Waits like {@link #await} without blocking. */

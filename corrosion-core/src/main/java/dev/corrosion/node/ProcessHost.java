@@ -171,10 +171,7 @@ public final class ProcessHost implements Host {
 
     @Override
     public Database openDatabase(CorrosionOptions options, ConnectionSetup setup) {
-        return Database.open(
-                options.database(),
-                new DatabaseOptions(options.synchronous(), options.writeTimeout(), options.queryTimeout()),
-                setup);
+        return Database.open(options.database(), DatabaseOptions.of(options), setup);
     }
 
     @Override

@@ -74,6 +74,12 @@ public interface Database extends AutoCloseable {
      */
     <T> CompletableFuture<T> maintain(WriteTask<T> task);
 
+    /** Returns whether such work waits for the writer. */
+    boolean isWaiting(WaitingWrite kind);
+
+    /** Lets the first {@link WaitingWrite#SINGLE} write, if one waits, run before all other tasks. */
+    void advanceSingleWrite();
+
     /** Reads with the timeout of the options; see {@link #read(ReadTask, Duration)}. */
     <T> T read(ReadTask<T> task);
 

@@ -24,6 +24,10 @@ public record DatabaseOptions(Synchronous synchronous, Duration writeTimeout, Du
         readTimeout = requireTimeout(readTimeout);
     }
 
+    public static DatabaseOptions of(CorrosionOptions node) {
+        return new DatabaseOptions(node.synchronous(), node.writeTimeout(), node.queryTimeout());
+    }
+
     static Duration requireTimeout(Duration timeout) {
         if (timeout.isNegative() || timeout.isZero()) {
             throw new IllegalArgumentException("a timeout must be positive: " + timeout);
@@ -32,7 +36,7 @@ public record DatabaseOptions(Synchronous synchronous, Duration writeTimeout, Du
     }
 
     /** Formats a duration for messages. */
-    static String seconds(Duration timeout) {
+    public static String seconds(Duration timeout) {
         long millis = timeout.toMillis();
         return millis % 1000 == 0 ? millis / 1000 + " s" : millis + " ms";
     }

@@ -73,6 +73,14 @@ final class PendingWrite<T> implements Watchdog.Watched {
         return task.replacesContent();
     }
 
+    boolean runsNext() {
+        return task.runsNext();
+    }
+
+    boolean isInteractive() {
+        return task.isInteractive();
+    }
+
     WriteLane lane() {
         return lane;
     }

@@ -182,6 +182,16 @@ final class SqliteDatabase implements Database {
     }
 
     @Override
+    public boolean isWaiting(WaitingWrite kind) {
+        return writer.queue().has(kind);
+    }
+
+    @Override
+    public void advanceSingleWrite() {
+        writer.queue().advanceSingleWrite();
+    }
+
+    @Override
     public <T> T read(ReadTask<T> task) {
         return read(task, options.readTimeout());
     }

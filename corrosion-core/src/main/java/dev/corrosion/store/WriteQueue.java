@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,6 +32,9 @@ final class WriteQueue {
     }
 
     private final Map<WriteLane, Waiting> lanes = new EnumMap<>(WriteLane.class);
+
+    /** Tasks that run before those of all lanes; see {@link WriteTask#runsNext}. */
+    private final ArrayDeque<PendingWrite<?>> ahead = new ArrayDeque<>();
 
     /** Time used by the lane that is being served, when its turn began. */
     private long virtualTime;
@@ -66,6 +70,11 @@ final class WriteQueue {
         if (closing) {
             throw new DatabaseClosedException("the database is closed");
         }
+        if (write.runsNext()) {
+            ahead.addFirst(write);
+            notifyAll();
+            return;
+        }
         Waiting waiting = of(write.lane());
         if (waiting.writes.size() >= write.lane().maxWaiting) {
             throw new OverloadedException("overloaded: " + waiting.writes.size() + " writes are waiting; retry later");
@@ -91,12 +100,38 @@ final class WriteQueue {
     }
 
     synchronized void remove(PendingWrite<?> write) {
-        of(write.lane()).writes.remove(write);
+        if (!ahead.remove(write)) {
+            of(write.lane()).writes.remove(write);
+        }
+    }
+
+    synchronized boolean has(WaitingWrite kind) {
+        return kind == WaitingWrite.RECEIVED
+                ? waiting(WriteLane.APPLY) > 0
+                : firstLocal(kind == WaitingWrite.TRANSACTION) != null;
+    }
+
+    synchronized void advanceSingleWrite() {
+        PendingWrite<?> first = firstLocal(false);
+        if (first != null) {
+            remove(first);
+            ahead.addFirst(first);
+        }
+    }
+
+    private @Nullable PendingWrite<?> firstLocal(boolean interactive) {
+        return Stream.concat(of(WriteLane.URGENT).writes.stream(), of(WriteLane.LOCAL).writes.stream())
+                .filter(write -> write.isInteractive() == interactive)
+                .findFirst()
+                .orElse(null);
     }
 
     /** Waits for the next task. Returns null after {@link #stop}, or after {@link #close} when the queue is empty. */
     synchronized @Nullable PendingWrite<?> next() {
         while (!stopped) {
+            if (!ahead.isEmpty()) {
+                return ahead.poll();
+            }
             Waiting chosen = null;
             for (Waiting waiting : lanes.values()) {
                 if (!waiting.writes.isEmpty() && (chosen == null || waiting.used < chosen.used)) {
@@ -151,7 +186,7 @@ final class WriteQueue {
     /** Rejects new tasks for this reason, and returns those that wait. They stay until they are removed. */
     synchronized List<PendingWrite<?>> end(Supplier<DatabaseClosedException> reason) {
         ended = reason;
-        List<PendingWrite<?>> left = new ArrayList<>();
+        List<PendingWrite<?>> left = new ArrayList<>(ahead);
         for (Waiting waiting : lanes.values()) {
             left.addAll(waiting.writes);
         }

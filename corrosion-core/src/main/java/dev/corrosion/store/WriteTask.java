@@ -39,4 +39,17 @@ public interface WriteTask<T> {
     default boolean isUrgent() {
         return false;
     }
+
+    /**
+     * Returns whether the task runs before all tasks that wait, also before earlier ones of this kind. An open transaction
+     * uses that to hand the writer to another task and to get it back, with nothing else in between.
+     */
+    default boolean runsNext() {
+        return false;
+    }
+
+    /** Returns whether the task keeps the writer between statements, until its application ends it. */
+    default boolean isInteractive() {
+        return false;
+    }
 }

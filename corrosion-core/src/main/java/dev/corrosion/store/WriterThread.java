@@ -81,6 +81,10 @@ final class WriterThread implements AutoCloseable {
         return new PendingWrite<>(task, lane, timeout, queue, watchdog).submit();
     }
 
+    WriteQueue queue() {
+        return queue;
+    }
+
     private void work() {
         try {
             for (PendingWrite<?> write = queue.next(); write != null; write = queue.next()) {

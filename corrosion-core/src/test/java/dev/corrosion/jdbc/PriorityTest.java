@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.corrosion.DataSourceOptions;
 import dev.corrosion.Statement;
+import dev.corrosion.build.BusyWriter;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -34,6 +35,7 @@ class PriorityTest {
             throws Exception {
         try (TestNode node = TestNode.withSchema(directory, SCHEMA);
                 Connection holder = node.begin(ENDLESS)) {
+            BusyWriter.occupy(holder);
             TestNode.add(holder, "first");
             Thread bulk = waiting(node, "INSERT INTO todo (id) VALUES ('bulk')");
             Thread registration = waiting(node, "INSERT INTO " + table + " SELECT count(*) FROM todo");
@@ -67,6 +69,7 @@ class PriorityTest {
                 Connection holder = node.begin(ENDLESS.withUrgentIdleTimeout(Duration.ofMillis(1)))) {
             peer.corrosion.write(Statement.of("INSERT INTO todo (id) VALUES ('joined')"));
             await().until(() -> !node.committed().isEmpty());
+            BusyWriter.occupy(holder);
             TestNode.add(holder, "idle");
             waiting(node, "INSERT INTO marker (id) VALUES (1)");
             TestNode.add(holder, "still open");

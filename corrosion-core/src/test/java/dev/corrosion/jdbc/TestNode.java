@@ -5,6 +5,7 @@ import dev.corrosion.CorrosionOptions;
 import dev.corrosion.DataSourceOptions;
 import dev.corrosion.Row;
 import dev.corrosion.Statement;
+import dev.corrosion.WriteResult;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -22,6 +23,19 @@ final class TestNode implements AutoCloseable {
                     + "CREATE TABLE marker (id INTEGER PRIMARY KEY, n INTEGER);";
 
     static final DataSourceOptions PATIENT = DataSourceOptions.defaults();
+
+    /** For data sources without a node. */
+    static final RunningTransaction NEVER_RUNNING = new RunningTransaction() {
+        @Override
+        public WriteResult write(Connection connection, List<Statement> statements) {
+            throw new AssertionError("no statement of the template is expected");
+        }
+
+        @Override
+        public Draft draft(Connection connection, long maxBytes) {
+            throw new AssertionError("no suspension is expected");
+        }
+    };
 
     final Corrosion corrosion;
 

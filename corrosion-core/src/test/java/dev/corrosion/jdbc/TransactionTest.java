@@ -12,6 +12,7 @@ import static org.awaitility.Awaitility.await;
 import dev.corrosion.DataSourceOptions;
 import dev.corrosion.Statement;
 import dev.corrosion.WriteException;
+import dev.corrosion.build.BusyWriter;
 import dev.corrosion.internal.TransactionTimeoutException;
 import dev.corrosion.store.Database;
 import dev.corrosion.store.DatabaseOptions;
@@ -214,6 +215,7 @@ class TransactionTest {
         try (Connection first = node.begin();
                 Connection second = node.begin(PATIENT.withWaitTimeout(SHORT))) {
             add(first, "first");
+            BusyWriter.occupy(first);
             threads.submit(() -> assertThatThrownBy(() -> add(second, "second"))
                             .isInstanceOf(SQLTransientConnectionException.class)
                             .hasMessageContaining("DataSourceOptions.waitTimeout"))
@@ -243,6 +245,7 @@ class TransactionTest {
         DataSourceOptions impatient = PATIENT.withWaitTimeout(Duration.ofMillis(5));
         try (Connection first = node.begin()) {
             add(first, "first");
+            BusyWriter.occupy(first);
             List<Future<?>> runs = new ArrayList<>();
             for (int trier = 0; trier < triers; trier++) {
                 runs.add(threads.submit(() -> {
@@ -266,27 +269,16 @@ class TransactionTest {
     }
 
     @Test
-    void detectsAThreadThatWouldWaitForItself() throws Exception {
-        try (Connection first = node.begin();
-                Connection second = node.connect()) {
-            add(first, "first");
-            assertThatThrownBy(() -> add(second, "second")).hasMessageContaining("would wait for itself");
-            assertThatThrownBy(() -> node.corrosion.write(insert("third")))
-                    .isInstanceOf(WriteException.class)
-                    .hasMessageContaining("would wait for itself");
-            first.commit();
-            add(second, "second");
-            writeByTheNode("third");
-        }
-        assertThat(node.committed()).containsExactly("first", "second", "third");
-    }
-
-    @Test
     void reportsTheNodesReasonForRejectingWrites(@TempDir Path directory) throws SQLException {
         WriteException refusal = new WriteException("this database is an older copy", -1, null);
         try (Database database = Database.open(directory.resolve("x.db"), DatabaseOptions.DEFAULTS, connection -> {});
                 DataSources refusing = new DataSources(
-                        database, (body, timeout) -> CompletableFuture.failedFuture(refusal), () -> {}, () -> false);
+                        database,
+                        DatabaseOptions.DEFAULTS,
+                        (body, timeout) -> CompletableFuture.failedFuture(refusal),
+                        TestNode.NEVER_RUNNING,
+                        () -> {},
+                        () -> false);
                 Connection connection = refusing.create(PATIENT).getConnection()) {
             assertThatThrownBy(() -> execute(connection, "DELETE FROM todo"))
                     .isInstanceOf(SQLException.class)

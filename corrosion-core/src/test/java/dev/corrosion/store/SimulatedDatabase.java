@@ -223,6 +223,16 @@ public final class SimulatedDatabase implements Database {
     }
 
     @Override
+    public boolean isWaiting(WaitingWrite kind) {
+        throw new AssertionError("the simulation has no interactive transactions");
+    }
+
+    @Override
+    public void advanceSingleWrite() {
+        throw new AssertionError("the simulation has no interactive transactions");
+    }
+
+    @Override
     public <T> T read(ReadTask<T> task) {
         reads++;
         if (closed) {

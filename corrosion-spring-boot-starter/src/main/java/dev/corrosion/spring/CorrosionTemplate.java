@@ -13,21 +13,23 @@ import dev.corrosion.SubscriptionOptions;
 import dev.corrosion.TableUpdate;
 import dev.corrosion.WriteResult;
 import dev.corrosion.internal.Errors;
-import dev.corrosion.internal.NodeInternals;
-import dev.corrosion.internal.OpenTransaction;
 import dev.corrosion.internal.Pool;
 import dev.corrosion.internal.Threads;
+import dev.corrosion.spring.TransactionParticipation.Joined;
+import dev.corrosion.spring.internal.ConcurrencyFailures;
 import dev.corrosion.spring.internal.SubscriberErrors;
 import dev.corrosion.spring.observation.CorrosionObservation;
 import dev.corrosion.spring.observation.StatementObservations;
 import dev.corrosion.sql.ParameterBinder;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -52,8 +54,10 @@ import reactor.util.context.ContextView;
  * threads of this template, and events of live streams are delivered on threads that may block. Live streams do not end
  * by themselves; they complete when the application begins to stop.
  *
- * <p>A write or query that is subscribed in a transaction of the node's DataSource takes part in it, and runs on the
- * subscribing thread. Live streams show only what is committed.
+ * <p>A call joins the transaction of the node's DataSource that is open on the subscribing thread, unless it is a write
+ * with an {@link Acknowledgement} or a write in a read-only transaction. Any other write is a transaction of its own. If a
+ * transaction conflicts with such a write, it fails with Spring's {@code ConcurrencyFailureException}. Live streams show
+ * only what is committed.
  */
 public final class CorrosionTemplate implements AutoCloseable {
 
@@ -109,8 +113,11 @@ public final class CorrosionTemplate implements AutoCloseable {
 
     /** Executes statements as one atomic transaction; see {@link Corrosion#write}. */
     public Mono<WriteResult> execute(Statement... statements) {
-        return write(statements, transaction -> transactions.write(transaction, converted(statements)))
-                .onErrorMap(ConstraintViolationException::translate);
+        return write(
+                statements,
+                joined -> joined == null || joined.transaction().isReadOnly() || statements.length == 0
+                        ? separately(joined, () -> corrosion.write(converted(statements)))
+                        : joined.write(converted(statements)));
     }
 
     /** Executes statements as one atomic transaction; see {@link Corrosion#write}. */
@@ -128,8 +135,7 @@ public final class CorrosionTemplate implements AutoCloseable {
      * timeout expires; see {@link Corrosion#write(Acknowledgement, Statement...)}.
      */
     public Mono<AcknowledgedWrite> execute(Acknowledgement wanted, Statement... statements) {
-        return write(statements, transaction -> transactions.write(transaction, wanted, converted(statements)))
-                .onErrorMap(ConstraintViolationException::translate);
+        return write(statements, joined -> separately(joined, () -> corrosion.write(wanted, converted(statements))));
     }
 
     /**
@@ -152,10 +158,10 @@ public final class CorrosionTemplate implements AutoCloseable {
 
     /** Completes when a version has been applied on this node; see {@link Corrosion#await}. */
     public Mono<Void> await(ActorId actorId, long version, Duration timeout) {
-        return run(transactions.current(), List.of(), (subscriber, transaction) -> () -> {
-                    transactions.await(transaction, actorId, version, timeout);
+        return run((subscriber, joined) -> () -> separately(joined, () -> {
+                    corrosion.await(actorId, version, timeout);
                     return true;
-                })
+                }))
                 .then();
     }
 
@@ -181,14 +187,14 @@ public final class CorrosionTemplate implements AutoCloseable {
 
     /** Returns the current rows of a query. */
     public <T> Flux<T> query(RowMapper<T> mapper, Statement statement) {
-        OpenTransaction created = transactions.current();
         return QueryResults.of(
-                        rows -> call(
-                                CorrosionObservation.QUERY,
-                                List.of(statement),
-                                created,
-                                transaction ->
-                                        QueryResults.fill(rows, corrosion, transaction, conversions.write(statement))),
+                        rows -> read(
+                                statement,
+                                (joined, bound) -> {
+                                    joined.query(bound, rows::add);
+                                    return rows;
+                                },
+                                bound -> QueryResults.fill(rows, corrosion, bound)),
                         () -> transactions.current() != null)
                 .transform(SubscriberErrors::signalled)
                 .map(mapper::map);
@@ -332,59 +338,68 @@ public final class CorrosionTemplate implements AutoCloseable {
     }
 
     private Mono<List<Row>> rows(Statement statement) {
-        return call(
-                CorrosionObservation.QUERY,
-                List.of(statement),
-                transactions.current(),
-                transaction -> transactions.query(transaction, conversions.write(statement)));
+        return read(
+                statement,
+                (joined, bound) -> {
+                    List<Row> rows = new ArrayList<>();
+                    joined.query(bound, rows::add);
+                    return rows;
+                },
+                corrosion::query);
     }
 
-    private <T> Mono<T> write(Statement[] statements, Function<@Nullable OpenTransaction, T> work) {
-        return call(CorrosionObservation.WRITE, List.of(statements), transactions.current(), work);
+    private <T> Mono<T> read(
+            Statement statement, BiFunction<Joined, Statement, T> inTransaction, Function<Statement, T> committed) {
+        return run((subscriber, joined) ->
+                observations.observed(CorrosionObservation.QUERY, List.of(statement), subscriber, () -> {
+                    Statement bound = conversions.write(statement);
+                    return joined == null || joined.transaction().isOutdated()
+                            ? committed.apply(bound)
+                            : inTransaction.apply(joined, bound);
+                }));
     }
 
-    private <T> Mono<T> call(
-            CorrosionObservation kind,
-            List<Statement> statements,
-            @Nullable OpenTransaction created,
-            Function<@Nullable OpenTransaction, T> work) {
-        return run(created, statements, (subscriber, transaction) -> {
-            if (transaction == null && kind == CorrosionObservation.WRITE) {
-                NodeInternals.of(corrosion).releaseWriter(); // this thread may have a suspended transaction
-            }
-            return observations.observed(kind, statements, subscriber, () -> work.apply(transaction));
-        });
+    private <T> Mono<T> write(Statement[] statements, Function<@Nullable Joined, T> work) {
+        Joined created = transactions.current();
+        return this.<T>run((subscriber, joined) -> {
+                    if (created != null && joined == null) {
+                        transactions.escaped(created, List.of(statements));
+                    }
+                    return observations.observed(
+                            CorrosionObservation.WRITE, List.of(statements), subscriber, () -> work.apply(joined));
+                })
+                .onErrorMap(ConstraintViolationException::translate);
     }
 
-    /**
-     * Runs a call on a thread of the template. In a transaction it runs on the subscriber's thread, so that the calls
-     * which follow from its result are subscribed in that transaction too.
-     *
-     * @param created the transaction in which the application created the publisher
-     */
-    private <T> Mono<T> run(
-            @Nullable OpenTransaction created,
-            List<Statement> statements,
-            BiFunction<ContextView, @Nullable OpenTransaction, Callable<T>> call) {
+    /** Runs a call that does not join the transaction, whose later queries must see the effect. */
+    private static <T> T separately(@Nullable Joined joined, Supplier<T> call) {
+        if (joined != null) {
+            joined.requireTime();
+            joined.transaction().markOutdated();
+        }
+        return ConcurrencyFailures.translated(call);
+    }
+
+    /** Runs a call on a thread of the template, unless the subscribing thread has a transaction. */
+    private <T> Mono<T> run(BiFunction<ContextView, @Nullable Joined, Callable<T>> call) {
         return Mono.deferContextual(subscriber -> {
-            OpenTransaction current = transactions.current();
-            return current != null
-                    ? signallingErrors(call.apply(subscriber, current))
-                    : signallingErrors(call.apply(subscriber, transactions.ofCreator(created, statements)))
-                            .subscribeOn(calls)
-                            .transform(SubscriberErrors::signalled);
+            Joined joined = transactions.current();
+            Callable<T> work = signallingErrors(call.apply(subscriber, joined));
+            return transactions.concernsSubscriber(joined)
+                    ? transactions.onSubscriber(joined, work)
+                    : Mono.fromCallable(work).subscribeOn(calls).transform(SubscriberErrors::signalled);
         });
     }
 
     /** Reactor throws these errors instead of signalling them, so the caller would wait for ever. */
-    private static <T> Mono<T> signallingErrors(Callable<T> call) {
-        return Mono.fromCallable(() -> {
+    private static <T> Callable<T> signallingErrors(Callable<T> call) {
+        return () -> {
             try {
                 return call.call();
             } catch (VirtualMachineError | LinkageError e) {
                 throw Errors.ofApplication(e);
             }
-        });
+        };
     }
 
     private Statement[] converted(Statement[] statements) {

@@ -4,14 +4,12 @@ import dev.corrosion.Corrosion;
 import dev.corrosion.Row;
 import dev.corrosion.Statement;
 import dev.corrosion.client.CorrosionClient;
-import dev.corrosion.internal.OpenTransaction;
 import dev.corrosion.internal.Pool;
 import dev.corrosion.internal.SpooledRows;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
@@ -26,7 +24,7 @@ final class QueryResults {
     private QueryResults() {}
 
     /**
-     * @param call calls {@link #fill}
+     * @param call fills the rows
      * @param inTransaction whether this thread has a transaction, and so must emit the rows, for calls that follow from them
      */
     static Flux<Row> of(Function<SpooledRows, Mono<SpooledRows>> call, BooleanSupplier inTransaction) {
@@ -42,11 +40,7 @@ final class QueryResults {
         });
     }
 
-    static SpooledRows fill(
-            SpooledRows rows, Corrosion from, @Nullable OpenTransaction transaction, Statement statement) {
-        if (transaction != null && transaction.query(statement, rows::add)) {
-            return rows;
-        }
+    static SpooledRows fill(SpooledRows rows, Corrosion from, Statement statement) {
         if (from instanceof CorrosionClient client) {
             client.query(statement, rows);
         } else {

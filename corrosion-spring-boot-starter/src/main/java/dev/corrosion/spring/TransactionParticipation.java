@@ -1,9 +1,5 @@
 package dev.corrosion.spring;
 
-import dev.corrosion.AcknowledgedWrite;
-import dev.corrosion.Acknowledgement;
-import dev.corrosion.ActorId;
-import dev.corrosion.AwaitTimeoutException;
 import dev.corrosion.Corrosion;
 import dev.corrosion.Row;
 import dev.corrosion.Statement;
@@ -11,12 +7,16 @@ import dev.corrosion.WriteResult;
 import dev.corrosion.internal.NodeInternals;
 import dev.corrosion.internal.OpenTransaction;
 import dev.corrosion.internal.Texts;
+import dev.corrosion.spring.internal.ConcurrencyFailures;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -24,8 +24,9 @@ import org.slf4j.LoggerFactory;
 import org.springframework.jdbc.datasource.ConnectionHolder;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.util.ClassUtils;
+import reactor.core.publisher.Mono;
 
-/** Runs the calls of a template in Spring's transaction of the node's DataSource, and warns of those that cannot take part. */
+/** Runs the calls of a template in the transaction that Spring has bound to the subscribing thread. */
 final class TransactionParticipation {
 
     private static final Logger log = LoggerFactory.getLogger(CorrosionTemplate.class);
@@ -33,100 +34,92 @@ final class TransactionParticipation {
     private static final boolean HAS_JDBC = ClassUtils.isPresent(
             "org.springframework.jdbc.datasource.ConnectionHolder", TransactionParticipation.class.getClassLoader());
 
-    private static final String SEPARATE =
-            ", so it runs in a transaction of its own. To write several statements atomically,"
-                    + " pass them to one execute(statements...)";
-
-    private final Corrosion corrosion;
     private final NodeInternals node;
-    private final Set<String> warned = ConcurrentHashMap.newKeySet();
+    private final AtomicBoolean warned = new AtomicBoolean();
 
     TransactionParticipation(Corrosion corrosion) {
-        this.corrosion = corrosion;
         this.node = NodeInternals.of(corrosion);
     }
 
+    /**
+     * The transaction of one call.
+     *
+     * @param millisLeft null without a timeout. After the deadline it throws, and forces a rollback
+     * @param cancelled completes when the subscriber cancels
+     */
+    record Joined(
+            OpenTransaction transaction, @Nullable LongSupplier millisLeft, CompletableFuture<Boolean> cancelled) {
+
+        WriteResult write(Statement[] statements) {
+            return limited(limits -> transaction.write(List.of(statements), limits));
+        }
+
+        void query(Statement statement, Consumer<Row> rows) {
+            limited(limits -> {
+                transaction.query(statement, rows, limits);
+                return true;
+            });
+        }
+
+        private <T> T limited(Function<OpenTransaction.Limits, T> call) {
+            // One more millisecond, so that Spring's deadline has passed when the call is cut off.
+            Duration timeout = millisLeft == null ? null : Duration.ofMillis(millisLeft.getAsLong() + 1);
+            try {
+                return ConcurrencyFailures.translated(() -> call.apply(new OpenTransaction.Limits(timeout, cancelled)));
+            } catch (RuntimeException e) {
+                requireTime();
+                throw e;
+            }
+        }
+
+        void requireTime() {
+            if (millisLeft != null) {
+                millisLeft.getAsLong();
+            }
+        }
+    }
+
     /** Returns the open transaction of this thread. */
-    @Nullable OpenTransaction current() {
+    @Nullable Joined current() {
         return HAS_JDBC ? SpringJdbc.current(node) : null;
     }
 
     /**
-     * Returns the transaction for a call that is subscribed on a thread without one. If the transaction in which the call was
-     * created holds the writer, the call joins it: otherwise each of them might wait for the other.
+     * Returns whether a call must run for the subscribing thread: to join its transaction, or to pass one that holds the
+     * writer.
      */
-    @Nullable OpenTransaction ofCreator(@Nullable OpenTransaction created, List<Statement> statements) {
-        if (created == null || created.holdsWriter()) {
-            return created;
-        }
-        created.markOutdated();
-        warn(
-                "was created in a transaction, but is subscribed after its end or on another thread, as when a"
-                        + " @Transactional method returns the Mono or Flux" + SEPARATE
-                        + ", or call block() on the thread of the method",
-                statements);
-        return null;
+    boolean concernsSubscriber(@Nullable Joined current) {
+        return current != null || node.callerHasTransaction();
     }
 
-    WriteResult write(@Nullable OpenTransaction transaction, Statement[] statements) {
-        if (transaction != null && statements.length > 0) {
-            WriteResult result = transaction.write(List.of(statements));
-            if (result != null) {
-                return result;
+    /** Runs a call for the subscribing thread, so that the calls which follow from its result are in the transaction too. */
+    <T> Mono<T> onSubscriber(@Nullable Joined current, Callable<T> call) {
+        CompletableFuture<Boolean> cancelled = current == null ? new CompletableFuture<>() : current.cancelled();
+        // With fromCallable, the call would run before the operator timeout() has started its timer.
+        Mono<T> work = Mono.create(sink -> {
+            T result;
+            try {
+                result = call.call();
+            } catch (Exception e) {
+                if (!cancelled.isDone()) { // a cancellation fails the call, which Reactor would log
+                    sink.error(e);
+                }
+                return;
             }
-            transaction.markOutdated();
-            warn("writes, but its transaction is read-only or has ended" + SEPARATE, List.of(statements));
-        }
-        return corrosion.write(statements);
+            sink.success(result);
+        });
+        return (HAS_JDBC ? TimedBlock.supported(work, cancelled) : work).doOnCancel(() -> cancelled.complete(true));
     }
 
-    AcknowledgedWrite write(@Nullable OpenTransaction transaction, Acknowledgement wanted, Statement[] statements) {
-        if (transaction == null) {
-            return corrosion.write(wanted, statements);
-        }
-        transaction.commitEarly();
-        WriteResult result = transaction.holdsWriter() ? transaction.write(List.of(statements)) : null;
-        if (result != null) {
-            warn(
-                    "gets no acknowledgement, since other nodes receive its transaction only after the commit. Pass the"
-                            + " Acknowledgement and all statements to one execute(statements...), outside the transaction",
-                    List.of(statements));
-            return new AcknowledgedWrite(result, false, List.of(), List.of());
-        }
-        transaction.markOutdated();
-        warn("waits for an Acknowledgement, which needs a commit" + SEPARATE, List.of(statements));
-        return corrosion.write(wanted, statements);
-    }
-
-    List<Row> query(@Nullable OpenTransaction transaction, Statement statement) {
-        List<Row> rows = new ArrayList<>();
-        return transaction != null && transaction.query(statement, rows::add) ? rows : corrosion.query(statement);
-    }
-
-    void await(@Nullable OpenTransaction transaction, ActorId actor, long version, Duration timeout) {
-        if (transaction != null) {
-            transaction.markOutdated();
-            if (transaction.holdsWriter() && !hasArrived(actor, version)) {
-                transaction.commitEarly(); // the node applies no version while the writer is held
-            }
-        }
-        corrosion.await(actor, version, timeout);
-    }
-
-    private boolean hasArrived(ActorId actor, long version) {
-        try {
-            corrosion.await(actor, version, Duration.ZERO);
-            return true;
-        } catch (AwaitTimeoutException e) {
-            return false;
-        }
-    }
-
-    private void warn(String problem, List<Statement> statements) {
-        if (!statements.isEmpty() && warned.add(problem)) {
+    /** Notes a write that was created in a transaction and is subscribed outside of it, which is mostly a mistake. */
+    void escaped(Joined created, List<Statement> statements) {
+        created.transaction().markOutdated();
+        if (!statements.isEmpty() && warned.compareAndSet(false, true)) {
             log.warn(
-                    "A call of CorrosionTemplate {}. Further such calls are not logged. Statement: {}",
-                    problem,
+                    "A write of CorrosionTemplate was created in a transaction, but is subscribed after its end or on"
+                            + " another thread, as when a @Transactional method returns the Mono. So it is a transaction of"
+                            + " its own. To write several statements atomically, pass them to one execute(statements...), or"
+                            + " call block() on the thread of the method. Further such writes are not logged. Statement: {}",
                     Texts.oneLine(Texts.shortened(statements.get(0).sql(), 1000)));
         }
     }
@@ -134,7 +127,7 @@ final class TransactionParticipation {
     /** Loaded only with spring-jdbc. */
     private static final class SpringJdbc {
 
-        static @Nullable OpenTransaction current(NodeInternals node) {
+        static @Nullable Joined current(NodeInternals node) {
             if (!TransactionSynchronizationManager.isActualTransactionActive()) {
                 return null;
             }
@@ -145,10 +138,10 @@ final class TransactionParticipation {
                         && holder.getConnectionHandle() != null) {
                     OpenTransaction transaction = node.transaction(source, holder::getConnection);
                     if (transaction != null) {
-                        if (holder.hasTimeout()) {
-                            holder.getTimeToLiveInMillis(); // throws after the deadline, and forces a rollback
-                        }
-                        return transaction;
+                        return new Joined(
+                                transaction,
+                                holder.hasTimeout() ? holder::getTimeToLiveInMillis : null,
+                                new CompletableFuture<>());
                     }
                 }
             }

@@ -11,6 +11,7 @@ import dev.corrosion.Member;
 import dev.corrosion.NodeStatus;
 import dev.corrosion.Row;
 import dev.corrosion.Statement;
+import dev.corrosion.build.BusyWriter;
 import dev.corrosion.client.ClientOptions;
 import dev.corrosion.client.CorrosionClient;
 import dev.corrosion.client.diagnosis.Diagnosis;
@@ -130,7 +131,7 @@ class DiagnosisTests {
 
         try (Connection writer = node.dataSource().getConnection();
                 var statement = writer.createStatement()) {
-            writer.setAutoCommit(false);
+            BusyWriter.occupy(writer);
             statement.executeUpdate("DELETE FROM services");
             assertThat(commonFindings(0, 200))
                     .satisfiesExactly(

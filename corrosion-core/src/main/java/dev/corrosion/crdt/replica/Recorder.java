@@ -72,6 +72,11 @@ public final class Recorder {
         return local.recorded() ? local.version() : 0;
     }
 
+    /** Returns the version that the running transaction becomes if it records something. */
+    public long runningVersion() {
+        return local.version();
+    }
+
     /** Stops recording. The recorded changes become a version with the COMMIT. */
     public LocalTransaction finish() {
         local.end();

@@ -12,6 +12,7 @@ import dev.corrosion.crdt.replica.Replica;
 import dev.corrosion.internal.Texts;
 import dev.corrosion.internal.access.ApplicationWrites;
 import dev.corrosion.jdbc.RolledBackException;
+import dev.corrosion.jdbc.RunningTransaction;
 import dev.corrosion.jdbc.TransactionRunner;
 import dev.corrosion.memory.Heap;
 import dev.corrosion.memory.HeapMeter;
@@ -47,7 +48,7 @@ import org.jspecify.annotations.Nullable;
  * Runs local transactions: executes the statements, assigns the version, and reads the changes to be broadcast, all in
  * one SQLite transaction.
  */
-public final class LocalWriter {
+public final class LocalWriter implements RunningTransaction {
 
     /** Notified of each commit that became a version, in the order of the versions. */
     public interface Listener {
@@ -124,25 +125,47 @@ public final class LocalWriter {
         List<Executed> run(Connection connection) throws SQLException;
     }
 
+    /** How a transaction is queued; see {@link WriteTask}. */
+    private record Queueing(boolean alone, boolean urgent, boolean next, boolean interactive) {}
+
     public CompletableFuture<WriteResult> write(List<Statement> statements) {
-        ApplicationWrites restriction = ApplicationWrites.of(statements);
-        return restriction == null
-                ? write(statements, tables -> {})
-                : write(statements.subList(0, statements.size() - 1), restriction::check);
+        return write(statements, false, null);
     }
 
-    private CompletableFuture<WriteResult> write(List<Statement> statements, Consumer<Set<String>> check) {
+    /** See {@link dev.corrosion.jdbc.SeparateWrite.Queue}. */
+    public CompletableFuture<WriteResult> write(
+            List<Statement> given, boolean next, @Nullable List<Long> rowsAffected) {
+        ApplicationWrites restriction = ApplicationWrites.of(given);
+        List<Statement> statements = restriction == null ? given : given.subList(0, given.size() - 1);
         beforeWrite.run();
         if (refusal != null) {
             return counted(refused());
         }
         boolean urgent = priority.areWrittenBy(statements);
         CompletableFuture<Committed> written = database.write(new Transaction(
-                connection -> execute(connection, statements, "nothing was written"), check, () -> {}, false, urgent));
+                connection -> requireRows(rowsAffected, execute(connection, statements, "nothing was written")),
+                restriction == null ? tables -> {} : restriction::check,
+                () -> {},
+                new Queueing(next, urgent, next, false)));
         if (urgent) {
             lastWithPriority = written;
         }
         return counted(written.thenApply(Committed::result));
+    }
+
+    private static List<Executed> requireRows(@Nullable List<Long> expected, List<Executed> executed) {
+        for (int i = 0; expected != null && i < executed.size(); i++) {
+            if (executed.get(i).rows() != expected.get(i)) {
+                throw new WriteException(
+                        SqliteMessages.statementPrefix(i, executed.size())
+                                + "the write depends on rows that the open transaction of this thread has written, but"
+                                + " it is a transaction of its own and cannot see them; nothing was written. Use"
+                                + " CorrosionTemplate.execute without an Acknowledgement, or write after the transaction",
+                        i,
+                        null);
+            }
+        }
+        return executed;
     }
 
     /** Returns whether a transaction has been submitted and has not ended. Any thread. */
@@ -171,9 +194,10 @@ public final class LocalWriter {
             body.run(connection);
             return List.of();
         };
+        Queueing queueing = new Queueing(true, false, body.runsNext(), body.isInteractive());
         return counted(
                 refusal == null
-                        ? database.write(new Transaction(alone, body::check, committed, true, false), timeout)
+                        ? database.write(new Transaction(alone, body::check, committed, queueing), timeout)
                                 .thenApply(Committed::result)
                         : refused());
     }
@@ -194,8 +218,13 @@ public final class LocalWriter {
         return CompletableFuture.failedFuture(new WriteException(String.valueOf(refusal), -1, null));
     }
 
-    /** Runs statements within a transaction of {@link #writeAlone}. After a failure, the caller undoes them. */
-    public WriteResult writePart(Connection connection, List<Statement> statements) {
+    @Override
+    public @Nullable Draft draft(Connection connection, long maxBytes) throws SQLException {
+        return WrittenCells.of(replica, connection, maxBytes);
+    }
+
+    @Override
+    public WriteResult write(Connection connection, List<Statement> statements) {
         List<Executed> executed = execute(
                 connection,
                 statements,
@@ -252,29 +281,37 @@ public final class LocalWriter {
         private final Body body;
         private final Consumer<Set<String>> check;
         private final Runnable onCommit;
-        private final boolean solo;
-        private final boolean urgent;
+        private final Queueing queueing;
         private final long given = counters.timings.now();
 
         /** Start of the last run, since a transaction may have to run again. Writer thread only. */
         private long begun = given;
 
-        Transaction(Body body, Consumer<Set<String>> check, Runnable onCommit, boolean solo, boolean urgent) {
+        Transaction(Body body, Consumer<Set<String>> check, Runnable onCommit, Queueing queueing) {
             this.onCommit = onCommit;
             this.check = check;
             this.body = body;
-            this.solo = solo;
-            this.urgent = urgent;
+            this.queueing = queueing;
         }
 
         @Override
         public boolean isUrgent() {
-            return urgent;
+            return queueing.urgent();
         }
 
         @Override
         public boolean needsOwnTransaction() {
-            return solo;
+            return queueing.alone();
+        }
+
+        @Override
+        public boolean runsNext() {
+            return queueing.next();
+        }
+
+        @Override
+        public boolean isInteractive() {
+            return queueing.interactive();
         }
 
         @Override

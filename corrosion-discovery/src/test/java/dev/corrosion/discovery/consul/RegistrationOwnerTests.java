@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.corrosion.DataSourceOptions;
 import dev.corrosion.Statement;
+import dev.corrosion.build.BusyWriter;
 import dev.corrosion.internal.FileMode;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -160,7 +161,7 @@ class RegistrationOwnerTests {
         try (ServerSocket port = new ServerSocket(0, 200, InetAddress.getLoopbackAddress());
                 Connection holder = agent.node.dataSource(endless).getConnection();
                 var statement = holder.createStatement()) {
-            holder.setAutoCommit(false);
+            BusyWriter.occupy(holder);
             statement.executeUpdate("INSERT INTO machines (node_id) VALUES ('holder')");
             watch = agent.getLater(PASSING + "&index=" + index);
             assertAccepted(

@@ -11,6 +11,7 @@ import dev.corrosion.Corrosion;
 import dev.corrosion.OverloadedException;
 import dev.corrosion.Row;
 import dev.corrosion.Statement;
+import dev.corrosion.build.BusyWriter;
 import dev.corrosion.discovery.CorrosionDiscovery;
 import dev.corrosion.discovery.ServiceRows;
 import dev.corrosion.discovery.catalog.LiveCatalog;
@@ -174,7 +175,7 @@ class EurekaApiTests {
 
         try (Connection holder = agent.node.dataSource().getConnection();
                 java.sql.Statement statement = holder.createStatement()) {
-            holder.setAutoCommit(false);
+            BusyWriter.occupy(holder);
             statement.execute("DELETE FROM machines");
             for (int i = 0; i < 4; i++) {
                 agent.pass(Duration.ofSeconds(30));

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import dev.corrosion.Corrosion;
 import dev.corrosion.DataSourceOptions;
 import dev.corrosion.Statement;
+import dev.corrosion.build.BusyWriter;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -82,13 +83,12 @@ class HandOverTests {
         application("member").run(member -> {
             try (Connection blocking =
                     member.getBean(Corrosion.class).dataSource(patient).getConnection()) {
-                blocking.setAutoCommit(false);
                 jobBeside(member)
                         .withPropertyValues("spring.lifecycle.timeout-per-shutdown-phase=3s")
                         .run(job -> {
                             await().until(() ->
                                     job.getBean(Corrosion.class).syncState().synced());
-                            blocking.createStatement().executeUpdate("INSERT INTO t VALUES (2, 2)");
+                            BusyWriter.occupy(blocking);
                             writeLargeRow(job);
                         });
             }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.corrosion.Corrosion;
 import dev.corrosion.DataSourceOptions;
 import dev.corrosion.Statement;
+import dev.corrosion.build.BusyWriter;
 import dev.corrosion.spring.CorrosionSchema;
 import dev.corrosion.spring.autoconfigure.CorrosionAutoConfiguration;
 import java.nio.file.Path;
@@ -91,7 +92,7 @@ final class NodeContext {
     /** Runs an action while another connection holds the writer. */
     static void whileAnotherWrites(ApplicationContext context, Runnable action) throws SQLException {
         try (Connection other = context.getBean(DataSource.class).getConnection()) {
-            other.setAutoCommit(false);
+            BusyWriter.occupy(other);
             try (java.sql.Statement statement = other.createStatement()) {
                 assertThat(statement.executeUpdate("UPDATE todos SET title = 'never'"))
                         .isPositive();

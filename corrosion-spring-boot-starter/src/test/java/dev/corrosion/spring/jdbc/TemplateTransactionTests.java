@@ -2,101 +2,30 @@ package dev.corrosion.spring.jdbc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
-import dev.corrosion.Acknowledgement;
 import dev.corrosion.Corrosion;
-import dev.corrosion.CorrosionOptions;
 import dev.corrosion.Statement;
 import dev.corrosion.WriteResult;
 import dev.corrosion.spring.ConstraintViolationException;
-import dev.corrosion.spring.CorrosionTemplate;
-import dev.corrosion.spring.LiveStreams;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Collectors;
-import javax.sql.DataSource;
 import org.jspecify.annotations.NullUnmarked;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
-import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
-import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
-import org.springframework.jdbc.support.JdbcTransactionManager;
-import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
-import org.springframework.transaction.support.TransactionTemplate;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
 
 @NullUnmarked
 @ExtendWith(OutputCaptureExtension.class)
-class TemplateTransactionTests {
-
-    private static final Acknowledgement BY_ONE = Acknowledgement.byNodes(1);
-
-    @TempDir
-    Path directory;
-
-    private Corrosion node;
-    private CorrosionTemplate template;
-    private JdbcClient jdbc;
-    private TransactionTemplate transaction;
-
-    @BeforeEach
-    void start() {
-        node = Corrosion.open(options("node").build());
-        template = new CorrosionTemplate(node, new LiveStreams());
-        use(node.dataSource());
-    }
-
-    @AfterEach
-    void stop() {
-        template.close();
-        node.close();
-    }
-
-    private CorrosionOptions.Builder options(String name) {
-        return CorrosionOptions.builder()
-                .database(directory.resolve(name + ".db"))
-                .schema("CREATE TABLE t (id TEXT PRIMARY KEY, n INTEGER CHECK (n >= 0))")
-                .port(0);
-    }
-
-    private void use(DataSource source) {
-        jdbc = JdbcClient.create(source);
-        transaction = new TransactionTemplate(new JdbcTransactionManager(source));
-    }
-
-    private static Statement row(String id, int n) {
-        return Statement.of("INSERT INTO t VALUES (?, ?)", id, n);
-    }
-
-    private Mono<WriteResult> insert(String id) {
-        return template.execute(row(id, 0));
-    }
-
-    private String ids() {
-        return template.query(String.class, "SELECT id FROM t ORDER BY id")
-                .collect(Collectors.joining())
-                .block();
-    }
-
-    private void rolledBack(Runnable work) {
-        transaction.executeWithoutResult(status -> {
-            work.run();
-            status.setRollbackOnly();
-        });
-    }
+class TemplateTransactionTests extends TransactionFixture {
 
     @Test
     void aFailedCallRollsBackEarlierOnes(CapturedOutput log) {
@@ -150,11 +79,11 @@ class TemplateTransactionTests {
     }
 
     @Test
-    void aCallAfterAChangeOfThreadTakesPart() {
+    void aCallAfterAChangeOfThreadDoesNotJoin() {
         rolledBack(() ->
                 insert("a").publishOn(Schedulers.parallel()).then(insert("b")).block());
 
-        assertThat(ids()).isEmpty();
+        assertThat(ids()).isEqualTo("b");
     }
 
     @Test
@@ -234,65 +163,12 @@ class TemplateTransactionTests {
     }
 
     @Test
-    void writesThatCannotTakePartSucceed(CapturedOutput log) {
-        TransactionTemplate inner = new TransactionTemplate(transaction.getTransactionManager());
-        rolledBack(() -> {
-            insert("a").block();
-            node.write(row("b", 0));
-            assertThat(ids()).isEqualTo("ab");
-            inner.setPropagationBehavior(TransactionDefinition.PROPAGATION_REQUIRES_NEW);
-            inner.execute(status -> insert("c").block());
-            assertThat(ids()).isEqualTo("abc");
-            inner.setPropagationBehavior(TransactionDefinition.PROPAGATION_NOT_SUPPORTED);
-            inner.execute(status -> insert("d").block());
-            insert("e")
-                    .flatMap(result -> template.await(result, Duration.ofMinutes(2)))
-                    .block();
-            insert("f").block();
-        });
-
-        assertThat(ids()).isEqualTo("abcde");
-        assertThat(log.getAll()).containsOnlyOnce("in an open transaction early");
-    }
-
-    @Test
-    void aTransactionOfJdbcIsNeverCommittedEarly() {
-        rolledBack(() -> {
-            insert("a").block();
-            jdbc.sql("INSERT INTO t VALUES ('b', 0)").update();
-            assertThatThrownBy(() -> node.write(row("c", 0))).hasMessageContaining("would wait for itself");
-            assertThat(template.execute(BY_ONE, row("d", 0)).block().sufficient())
-                    .isFalse();
-        });
-
-        assertThat(ids()).isEmpty();
-    }
-
-    @Test
     void awaitingAnAppliedVersionCommitsNothing() {
         WriteResult applied = insert("a").block();
         rolledBack(() ->
                 insert("b").then(template.await(applied, Duration.ofMinutes(2))).block());
 
         assertThat(ids()).isEqualTo("a");
-    }
-
-    @Test
-    void aWriteIsAcknowledgedAfterARead() {
-        try (Corrosion peer = Corrosion.open(options("peer")
-                .bootstrap(List.of("127.0.0.1:" + node.status().address().getPort()))
-                .build())) {
-            await().until(() -> node.syncState().isCurrent()
-                    && node.members().blockFirst().stream()
-                            .anyMatch(member -> member.id().equals(peer.actorId())));
-            transaction.executeWithoutResult(status -> {
-                assertThat(ids()).isEmpty();
-                assertThat(template.execute(BY_ONE.within(Duration.ofMinutes(2)), row("a", 0))
-                                .block()
-                                .sufficient())
-                        .isTrue();
-            });
-        }
     }
 
     @Test

@@ -48,8 +48,10 @@ public interface NodeInternals {
         return null;
     }
 
-    /** Calls {@link OpenTransaction#commitEarly} if this thread holds the writer, also in a suspended transaction. */
-    default void releaseWriter() {}
+    /** Returns whether the {@link Caller} has begun a transaction that may write, even one that Spring has suspended. */
+    default boolean callerHasTransaction() {
+        return false;
+    }
 
     /** Returns whether the transaction would pass others that wait for the writer. Does not block or fail. */
     default boolean hasPriority(List<Statement> statements) {

@@ -3,33 +3,42 @@ package dev.corrosion.internal;
 import dev.corrosion.Row;
 import dev.corrosion.Statement;
 import dev.corrosion.WriteResult;
+import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** A transaction of a node's DataSource, in which the template runs its statements. Thread-safe. */
 public interface OpenTransaction {
 
-    /** Returns whether all other writes of the node wait for this transaction. */
-    boolean holdsWriter();
+    /** Name of the client info that marks the JDBC connection of another process, whose transactions are never suspended. */
+    String REMOTE_CLIENT = "corrosion.remote-client";
+
+    /** SQL state of a transaction that has failed because of a concurrent write. */
+    String SERIALIZATION_FAILURE = "40001";
 
     /**
-     * Runs all statements or none.
+     * Limits of one call, besides the node's timeouts for writes and queries.
      *
-     * @return their result, with the version that the commit will create; null if the caller must run them in a
-     *     transaction of their own, because this one has ended or is read-only
+     * @param timeout time that the transaction has left; null for no limit
+     * @param cancelled completes when the caller stops waiting
      */
-    @Nullable WriteResult write(List<Statement> statements);
+    record Limits(@Nullable Duration timeout, CompletableFuture<?> cancelled) {}
 
-    /** Runs a query. Returns false if the caller must run it, as for {@link #write}, or after {@link #markOutdated}. */
-    boolean query(Statement statement, Consumer<Row> rows);
+    boolean isReadOnly();
+
+    /**
+     * Runs all statements or none, in a transaction that is not read-only.
+     *
+     * @return their result, with the version that the commit will create unless another write passes the transaction
+     */
+    WriteResult write(List<Statement> statements, Limits limits);
+
+    void query(Statement statement, Consumer<Row> rows, Limits limits);
 
     /** Notes that the caller knows of a write that the snapshot of a read-only transaction may lack. */
     void markOutdated();
 
-    /**
-     * Frees the writer for a write that cannot take part, by a commit of what the template has done so far, and warns of
-     * that. Does nothing once JDBC has used the transaction.
-     */
-    void commitEarly();
+    boolean isOutdated();
 }

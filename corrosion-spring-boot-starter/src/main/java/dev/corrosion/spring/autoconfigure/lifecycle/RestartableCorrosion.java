@@ -28,6 +28,7 @@ import dev.corrosion.internal.OpenTransaction;
 import dev.corrosion.internal.Pool;
 import dev.corrosion.internal.SpooledRows;
 import dev.corrosion.spring.LiveStreams;
+import dev.corrosion.spring.internal.ConcurrencyFailures;
 import dev.corrosion.spring.internal.SubscriberErrors;
 import java.lang.ref.WeakReference;
 import java.nio.file.Path;
@@ -304,7 +305,7 @@ public final class RestartableCorrosion implements Corrosion, NodeInternals, Spo
 
     @Override
     public WriteResult write(Statement... statements) {
-        return current().write(statements);
+        return ConcurrencyFailures.translated(() -> current().write(statements));
     }
 
     @Override
@@ -318,8 +319,8 @@ public final class RestartableCorrosion implements Corrosion, NodeInternals, Spo
     }
 
     @Override
-    public void releaseWriter() {
-        NodeInternals.of(node).releaseWriter();
+    public boolean callerHasTransaction() {
+        return NodeInternals.of(node).callerHasTransaction();
     }
 
     @Override
@@ -329,7 +330,7 @@ public final class RestartableCorrosion implements Corrosion, NodeInternals, Spo
 
     @Override
     public AcknowledgedWrite write(Acknowledgement wanted, Statement... statements) {
-        return current().write(wanted, statements);
+        return ConcurrencyFailures.translated(() -> current().write(wanted, statements));
     }
 
     @Override

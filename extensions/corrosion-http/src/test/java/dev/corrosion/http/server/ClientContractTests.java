@@ -18,6 +18,7 @@ import dev.corrosion.SubscriptionEvent;
 import dev.corrosion.SubscriptionEvent.EndOfQuery;
 import dev.corrosion.SubscriptionEvent.RowChange;
 import dev.corrosion.WriteResult;
+import dev.corrosion.build.BusyWriter;
 import dev.corrosion.client.ClientOptions;
 import dev.corrosion.client.CorrosionClient;
 import dev.corrosion.http.HttpApi;
@@ -81,7 +82,7 @@ class ClientContractTests extends CorrosionContract {
     /** Keeps the second node from applying anything, until the connection is closed. */
     private Connection lag() throws Exception {
         Connection writer = second.corrosion.dataSource().getConnection();
-        writer.setAutoCommit(false);
+        BusyWriter.occupy(writer);
         try (var statement = writer.createStatement()) {
             statement.executeUpdate("DELETE FROM secret");
         }

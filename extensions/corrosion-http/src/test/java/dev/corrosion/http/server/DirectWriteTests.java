@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.corrosion.Corrosion;
 import dev.corrosion.Statement;
+import dev.corrosion.build.BusyWriter;
 import dev.corrosion.http.HttpApi;
 import dev.corrosion.http.HttpApiOptions;
 import dev.corrosion.internal.NodeInternals;
@@ -96,7 +97,7 @@ class DirectWriteTests {
         List<CompletableFuture<Integer>> statuses = new ArrayList<>();
         try (Connection busy = node.corrosion.dataSource().getConnection();
                 var statement = busy.createStatement()) {
-            busy.setAutoCommit(false);
+            BusyWriter.occupy(busy);
             statement.executeUpdate("INSERT INTO todo (id) VALUES (1)");
             for (int i = 0; i < MAX_DIRECT + 2; i++) {
                 statuses.add(insert("todo", "waits"));

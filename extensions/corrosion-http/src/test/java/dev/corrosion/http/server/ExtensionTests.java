@@ -3,6 +3,7 @@ package dev.corrosion.http.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.corrosion.build.BusyWriter;
 import dev.corrosion.http.ApiExtension;
 import dev.corrosion.http.ApiResponse;
 import dev.corrosion.http.HttpApi;
@@ -97,7 +98,7 @@ class ExtensionTests {
                 var holder = node.corrosion.dataSource().getConnection();
                 var statement = holder.createStatement()) {
             String write = "DELETE FROM " + node.corrosion.status().tables().get(0);
-            holder.setAutoCommit(false);
+            BusyWriter.occupy(holder);
             statement.executeUpdate(write);
             HttpRequest transaction = HttpRequest.newBuilder(
                             request(server, "").uri().resolve("/v1/transactions"))

@@ -1,5 +1,6 @@
 package dev.corrosion.postgres.server;
 
+import dev.corrosion.internal.OpenTransaction;
 import dev.corrosion.internal.Quietly;
 import dev.corrosion.internal.access.ApplicationWrites;
 import dev.corrosion.internal.access.Caller;
@@ -173,6 +174,7 @@ final class Transaction implements AutoCloseable {
         if (open == null) {
             open = backend.database().getConnection();
             connection = open;
+            open.setClientInfo(OpenTransaction.REMOTE_CLIENT, "true");
         }
         return open;
     }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.DataSourceOptions;
 import dev.corrosion.Statement;
+import dev.corrosion.build.BusyWriter;
 import dev.corrosion.internal.access.Scope;
 import dev.corrosion.internal.access.Token;
 import java.nio.file.Path;
@@ -206,7 +207,7 @@ class AccessTests {
                         .dataSource(DataSourceOptions.defaults().withIdleTimeout(Duration.ofDays(1)))
                         .getConnection();
                 Connection reader = connect("reader")) {
-            holder.setAutoCommit(false);
+            BusyWriter.occupy(holder);
             execute(holder, "DELETE FROM todo");
             execute(reader, begin);
             execute(reader, "SAVEPOINT s");

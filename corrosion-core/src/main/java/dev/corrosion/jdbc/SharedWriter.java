@@ -1,0 +1,139 @@
+package dev.corrosion.jdbc;
+
+import dev.corrosion.internal.Caller;
+import dev.corrosion.store.Database;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The node's writer, and the transactions that have borrowed it.
+ *
+ * <p>A thread never waits for its own transactions. They form a stack: a new write of the thread suspends the latest one,
+ * takes the writer directly from it and hands the writer directly back. So no write of another thread comes between what a
+ * method has read in its transaction and what it writes separately. Thread-safe.
+ */
+final class SharedWriter {
+
+    private final Database database;
+    private final RunningTransaction running;
+    private final BooleanSupplier urgent;
+    private final WriterStatementCache cache = new WriterStatementCache();
+    private final RandomFunctions random = new RandomFunctions();
+
+    /** In the order of their beginning. One that has failed by a conflict stays until its thread knows of that. */
+    private final Queue<BorrowedWriter> borrowers = new ConcurrentLinkedQueue<>();
+
+    /** @param urgent whether a change with priority waits for the writer */
+    SharedWriter(Database database, RunningTransaction running, BooleanSupplier urgent) {
+        this.database = database;
+        this.running = running;
+        this.urgent = urgent;
+    }
+
+    Database database() {
+        return database;
+    }
+
+    RunningTransaction running() {
+        return running;
+    }
+
+    WriterStatementCache cache() {
+        return cache;
+    }
+
+    RandomFunctions random() {
+        return random;
+    }
+
+    boolean isUrgentWaiting() {
+        return urgent.getAsBoolean();
+    }
+
+    void add(BorrowedWriter borrower) {
+        borrowers.add(borrower);
+    }
+
+    void remove(BorrowedWriter borrower) {
+        borrowers.remove(borrower);
+    }
+
+    void abortAll(Supplier<SQLException> reason) {
+        borrowers.forEach(borrower -> borrower.abort(reason));
+    }
+
+    /** Returns the transactions of the {@link Caller}, the latest first. */
+    List<BorrowedWriter> ofCaller() {
+        return of(Caller.current());
+    }
+
+    private List<BorrowedWriter> of(Thread thread) {
+        List<BorrowedWriter> found = new ArrayList<>();
+        for (BorrowedWriter borrower : borrowers) {
+            if (borrower.lastUser().equals(thread)) {
+                found.add(0, borrower);
+            }
+        }
+        return found;
+    }
+
+    boolean hasEarlierTransaction(BorrowedWriter borrower) {
+        List<BorrowedWriter> own = of(borrower.lastUser());
+        return own.indexOf(borrower) < own.size() - 1;
+    }
+
+    /** Suspends the transactions that the caller has begun after this one. */
+    void suspendLaterTransactions(BorrowedWriter borrower, Wait wait) throws SQLException {
+        List<BorrowedWriter> own = ofCaller();
+        for (BorrowedWriter later : own.subList(0, Math.max(0, own.indexOf(borrower)))) {
+            later.release(wait);
+        }
+    }
+
+    /**
+     * Fails a write of the caller if one of its earlier transactions has a conflict of which the caller does not know. The
+     * write might depend on an outdated read.
+     *
+     * @param borrower the transaction of the write; null for a single write
+     */
+    void reportEarlierConflict(@Nullable BorrowedWriter borrower) throws SQLException {
+        for (BorrowedWriter earlier : before(borrower)) {
+            earlier.reportConflict();
+        }
+    }
+
+    /** Queues a write. */
+    interface Submission<T> {
+
+        /** @param next whether the write must run next */
+        T submit(boolean next) throws SQLException;
+    }
+
+    /**
+     * Queues a write of the caller so that it passes the caller's earlier transactions.
+     *
+     * @param borrower the transaction that needs the writer; null for a {@code single} write
+     */
+    <T> T passEarlierTransactions(
+            @Nullable BorrowedWriter borrower, Wait wait, @Nullable SeparateWrite single, Submission<T> write)
+            throws SQLException {
+        for (BorrowedWriter earlier : before(borrower)) {
+            T submitted = earlier.letPass(wait, single, () -> write.submit(true));
+            if (submitted != null) {
+                return submitted;
+            }
+        }
+        return write.submit(false);
+    }
+
+    private List<BorrowedWriter> before(@Nullable BorrowedWriter borrower) {
+        List<BorrowedWriter> own = ofCaller();
+        return own.subList(own.indexOf(borrower) + 1, own.size());
+    }
+}

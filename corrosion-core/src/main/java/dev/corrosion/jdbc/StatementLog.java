@@ -1,0 +1,221 @@
+package dev.corrosion.jdbc;
+
+import dev.corrosion.Row;
+import dev.corrosion.memory.Heap;
+import dev.corrosion.memory.HeapMeter;
+import dev.corrosion.store.sqlite.SqlErrors;
+import dev.corrosion.store.sqlite.ValueHash;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.function.IntFunction;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The statements of a transaction with hashes of their results, for a replay after the transaction was suspended. Used
+ * under the permit of its connection.
+ */
+final class StatementLog {
+
+    /** A larger transaction is not logged, and cannot be suspended. */
+    static final long MAX_BYTES = Heap.MAX / 16;
+
+    /** Log of connections that are never suspended. */
+    static final StatementLog NONE = new StatementLog(new RandomFunctions(), 0);
+
+    private static final int ENTRY_BYTES = 200;
+
+    enum Kind {
+        WRITE,
+        SAVEPOINT,
+
+        /** A query, or a write that has failed and was undone. */
+        READ
+    }
+
+    /** Runs a statement again, and reports its result to the entry. */
+    interface Rerun {
+        void run(Connection connection, Entry result) throws SQLException;
+    }
+
+    private final RandomFunctions random;
+    private final List<Entry> entries = new ArrayList<>();
+    private volatile long bytesLeft;
+    private volatile boolean writes;
+
+    StatementLog(RandomFunctions random, long maxBytes) {
+        this.random = random;
+        this.bytesLeft = maxBytes;
+    }
+
+    boolean isComplete() {
+        return bytesLeft > 0;
+    }
+
+    /** Returns whether a commit has something to store. */
+    boolean hasWrites() {
+        return writes;
+    }
+
+    /** Returns a value that the application cannot change before the replay. */
+    static @Nullable Object copy(@Nullable Object value) {
+        return value instanceof byte[] bytes ? bytes.clone() : value;
+    }
+
+    /** Returns the memory that a statement takes. */
+    static long sizeOf(String sql, Collection<? extends @Nullable Object> values) {
+        long bytes = sql.length();
+        for (Object value : values) {
+            bytes += HeapMeter.sizeOf(value);
+        }
+        return bytes;
+    }
+
+    /** Adds a statement that is about to run. */
+    Entry add(Kind kind, String sql, long bytes, Rerun rerun) {
+        Entry entry = new Entry(kind, sql, rerun);
+        if (kind == Kind.WRITE) {
+            writes = true;
+        }
+        if (isComplete()) {
+            entries.add(entry);
+            random.drawFor(entry);
+            spend(ENTRY_BYTES + bytes);
+        }
+        return entry;
+    }
+
+    private void spend(long bytes) {
+        bytesLeft -= bytes;
+        if (!isComplete()) {
+            entries.clear();
+        }
+    }
+
+    /**
+     * Runs all statements again.
+     *
+     * @param acceptReads whether reads may give other results, which then replace the logged ones
+     * @return whether a read has given another result
+     * @throws SQLException if any other result differs
+     */
+    boolean replay(BorrowedConnection borrowed, Connection connection, boolean acceptReads) throws SQLException {
+        boolean changed = false;
+        for (Entry entry : List.copyOf(entries)) {
+            borrowed.requireOpen();
+            if (!entry.repeats(connection)) {
+                if (!acceptReads || entry.kind != Kind.READ) {
+                    throw SqlExceptions.conflict("changed the result of " + SqlExceptions.shown(entry.sql));
+                }
+                changed = true;
+            }
+        }
+        return changed;
+    }
+
+    /** One statement, and what the application has seen of its result. */
+    final class Entry {
+
+        private final String sql;
+        private final List<byte[]> drawn = new ArrayList<>(0);
+        private Kind kind;
+        private Rerun rerun;
+        private long hash = ValueHash.EMPTY;
+        private long rowsRead;
+        private int draws;
+
+        /** Primary result code of SQLite if the statement has failed, else 0. */
+        private int failure;
+
+        private Entry(Kind kind, String sql, Rerun rerun) {
+            this.kind = kind;
+            this.sql = sql;
+            this.rerun = rerun;
+        }
+
+        void count(long rows) {
+            hash = ValueHash.add(hash, rows);
+        }
+
+        void row(Row row) {
+            for (int i = 0; isComplete() && i < row.columns().size(); i++) {
+                hash = ValueHash.add(hash, row.get(i));
+            }
+        }
+
+        /** Moves a result to its next row, and notes that row. */
+        boolean next(ResultSet rows) throws SQLException {
+            boolean found = rows.next();
+            rowsRead = found ? rowsRead + 1 : Long.MAX_VALUE;
+            int columns = found && isComplete() ? rows.getMetaData().getColumnCount() : 0;
+            for (int i = 1; i <= columns; i++) {
+                hash = ValueHash.add(hash, rows.getObject(i));
+            }
+            return found;
+        }
+
+        /** Reads as much of the result of a rerun as the application has read. */
+        void readAgain(ResultSet rows) throws SQLException {
+            long wanted = rowsRead;
+            rowsRead = 0;
+            boolean more = true;
+            while (more && rowsRead < wanted) {
+                more = next(rows);
+            }
+        }
+
+        /** Notes a failure. A write may still have changed rows, whereas a query has shown nothing to rely on. */
+        void failed(SQLException cause) {
+            if (kind == Kind.READ) {
+                forget();
+            } else {
+                failure = SqlErrors.code(cause);
+            }
+        }
+
+        /** Excludes a statement without effects from replays. */
+        void forget() {
+            undone((connection, result) -> {});
+        }
+
+        /** Notes that a write was undone. The rerun must not leave changes either. */
+        void undone(Rerun withoutEffect) {
+            kind = Kind.READ;
+            rerun = withoutEffect;
+            hash = ValueHash.EMPTY;
+        }
+
+        /** Returns the next random value of the first run, or a new one. */
+        byte[] random(int length, IntFunction<byte[]> source) {
+            if (draws < drawn.size() && drawn.get(draws).length == length) {
+                return drawn.get(draws++);
+            }
+            byte[] bytes = source.apply(length);
+            if (isComplete()) {
+                drawn.add(draws++, bytes);
+                spend(HeapMeter.sizeOf(bytes));
+            }
+            return bytes;
+        }
+
+        private boolean repeats(Connection connection) throws SQLException {
+            long seen = hash;
+            int failed = 0;
+            hash = ValueHash.EMPTY;
+            draws = 0;
+            random.drawFor(this);
+            try {
+                rerun.run(connection, this);
+            } catch (SQLException e) {
+                failed = SqlErrors.code(e);
+                if (failed == 0 || (failed != failure && failed != SqlErrors.CONSTRAINT)) {
+                    throw e;
+                }
+            }
+            return hash == seen && failed == failure;
+        }
+    }
+}

@@ -1,0 +1,153 @@
+package dev.corrosion.jdbc;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** One task of the writer thread, during which a {@link BorrowedWriter} has the connection. Thread-safe. */
+final class WriterTurn implements TransactionRunner.Body {
+
+    private static final Logger log = LoggerFactory.getLogger(WriterTurn.class);
+
+    private final BiConsumer<WriterTurn, Connection> borrower;
+    private final boolean next;
+    private final boolean interactive;
+    private final CompletableFuture<Boolean> granted = new CompletableFuture<>();
+    private final CountDownLatch over = new CountDownLatch(1);
+    private volatile boolean committing;
+    private volatile @Nullable SQLException failure;
+    private volatile @Nullable CompletableFuture<?> outcome;
+
+    /** @param borrower runs on the writer thread, and returns when the turn is over */
+    WriterTurn(BiConsumer<WriterTurn, Connection> borrower, boolean next, boolean interactive) {
+        this.borrower = borrower;
+        this.next = next;
+        this.interactive = interactive;
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored") // granted receives the failure
+    void enqueue(TransactionRunner runner, Duration timeout) {
+        CompletableFuture<?> written = runner.write(this, timeout);
+        outcome = written;
+        if (granted.isCompletedExceptionally()) {
+            written.cancel(false); // ended before there was a task to cancel
+        }
+        written.whenComplete((result, failed) -> {
+            if (failed != null) {
+                granted.completeExceptionally(failed);
+            }
+        });
+    }
+
+    @Override
+    public boolean runsNext() {
+        return next;
+    }
+
+    @Override
+    public boolean isInteractive() {
+        return interactive;
+    }
+
+    @Override
+    public void run(Connection connection) throws SQLException {
+        borrower.accept(this, connection);
+        SQLException last = failure;
+        if (!committing) {
+            if (last != null) {
+                throw last; // the writer thread checks whether the disk failed
+            }
+            throw new RolledBackException();
+        }
+    }
+
+    void grant() {
+        granted.complete(true);
+    }
+
+    boolean isGranted() {
+        return granted.isDone() && !granted.isCompletedExceptionally();
+    }
+
+    /**
+     * Waits for {@link #grant}, or until the caller cancels.
+     *
+     * @return the reason why the turn will not come, or null
+     */
+    @Nullable Throwable awaitGrant(Duration timeout, CompletableFuture<?> cancelled)
+            throws InterruptedException, TimeoutException {
+        try {
+            CompletableFuture.anyOf(granted, cancelled).get(timeout.toNanos(), TimeUnit.NANOSECONDS);
+            return null;
+        } catch (ExecutionException e) {
+            return cause(e);
+        }
+    }
+
+    /** Notes the last SQLite error of a statement. */
+    void failed(SQLException last) {
+        failure = last;
+    }
+
+    /** Lets the writer thread commit or roll back. */
+    void end(boolean commit) {
+        committing = commit;
+        granted.completeExceptionally(new RolledBackException());
+        over.countDown();
+    }
+
+    /** Removes the task from the queue, where it would count as a waiting write until its turn. */
+    void leaveQueue() {
+        CompletableFuture<?> waiting = outcome;
+        if (waiting != null) {
+            waiting.cancel(false);
+        }
+    }
+
+    boolean isOver() {
+        return over.getCount() == 0;
+    }
+
+    /** Waits on the writer thread for the {@link #end}. */
+    void awaitEnd(long nanos) {
+        try {
+            over.await(nanos, TimeUnit.NANOSECONDS);
+        } catch (InterruptedException e) {
+            // The writer thread does not end by an interrupt.
+            log.debug("Ignoring an interrupt of the writer thread", e);
+        }
+    }
+
+    /** Waits for the commit or rollback, and returns the reason if nothing was committed. */
+    @Nullable Throwable awaitOutcome() {
+        CompletableFuture<?> ending = outcome;
+        try {
+            if (ending != null) {
+                ending.join();
+            }
+            return null;
+        } catch (CompletionException | CancellationException e) {
+            return cause(e);
+        }
+    }
+
+    private static Throwable cause(Exception e) {
+        Throwable cause = e;
+        while ((cause instanceof CompletionException || cause instanceof ExecutionException)
+                && cause.getCause() != null) {
+            cause = cause.getCause();
+        }
+        return cause;
+    }
+}

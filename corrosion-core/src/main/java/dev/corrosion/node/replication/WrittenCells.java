@@ -1,0 +1,188 @@
+package dev.corrosion.node.replication;
+
+import dev.corrosion.crdt.Change;
+import dev.corrosion.crdt.ChangePage;
+import dev.corrosion.crdt.replica.ChangeReader;
+import dev.corrosion.crdt.replica.Replica;
+import dev.corrosion.jdbc.RunningTransaction;
+import dev.corrosion.store.sqlite.ValueHash;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongPredicate;
+import java.util.function.Predicate;
+import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Hashes of the cells that a transaction had written when it was suspended.
+ *
+ * <p>The replay stores the transaction after the writes that have passed it, although its statements ran first. That is
+ * harmless if a statement builds on the stored value, as an increment does. But a statement that writes its first value
+ * again would undo the later write, and its number of changed rows does not show that.
+ */
+final class WrittenCells implements RunningTransaction.Draft {
+
+    private static final int PAGE_BYTES = 1 << 20;
+
+    /** Three hashes, and their copy for sorting. */
+    private static final int BYTES_PER_CHANGE = 48;
+
+    private final Replica replica;
+
+    /** The version that the transaction would have become, and that the first passing write has taken. */
+    private final long version;
+
+    /** Sorted hashes of rows, cells and cells with their values. */
+    private final long[] written;
+
+    /** Tells by its hash whether a passing write, in its trial run, has overwritten a value of the transaction. */
+    private LongPredicate overwritten = value -> false;
+
+    private WrittenCells(Replica replica, long version, long[] written) {
+        this.replica = replica;
+        this.version = version;
+        this.written = written;
+    }
+
+    /** See {@link RunningTransaction#draft}. */
+    static @Nullable WrittenCells of(Replica replica, Connection connection, long maxBytes) throws SQLException {
+        long version = replica.recorder().pendingVersion();
+        long[] written = hashes(replica, connection, version, maxBytes / BYTES_PER_CHANGE);
+        return written == null ? null : new WrittenCells(replica, version, written);
+    }
+
+    @Override
+    public void noteRehearsal(Connection connection, BooleanSupplier succeeded) throws SQLException {
+        if (written.length > 0) {
+            LongStream.Builder kept = LongStream.builder();
+            forEach(replica, connection, version, version, change -> {
+                if (has(written, value(change))) {
+                    kept.add(value(change));
+                }
+                return true;
+            });
+            long[] left = kept.build().sorted().toArray();
+            overwritten = value -> succeeded.getAsBoolean() && !has(left, value);
+        }
+    }
+
+    @Override
+    public @Nullable String findLostWrite(Connection connection, RunningTransaction.Replay replay) throws SQLException {
+        long own = replica.recorder().runningVersion();
+        PassingWrites passing = new PassingWrites();
+        forEach(replica, connection, version, own - 1, change -> {
+            passing.add(change);
+            return true;
+        });
+        boolean readsChanged = replay.run();
+        Change lost = forEach(replica, connection, own, own, change -> !passing.isUndoneBy(change));
+        if (lost != null) {
+            return lost.table();
+        }
+        // The method may have computed a shared cell from the outdated read, or read a counted key that has moved
+        // since.
+        return readsChanged ? passing.sharedCells.values().stream().findFirst().orElse(null) : null;
+    }
+
+    /** What the local writes that have passed the transaction have done to its rows. */
+    private final class PassingWrites {
+
+        private final Set<Long> deletedRows = new HashSet<>();
+        private final Set<Long> updatedRows = new HashSet<>();
+
+        /** Cells to which the transaction had given another value. */
+        private final Set<Long> differingCells = new HashSet<>();
+
+        /** Tables by the cells that the transaction had written too, except those on whose new value the replay builds. */
+        private final Map<Long, String> sharedCells = new HashMap<>();
+
+        void add(Change change) {
+            boolean shared = !change.isSentinel() && has(written, cell(change));
+            if (shared) {
+                sharedCells.put(cell(change), change.table());
+            }
+            if (has(written, row(change)) && !has(written, value(change))) {
+                (isDeletion(change) ? deletedRows : updatedRows).add(row(change));
+                if (shared) {
+                    differingCells.add(cell(change));
+                }
+            }
+        }
+
+        boolean isUndoneBy(Change replayed) {
+            if (has(written, value(replayed))) {
+                return overwritten.test(value(replayed))
+                        || (isDeletion(replayed)
+                                ? updatedRows.contains(row(replayed))
+                                : differingCells.contains(cell(replayed)) || deletedRows.contains(row(replayed)));
+            }
+            sharedCells.remove(cell(replayed));
+            // The first run had set this cell of an existing row to the value that it had, as an update of all columns
+            // does.
+            return !replayed.isSentinel() && replayed.colVersion() > 1 && !has(written, cell(replayed));
+        }
+    }
+
+    private static long @Nullable [] hashes(Replica replica, Connection connection, long version, long maxChanges)
+            throws SQLException {
+        LongStream.Builder hashes = LongStream.builder();
+        long[] left = {maxChanges};
+        Change beyond = forEach(replica, connection, version, version, change -> {
+            hashes.add(row(change)).add(cell(change)).add(value(change));
+            return left[0]-- > 0;
+        });
+        return beyond == null ? hashes.build().sorted().toArray() : null;
+    }
+
+    /** Passes on the surviving changes of own versions, and returns the first for which the visitor returns false. */
+    private static @Nullable Change forEach(
+            Replica replica, Connection connection, long from, long to, Predicate<Change> visitor) throws SQLException {
+        if (from == 0 || from > to) {
+            return null;
+        }
+        try (ChangeReader reader = ChangeReader.of(connection, replica.tables())) {
+            long version = reader.nextSurviving(replica.own().id(), from, to);
+            long seq = 0;
+            while (version != 0) {
+                ChangePage page = reader.read(replica.own().id(), version, seq, PAGE_BYTES);
+                for (Change change : page.changes()) {
+                    if (!visitor.test(change)) {
+                        return change;
+                    }
+                    seq = change.seq() + 1;
+                }
+                if (page.last()) {
+                    version = reader.nextSurviving(replica.own().id(), version + 1, to);
+                    seq = 0;
+                }
+            }
+        }
+        return null;
+    }
+
+    private static boolean has(long[] hashes, long hash) {
+        return Arrays.binarySearch(hashes, hash) >= 0;
+    }
+
+    private static boolean isDeletion(Change change) {
+        return change.cl() % 2 == 0;
+    }
+
+    private static long row(Change change) {
+        return ValueHash.add(ValueHash.add(ValueHash.EMPTY, change.table()), change.pk());
+    }
+
+    private static long cell(Change change) {
+        return ValueHash.add(row(change), change.cid());
+    }
+
+    private static long value(Change change) {
+        return ValueHash.add(cell(change), change.isSentinel() ? (Object) (change.cl() % 2) : change.val());
+    }
+}

@@ -1,0 +1,217 @@
+package dev.corrosion.jdbc;
+
+import static dev.corrosion.jdbc.TestNode.add;
+import static dev.corrosion.jdbc.TestNode.execute;
+import static dev.corrosion.jdbc.TestNode.ids;
+import static dev.corrosion.jdbc.TestNode.query;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import dev.corrosion.Statement;
+import dev.corrosion.WriteException;
+import dev.corrosion.internal.OpenTransaction;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.SQLTransactionRollbackException;
+import java.time.Duration;
+import java.util.List;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A thread with an open JDBC transaction writes beside it. */
+class SuspensionTest {
+
+    private TestNode node;
+
+    @BeforeEach
+    void open(@TempDir Path directory) {
+        node = TestNode.open(directory.resolve("a"));
+    }
+
+    @AfterEach
+    void close() {
+        node.close();
+    }
+
+    private void writeSeparately(String id) {
+        node.corrosion.write(Statement.of("INSERT INTO todo (id) VALUES (?)", id));
+    }
+
+    private static void assertConflict(ThrowingCallable call) {
+        assertThatThrownBy(call)
+                .isInstanceOfSatisfying(SQLTransactionRollbackException.class, e -> assertThat(e.getSQLState())
+                        .isEqualTo("40001"));
+    }
+
+    @Test
+    void aThreadUsesSeveralTransactionsInAnyOrder() throws SQLException {
+        try (Connection first = node.begin();
+                Connection second = node.begin();
+                Connection single = node.connect()) {
+            add(first, "a");
+            add(second, "b");
+            add(first, "c");
+            add(single, "d");
+            add(second, "e");
+            writeSeparately("f");
+            assertThat(node.committed()).containsExactly("d", "f");
+            first.commit();
+            assertThat(node.committed()).containsExactly("a", "c", "d", "f");
+            second.rollback();
+        }
+
+        assertThat(node.committed()).containsExactly("a", "c", "d", "f");
+        assertThat(node.versions()).isEqualTo(4);
+    }
+
+    @Test
+    void failsIfWhatItHasReadHasChanged() throws SQLException {
+        try (Connection connection = node.begin()) {
+            assertThat(ids(connection)).isEmpty();
+            add(connection, "lost");
+            writeSeparately("a");
+
+            assertConflict(() -> ids(connection));
+            assertConflict(connection::commit);
+
+            assertThat(ids(connection)).containsExactly("a");
+            writeSeparately("b");
+            connection.commit(); // nothing is written that could depend on the read
+        }
+
+        assertThat(node.committed()).containsExactly("a", "b");
+    }
+
+    @Test
+    void rowsThatWereNotReadMayChange() throws SQLException {
+        writeSeparately("a");
+        try (Connection connection = node.begin()) {
+            try (java.sql.Statement statement = connection.createStatement();
+                    ResultSet rows = statement.executeQuery("SELECT id FROM todo ORDER BY id")) {
+                assertThat(rows.next()).isTrue();
+            }
+            writeSeparately("b");
+            add(connection, "c");
+            connection.commit();
+        }
+
+        assertThat(node.committed()).containsExactly("a", "b", "c");
+    }
+
+    @Test
+    @Tag("medium")
+    void batchesAndGeneratedKeysAreReplayedAndReplicated(@TempDir Path directory) throws SQLException {
+        try (TestNode other = TestNode.open(directory.resolve("b"), node.address());
+                Connection connection = other.begin()) {
+            long key;
+            try (PreparedStatement insert = connection.prepareStatement(
+                    "INSERT INTO numbered (title) VALUES (?)", java.sql.Statement.RETURN_GENERATED_KEYS)) {
+                for (String title : List.of("x", "y")) {
+                    insert.setString(1, title);
+                    insert.addBatch();
+                }
+                insert.executeBatch();
+                try (ResultSet keys = insert.getGeneratedKeys()) {
+                    keys.next();
+                    key = keys.getLong(1);
+                }
+                other.corrosion.write(Statement.of("INSERT INTO numbered (title) VALUES ('separate')"));
+                insert.setString(1, "z");
+                insert.executeUpdate();
+            }
+            connection.commit();
+
+            await().until(() -> node.corrosion
+                            .query(Statement.of("SELECT id FROM numbered"))
+                            .size()
+                    == 4);
+            assertThat(node.corrosion.query(Statement.of("SELECT title FROM numbered WHERE id = ?", key)))
+                    .extracting(row -> row.getString("title"))
+                    .containsExactly("x");
+        }
+    }
+
+    @Test
+    void randomFunctionsBehaveLikeThoseOfSqlite() throws SQLException {
+        try (Connection connection = node.begin()) {
+            assertThat(query(
+                            connection,
+                            "WITH RECURSIVE n (i) AS (VALUES (1) UNION ALL SELECT i + 1 FROM n LIMIT 100)"
+                                    + " SELECT count(DISTINCT random()) + count(DISTINCT randomblob(16)) FROM n"))
+                    .containsExactly("200");
+            assertThat(query(connection, "SELECT length(randomblob(column1)) FROM (VALUES (3), (0), (-1), (NULL))"))
+                    .containsExactly("3", "1", "1", "1");
+            assertThatThrownBy(() -> query(connection, "SELECT length(randomblob(1e12))"))
+                    .hasMessageContaining("too big");
+        }
+    }
+
+    @Test
+    void aTransactionOfAnotherProcessIsNotSuspended() throws SQLException {
+        try (Connection connection = node.begin()) {
+            connection.setClientInfo(OpenTransaction.REMOTE_CLIENT, "true");
+            add(connection, "a");
+
+            assertThatThrownBy(() -> writeSeparately("b")).hasMessageContaining("would wait for itself");
+            connection.commit();
+        }
+
+        assertThat(node.committed()).containsExactly("a");
+    }
+
+    @Test
+    @Tag("medium")
+    void aTransactionThatIsTooLargeForAReplayKeepsTheWriter() throws SQLException {
+        byte[] megabyte = new byte[1 << 20];
+        try (Connection connection = node.begin();
+                PreparedStatement measure = connection.prepareStatement("SELECT length(?)")) {
+            add(connection, "a");
+            for (long sent = 0; sent <= StatementLog.MAX_BYTES; sent += megabyte.length) {
+                measure.setBytes(1, megabyte);
+                measure.executeQuery().close();
+            }
+
+            assertThatThrownBy(() -> writeSeparately("b"))
+                    .isInstanceOf(WriteException.class)
+                    .hasMessageContaining("too large for a replay");
+            connection.commit();
+        }
+
+        assertThat(node.committed()).containsExactly("a");
+    }
+
+    @Test
+    void closingTheNodeEndsASuspendedTransaction() throws SQLException {
+        try (Connection first = node.begin();
+                Connection second = node.begin()) {
+            add(first, "a");
+            add(second, "b");
+
+            node.close();
+
+            assertThatThrownBy(first::commit).hasMessageContaining("closed");
+            assertThatThrownBy(second::commit).hasMessageContaining("closed");
+        }
+    }
+
+    @Test
+    void aSuspendedTransactionKeepsItsDeadline() throws SQLException {
+        try (Connection connection = node.begin(TestNode.PATIENT.withTransactionTimeout(Duration.ofMillis(200)))) {
+            assertThatThrownBy(() -> {
+                        for (int i = 0; i < 100_000; i++) {
+                            execute(connection, "DELETE FROM marker");
+                            writeSeparately("row " + i);
+                        }
+                    })
+                    .hasMessageContaining("DataSourceOptions.transactionTimeout");
+        }
+    }
+}

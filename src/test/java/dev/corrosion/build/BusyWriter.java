@@ -1,0 +1,19 @@
+package dev.corrosion.build;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+
+/** Makes other writes of a node wait. */
+public final class BusyWriter {
+
+    private BusyWriter() {}
+
+    /**
+     * Begins a transaction that keeps the writer until it ends. Without its open result, the node would suspend the
+     * transaction while the test waits for other threads.
+     */
+    public static void occupy(Connection connection) throws SQLException {
+        connection.setAutoCommit(false);
+        connection.createStatement().executeQuery("SELECT 1");
+    }
+}
