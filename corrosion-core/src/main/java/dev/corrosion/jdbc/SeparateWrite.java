@@ -20,6 +20,8 @@ public final class SeparateWrite {
     public interface Queue {
 
         /**
+         * Queues a write.
+         *
          * @param next whether the write must run next and alone
          * @param rowsAffected rows that each statement must change, or null for any
          */

@@ -111,7 +111,7 @@ final class SharedWriter {
     /** Queues a write. */
     interface Submission<T> {
 
-        /** @param next whether the write must run next */
+        /** Queues the write, so that it runs next if that is asked for. */
         T submit(boolean next) throws SQLException;
     }
 

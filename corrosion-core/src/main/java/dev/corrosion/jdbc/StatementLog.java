@@ -43,7 +43,7 @@ final class StatementLog {
 
     private final RandomFunctions random;
     private final List<Entry> entries = new ArrayList<>();
-    private volatile long bytesLeft;
+    private long bytesLeft;
     private volatile boolean writes;
 
     StatementLog(RandomFunctions random, long maxBytes) {
