@@ -1,12 +1,18 @@
 package dev.corrosion.jdbc;
 
 import dev.corrosion.DataSourceOptions;
+import dev.corrosion.Statement;
 import dev.corrosion.WriteException;
 import dev.corrosion.internal.TransactionTimeoutException;
+import dev.corrosion.store.QueuedWrite;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.Lock;
@@ -32,13 +38,21 @@ final class BorrowedWriter extends BorrowedConnection implements SQLiteCommitLis
     /** Time for the commit or rollback after all other timeouts. */
     private static final Duration GRACE = Duration.ofMinutes(1);
 
-    enum Mode {
-        AUTOCOMMIT,
+    /** @param statements those of a transaction in autocommit mode; else null */
+    record Mode(boolean suspendable, @Nullable List<Statement> statements) {
+
+        static final Mode SUSPENDABLE = new Mode(true, null);
 
         /** A transaction of another process, which cannot wait for a write of this one. */
-        REMOTE,
+        static final Mode REMOTE = new Mode(false, null);
 
-        SUSPENDABLE
+        static Mode autocommit(List<StatementExecution.BoundStatement> entries) {
+            return new Mode(
+                    false,
+                    entries.stream()
+                            .map(entry -> new Statement(entry.sql().text(), entry.values(), Map.of()))
+                            .toList());
+        }
     }
 
     private final SharedWriter writer;
@@ -63,6 +77,7 @@ final class BorrowedWriter extends BorrowedConnection implements SQLiteCommitLis
     /** Whether earlier transactions of the thread may have been replayed since the last statement. */
     private volatile boolean passedOthers;
 
+    private volatile boolean wasSuspended;
     private volatile boolean usesTemplate;
     private volatile long reportedVersion;
     private volatile boolean failedByConflict;
@@ -73,6 +88,8 @@ final class BorrowedWriter extends BorrowedConnection implements SQLiteCommitLis
     private long checkedUses;
     private long idleChecks;
 
+    private final Set<QueuedWrite> tried = new HashSet<>();
+
     /** Value of {@link #uses} at which the transaction could not be suspended. */
     private long refusedUses = -1;
 
@@ -82,9 +99,8 @@ final class BorrowedWriter extends BorrowedConnection implements SQLiteCommitLis
         this.options = options;
         this.mode = mode;
         this.calls = calls;
-        this.statements = mode == Mode.SUSPENDABLE
-                ? new StatementLog(writer.random(), StatementLog.MAX_BYTES)
-                : StatementLog.NONE;
+        this.statements =
+                mode.suspendable() ? new StatementLog(writer.functions(), StatementLog.MAX_BYTES) : StatementLog.NONE;
     }
 
     @Override
@@ -156,20 +172,24 @@ final class BorrowedWriter extends BorrowedConnection implements SQLiteCommitLis
     }
 
     private WriterTurn enqueue(boolean next) {
-        WriterTurn queued = new WriterTurn(this::serve, next, mode != Mode.AUTOCOMMIT);
+        WriterTurn queued = new WriterTurn(this::serve, next, mode.statements());
         turn = queued;
-        // Longer than the timeouts of this class, whose messages are more precise.
-        queued.enqueue(
-                runner, options.waitTimeout().plus(options.transactionTimeout()).plus(GRACE));
+        queued.enqueue(runner, taskTimeout());
         if (!isOpen()) {
             queued.end(false); // revoked before there was a turn to end
         }
         return queued;
     }
 
+    /** Longer than the timeouts of this class, whose messages are more precise. */
+    private Duration taskTimeout() {
+        return options.waitTimeout().plus(options.transactionTimeout()).plus(GRACE);
+    }
+
     private void await(WriterTurn queued, Wait wait) throws SQLException {
         try {
-            Throwable refusal = queued.awaitGrant(wait.timeout(), wait.cancelled());
+            // A transaction that has begun would not notice an interrupt either if it had kept the writer.
+            Throwable refusal = queued.awaitGrant(wait, !wasSuspended);
             if (refusal != null) {
                 revoke(() -> SqlExceptions.fromNode(refusal));
                 requireOpen();
@@ -197,9 +217,8 @@ final class BorrowedWriter extends BorrowedConnection implements SQLiteCommitLis
         return locked(wait, () -> {
             try {
                 acquire(wait);
-                return suspend(single, () -> {
-                    // Without the template, the next task of a pool's thread could not be told from a write of the
-                    // method.
+                return suspend(single == null || !statements.hasWrites() ? null : single::rehearse, () -> {
+                    // Without the template, the write may be another task of a pool's thread.
                     acceptsReads = usesTemplate;
                     enqueue(true);
                     return submit.run();
@@ -255,10 +274,15 @@ final class BorrowedWriter extends BorrowedConnection implements SQLiteCommitLis
         }
     }
 
+    /** Runs another write on top of the transaction, before the rollback. */
+    private interface Rehearsal {
+        void run(Connection connection, RunningTransaction.Draft written) throws SQLException;
+    }
+
     /** Rolls back, after {@code queueing} has queued the tasks that follow. */
-    private <T> @Nullable T suspend(@Nullable SeparateWrite single, Step<T> queueing) throws SQLException {
+    private <T> @Nullable T suspend(@Nullable Rehearsal rehearsal, Step<T> queueing) throws SQLException {
         return exclusively(driver -> {
-            if (mode != Mode.SUSPENDABLE || hasOpenStatements()) {
+            if (!mode.suspendable() || hasOpenStatements()) {
                 throw SqlExceptions.waitsForItself("has an open result. Close the result first");
             }
             RunningTransaction.Draft written =
@@ -267,12 +291,13 @@ final class BorrowedWriter extends BorrowedConnection implements SQLiteCommitLis
                 throw SqlExceptions.waitsForItself(
                         "is too large for a replay. Split the transaction, or raise the heap (-Xmx)");
             }
-            if (single != null && statements.hasWrites()) {
-                writer.random().drawFor(null);
-                single.rehearse(driver, written);
+            if (rehearsal != null) {
+                writer.functions().serve(null);
+                rehearsal.run(driver, written);
             }
             WriterTurn ending = turn;
             draft = written;
+            wasSuspended = true;
             turn = null;
             detach();
             try {
@@ -298,7 +323,7 @@ final class BorrowedWriter extends BorrowedConnection implements SQLiteCommitLis
                 supervise(current, System.nanoTime() - started);
             }
         } finally {
-            writer.random().drawFor(null);
+            writer.functions().serve(null);
             sqlite.removeCommitListener(this);
         }
     }
@@ -313,14 +338,14 @@ final class BorrowedWriter extends BorrowedConnection implements SQLiteCommitLis
             exclusively(driver -> {
                 if (suspended == null) {
                     deadline = System.nanoTime() + options.transactionTimeout().toNanos();
-                    if (mode == Mode.SUSPENDABLE) {
-                        writer.random().install(driver);
+                    if (mode.suspendable()) {
+                        writer.functions().install(driver);
                     }
                     return null;
                 }
                 String table = suspended.findLostWrite(driver, () -> statements.replay(this, driver, acceptReads));
                 if (table != null) {
-                    throw SqlExceptions.conflict("changed a row of " + table + " that the transaction writes too");
+                    throw SqlExceptions.conflict("what the transaction writes to " + table);
                 }
                 return null;
             });
@@ -353,7 +378,7 @@ final class BorrowedWriter extends BorrowedConnection implements SQLiteCommitLis
                 warn(revokeIfIdle(urgentNanos, () -> tookTooLong(why, true)), why);
             } else {
                 current.awaitEnd(SuspensionRule.CHECK_INTERVAL.toNanos());
-                if (mode == Mode.SUSPENDABLE && calls.tryLock()) {
+                if (mode.suspendable() && calls.tryLock()) {
                     try {
                         suspendIfAwaited(current, replayNanos);
                     } finally {
@@ -370,28 +395,49 @@ final class BorrowedWriter extends BorrowedConnection implements SQLiteCommitLis
         if (current.isOver() || refusedUses == checkedUses) {
             return;
         }
-        SuspensionRule.Action action = SuspensionRule.decide(
-                idleChecks,
-                idleNanos() >= replayNanos,
-                usesTemplate,
-                () -> SuspensionRule.isBlocked(lastUser()),
-                writer.database()::isWaiting);
-        if (action == SuspensionRule.Action.KEEP_WRITER) {
-            return;
-        }
-        // An earlier transaction of the thread is next in the queue, and must be replayed before other writes pass it.
-        boolean returns = action == SuspensionRule.Action.LET_WRITES_PASS && !writer.hasEarlierTransaction(this);
+        // An earlier transaction of the thread is next in the queue, and the trial does not cover it.
+        QueuedWrite candidate = idleNanos() < replayNanos || writer.hasEarlierTransaction(this)
+                ? null
+                : writer.database().firstQueuedWrite(tried);
+        SuspensionRule.Waiting waiting = new SuspensionRule.Waiting(
+                candidate != null,
+                writer.database().isLocalWriteWaiting(),
+                writer.database().isInternalWriteWaiting());
+        SuspensionRule.Action action =
+                SuspensionRule.decide(idleChecks, usesTemplate, () -> SuspensionRule.isBlocked(lastUser()), waiting);
         try {
-            suspend(null, () -> {
-                if (returns) {
+            if (action == SuspensionRule.Action.RELEASE_WRITER) {
+                suspend(null, () -> true);
+            } else if (action == SuspensionRule.Action.TRY_WRITE && candidate != null) {
+                tried.add(candidate);
+                PassingTrial trial = new PassingTrial(writer, candidate);
+                suspend((driver, written) -> trial.runAfter(driver), () -> {
                     enqueue(true);
-                    writer.database().advanceSingleWrite();
-                }
-                return true;
-            });
+                    new WriterTurn((unused, connection) -> finish(trial, connection), true, null)
+                            .enqueue(runner, taskTimeout());
+                    return true;
+                });
+            }
         } catch (SQLException e) {
             refusedUses = checkedUses;
             log.debug("The transaction keeps the writer: {}", e.getMessage());
+        }
+    }
+
+    /** Runs the second half of a trial, in a turn of its own that is rolled back. */
+    private void finish(PassingTrial trial, Connection connection) {
+        try {
+            if (attach(connection)) {
+                exclusively(driver -> {
+                    trial.runBefore(driver, this);
+                    detach();
+                    return null;
+                });
+            }
+        } catch (SQLException e) {
+            log.debug("The transaction has ended before the trial of another write: {}", e.getMessage());
+        } finally {
+            writer.functions().serve(null);
         }
     }
 

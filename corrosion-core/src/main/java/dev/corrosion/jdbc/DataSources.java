@@ -65,7 +65,7 @@ public final class DataSources implements AutoCloseable {
         this.onRead = onRead;
         this.timeouts = timeouts;
         this.transactions = transactions;
-        this.writer = new SharedWriter(database, running, urgent);
+        this.writer = new SharedWriter(database, running, urgent, timer);
         this.readers = new JdbcReaderPool(() -> database.openReader(JdbcReaderPool.CACHE_KIB), timer);
         readers.reportTo(database.damageSigns());
         database.registerReaders(readers);
@@ -181,7 +181,7 @@ public final class DataSources implements AutoCloseable {
         writer.add(borrowed);
         try {
             requireOpen();
-            if (mode == BorrowedWriter.Mode.AUTOCOMMIT) {
+            if (mode.statements() != null) {
                 borrowed.hold(wait);
             } else {
                 borrowed.holdUnlessConflict(wait); // the transaction may begin with a savepoint
@@ -213,8 +213,8 @@ public final class DataSources implements AutoCloseable {
                     }
 
                     @Override
-                    public boolean isInteractive() {
-                        return body.isInteractive();
+                    public @Nullable List<Statement> statements() {
+                        return body.statements();
                     }
                 },
                 timeout);
@@ -240,6 +240,7 @@ public final class DataSources implements AutoCloseable {
     public void close() {
         closed = true;
         writer.abortAll(SqlExceptions::nodeClosed);
+        writer.functions().close();
         readers.close();
     }
 }

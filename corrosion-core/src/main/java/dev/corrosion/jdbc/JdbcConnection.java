@@ -277,7 +277,7 @@ final class JdbcConnection extends ProxyHandler {
             throw new SQLException("a savepoint cannot be set in autocommit mode", "25000");
         }
         JdbcSavepoint savepoint = new JdbcSavepoint(begun(waitFor(0)), savepoints++, name);
-        run(savepoint.transaction(), "SAVEPOINT " + savepoint.sqlName());
+        run(savepoint.transaction(), "SAVEPOINT " + savepoint.sqlName(), null);
         return savepoint;
     }
 
@@ -285,15 +285,19 @@ final class JdbcConnection extends ProxyHandler {
         if (!(savepoint instanceof JdbcSavepoint known) || known.transaction() != transaction) {
             throw new SQLException("the savepoint belongs to another transaction", "3B001");
         }
-        run(known.transaction(), verb + known.sqlName());
+        run(known.transaction(), verb + known.sqlName(), verb.equals("RELEASE ") ? null : known);
     }
 
-    private void run(BorrowedConnection borrowed, String sql) throws SQLException {
+    /** @param undone the savepoint to which the SQL rolls back, or null */
+    private void run(BorrowedConnection borrowed, String sql, @Nullable JdbcSavepoint undone) throws SQLException {
         if (!borrowed.holdUnlessConflict(waitFor(0))) {
             return; // Spring would report the failure of a savepoint as a fault of the system, which nobody retries
         }
         borrowed.use(driver -> {
             PlainSql.execute(driver, sql);
+            if (undone != null) {
+                borrowed.log().rolledBackTo("SAVEPOINT " + undone.sqlName());
+            }
             return borrowed.log()
                     .add(
                             StatementLog.Kind.SAVEPOINT,
@@ -306,9 +310,11 @@ final class JdbcConnection extends ProxyHandler {
     /**
      * Returns the connection on which a statement runs: that of the transaction, or one of its own until {@link #done}.
      *
+     * @param entries the statement with its values, or all of a batch
      * @param timeoutSeconds shortens the timeout of the options for waiting; 0 to keep it
      */
-    BorrowedConnection borrow(JdbcSql sql, int timeoutSeconds) throws SQLException {
+    BorrowedConnection borrow(List<StatementExecution.BoundStatement> entries, int timeoutSeconds) throws SQLException {
+        JdbcSql sql = entries.get(0).sql();
         requireOpen();
         if (sql.writes() && readOnly) {
             throw SqlExceptions.readOnly();
@@ -319,7 +325,7 @@ final class JdbcConnection extends ProxyHandler {
         }
         return borrowForStatement(
                 sql.writes()
-                        ? node.borrowWriter(BorrowedWriter.Mode.AUTOCOMMIT, lock, options, wait, restriction)
+                        ? node.borrowWriter(BorrowedWriter.Mode.autocommit(entries), lock, options, wait, restriction)
                         : node.borrowReader(false, share.ofStatement, options.withWaitTimeout(wait.timeout())));
     }
 

@@ -27,7 +27,12 @@ public interface RunningTransaction {
          */
         void noteRehearsal(Connection connection, BooleanSupplier succeeded) throws SQLException;
 
-        /** Runs the replay, and returns the name of a table in which it would undo a later local write; else null. */
+        boolean hasSameValues(@Nullable Draft other);
+
+        /**
+         * Runs the replay, and returns the name of a table in which it would undo a later local write, or store other
+         * values than the first run; else null.
+         */
         @Nullable String findLostWrite(Connection connection, Replay replay) throws SQLException;
     }
 

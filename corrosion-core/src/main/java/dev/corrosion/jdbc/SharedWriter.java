@@ -10,6 +10,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import reactor.core.scheduler.Scheduler;
 
 /**
  * The node's writer, and the transactions that have borrowed it.
@@ -23,14 +24,16 @@ final class SharedWriter {
     private final Database database;
     private final RunningTransaction running;
     private final BooleanSupplier urgent;
+    private final Scheduler timer;
     private final WriterStatementCache cache = new WriterStatementCache();
-    private final RandomFunctions random = new RandomFunctions();
+    private final RepeatableFunctions functions = new RepeatableFunctions();
 
     /** In the order of their beginning. One that has failed by a conflict stays until its thread knows of that. */
     private final Queue<BorrowedWriter> borrowers = new ConcurrentLinkedQueue<>();
 
     /** @param urgent whether a change with priority waits for the writer */
-    SharedWriter(Database database, RunningTransaction running, BooleanSupplier urgent) {
+    SharedWriter(Database database, RunningTransaction running, BooleanSupplier urgent, Scheduler timer) {
+        this.timer = timer;
         this.database = database;
         this.running = running;
         this.urgent = urgent;
@@ -48,8 +51,12 @@ final class SharedWriter {
         return cache;
     }
 
-    RandomFunctions random() {
-        return random;
+    RepeatableFunctions functions() {
+        return functions;
+    }
+
+    Scheduler timer() {
+        return timer;
     }
 
     boolean isUrgentWaiting() {

@@ -128,12 +128,13 @@ final class SqlExceptions {
                         + obstacle + ", or make the call after the transaction");
     }
 
-    /** @param effect what the other write has done */
-    static SQLException conflict(String effect) {
+    /** @param changed what the other write has changed */
+    static SQLException conflict(String changed) {
         return new SQLTransactionRollbackException(
-                "the transaction was rolled back, and none of its writes is stored. Repeat it, or make its writes on its"
-                        + " own thread, without REQUIRES_NEW, an Acknowledgement or Corrosion.write. While the transaction"
-                        + " was waiting, another write or the clock " + effect,
+                "a write outside the transaction has changed " + changed
+                        + ". The transaction was rolled back, and none of"
+                        + " its writes is stored. If the method makes that write itself, as with REQUIRES_NEW or another"
+                        + " thread, let the write join the transaction. Otherwise repeat the method, and keep waits out of it",
                 OpenTransaction.SERIALIZATION_FAILURE);
     }
 

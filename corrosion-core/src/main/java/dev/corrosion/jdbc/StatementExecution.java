@@ -99,7 +99,7 @@ final class StatementExecution implements JdbcResultSet.Owner {
         if (kind == Kind.UPDATE && !sql.writes()) {
             throw new SQLException("executeUpdate cannot run a query: " + sql.text());
         }
-        begin(connection.borrow(sql, statement.queryTimeout()), current -> {
+        begin(connection.borrow(List.of(entry), statement.queryTimeout()), current -> {
             ResultSet found = statement.use(current, driver -> run(current, driver, entry, kind, keys));
             if (found == null) {
                 finish();
@@ -165,7 +165,7 @@ final class StatementExecution implements JdbcResultSet.Owner {
      * @param counts receives the number of rows changed by each statement, even if a later one fails
      */
     void runAll(List<BoundStatement> entries, GeneratedKeys keys, List<Long> counts) throws SQLException {
-        begin(connection.borrow(sql, statement.queryTimeout()), current -> {
+        begin(connection.borrow(entries, statement.queryTimeout()), current -> {
             for (BoundStatement entry : entries) {
                 counts.add(
                         Objects.requireNonNull(statement.use(current, driver -> runOne(current, driver, entry, keys))));

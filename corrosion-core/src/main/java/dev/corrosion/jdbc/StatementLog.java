@@ -8,6 +8,7 @@ import dev.corrosion.store.sqlite.ValueHash;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -24,7 +25,7 @@ final class StatementLog {
     static final long MAX_BYTES = Heap.MAX / 16;
 
     /** Log of connections that are never suspended. */
-    static final StatementLog NONE = new StatementLog(new RandomFunctions(), 0);
+    static final StatementLog NONE = new StatementLog(new RepeatableFunctions(), 0);
 
     private static final int ENTRY_BYTES = 200;
 
@@ -41,13 +42,13 @@ final class StatementLog {
         void run(Connection connection, Entry result) throws SQLException;
     }
 
-    private final RandomFunctions random;
+    private final RepeatableFunctions functions;
     private final List<Entry> entries = new ArrayList<>();
     private long bytesLeft;
     private volatile boolean writes;
 
-    StatementLog(RandomFunctions random, long maxBytes) {
-        this.random = random;
+    StatementLog(RepeatableFunctions functions, long maxBytes) {
+        this.functions = functions;
         this.bytesLeft = maxBytes;
     }
 
@@ -82,7 +83,7 @@ final class StatementLog {
         }
         if (isComplete()) {
             entries.add(entry);
-            random.drawFor(entry);
+            functions.serve(entry);
             spend(ENTRY_BYTES + bytes);
         }
         return entry;
@@ -92,6 +93,16 @@ final class StatementLog {
         bytesLeft -= bytes;
         if (!isComplete()) {
             entries.clear();
+            functions.serve(null);
+        }
+    }
+
+    /** Notes that the writes since a savepoint are undone, so that only their results matter. */
+    void rolledBackTo(String savepointSql) {
+        for (int i = entries.size() - 1; i >= 0 && !entries.get(i).sql.equals(savepointSql); i--) {
+            if (entries.get(i).kind == Kind.WRITE) {
+                entries.get(i).kind = Kind.READ;
+            }
         }
     }
 
@@ -106,9 +117,11 @@ final class StatementLog {
         boolean changed = false;
         for (Entry entry : List.copyOf(entries)) {
             borrowed.requireOpen();
-            if (!entry.repeats(connection)) {
-                if (!acceptReads || entry.kind != Kind.READ) {
-                    throw SqlExceptions.conflict("changed the result of " + SqlExceptions.shown(entry.sql));
+            boolean accepted = acceptReads && entry.kind == Kind.READ;
+            if (!entry.repeats(connection, accepted)) {
+                // After OR ROLLBACK, each further statement would be committed on its own.
+                if (!accepted || connection.getAutoCommit()) {
+                    throw SqlExceptions.conflict("the result of " + SqlExceptions.shown(entry.sql));
                 }
                 changed = true;
             }
@@ -126,6 +139,7 @@ final class StatementLog {
         private long hash = ValueHash.EMPTY;
         private long rowsRead;
         private int draws;
+        private @Nullable String now;
 
         /** Primary result code of SQLite if the statement has failed, else 0. */
         private int failure;
@@ -188,34 +202,51 @@ final class StatementLog {
             hash = ValueHash.EMPTY;
         }
 
-        /** Returns the next random value of the first run, or a new one. */
-        byte[] random(int length, IntFunction<byte[]> source) {
-            if (draws < drawn.size() && drawn.get(draws).length == length) {
-                return drawn.get(draws++);
+        /** Returns the time of the first run, as SQLite reads it. */
+        String now() {
+            if (now == null) {
+                now = Instant.ofEpochMilli(System.currentTimeMillis()).toString();
             }
-            byte[] bytes = source.apply(length);
-            if (isComplete()) {
-                drawn.add(draws++, bytes);
-                spend(HeapMeter.sizeOf(bytes));
-            }
-            return bytes;
+            return now;
         }
 
-        private boolean repeats(Connection connection) throws SQLException {
-            long seen = hash;
+        /** Returns the next random value of the first run, or a new one. */
+        byte[] random(int length, IntFunction<byte[]> source) {
+            if (draws == drawn.size()) {
+                byte[] bytes = source.apply(length);
+                drawn.add(bytes);
+                spend(HeapMeter.sizeOf(bytes));
+            }
+            byte[] first = drawn.get(draws++);
+            return first.length == length ? first : source.apply(length);
+        }
+
+        /** Runs the statement again. Another result replaces the logged one only if it is {@code accepted}. */
+        private boolean repeats(Connection connection, boolean accepted) throws SQLException {
+            long seenHash = hash;
+            long seenRows = rowsRead;
             int failed = 0;
             hash = ValueHash.EMPTY;
             draws = 0;
-            random.drawFor(this);
+            functions.serve(this);
             try {
-                rerun.run(connection, this);
-            } catch (SQLException e) {
-                failed = SqlErrors.code(e);
-                if (failed == 0 || (failed != failure && failed != SqlErrors.CONSTRAINT)) {
-                    throw e;
+                try {
+                    rerun.run(connection, this);
+                } catch (SQLException e) {
+                    failed = SqlErrors.code(e);
+                    if (failed == 0 || (failed != failure && failed != SqlErrors.CONSTRAINT)) {
+                        throw e;
+                    }
+                }
+                return hash == seenHash && failed == failure;
+            } finally {
+                if (accepted) {
+                    failure = failed;
+                } else {
+                    hash = seenHash;
+                    rowsRead = seenRows;
                 }
             }
-            return hash == seen && failed == failure;
         }
     }
 }

@@ -1,62 +1,57 @@
 package dev.corrosion.jdbc;
 
-import dev.corrosion.store.WaitingWrite;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
-import java.util.function.Predicate;
 
 /**
  * Decides when an idle transaction is suspended for the writes of other threads.
  *
- * <p>A method may be waiting for one of those writes, and would then wait for ever. Java does not tell what a thread waits
- * for, so the rule is a deadlock timeout. Suspending a method that is merely slow fails it if the other write conflicts
- * with it. Therefore the timeout depends on two signs of a deadlock: the thread is blocked on another thread, and the
- * method uses the template, whose calls change threads as a matter of course. Without either sign there is no timeout.
+ * <p>A method may be waiting for one of those writes, and would then wait for ever. A write that does the transaction no
+ * harm therefore passes it as soon as its thread is blocked. Any other work would fail a method that is merely slow, and
+ * Java does not tell what a thread waits for. So that work passes only after a deadlock timeout, which depends on two signs
+ * of a deadlock: the thread is blocked on another thread, and the method uses the template, whose calls change threads as
+ * a matter of course. Without either sign there is no timeout.
  */
 final class SuspensionRule {
 
     static final Duration CHECK_INTERVAL = Duration.ofMillis(10);
 
     /** 1 s. Unlike time, checks do not add up while the whole process is paused. */
-    private static final int CHECKS_IF_BLOCKED = 100;
+    private static final int CHECKS_WITH_BOTH_SIGNS = 100;
 
-    /** 5 s, for a method that polls or calls its own application through a socket. */
-    private static final int CHECKS_WITH_TEMPLATE = 500;
+    private static final int CHECKS_WITH_ONE_SIGN = 300;
 
     enum Action {
         KEEP_WRITER,
 
-        /** Lets single writes pass, and takes the writer back. Other transactions keep waiting. */
-        LET_WRITES_PASS,
+        /** Lets one write pass if its {@link PassingTrial} succeeds, and takes the writer back. */
+        TRY_WRITE,
 
         /** Gives up the writer until the next call of the transaction. */
         RELEASE_WRITER
     }
 
+    /**
+     * What waits for the writer.
+     *
+     * @param untried a local write that can have a trial
+     * @param local any local write or transaction
+     * @param received changes of other nodes
+     */
+    record Waiting(boolean untried, boolean local, boolean received) {}
+
     private SuspensionRule() {}
 
-    /**
-     * @param idleChecks checks since the last call of the transaction
-     * @param rested whether the transaction has been idle for as long as its last replay took, which limits the share of replays
-     */
-    static Action decide(
-            long idleChecks,
-            boolean rested,
-            boolean usesTemplate,
-            BooleanSupplier blocked,
-            Predicate<WaitingWrite> waiting) {
-        boolean single = waiting.test(WaitingWrite.SINGLE);
-        boolean local = single || waiting.test(WaitingWrite.TRANSACTION);
-        if (idleChecks >= CHECKS_WITH_TEMPLATE && usesTemplate && local) {
+    /** @param idleChecks checks since the last call of the transaction */
+    static Action decide(long idleChecks, boolean usesTemplate, BooleanSupplier blocked, Waiting waiting) {
+        if (idleChecks >= CHECKS_WITH_ONE_SIGN && waiting.local() && (usesTemplate || blocked.getAsBoolean())) {
             return Action.RELEASE_WRITER;
         }
-        if (idleChecks >= CHECKS_IF_BLOCKED) {
-            boolean awaited = local || (usesTemplate && waiting.test(WaitingWrite.RECEIVED));
-            return awaited && blocked.getAsBoolean() ? Action.RELEASE_WRITER : Action.KEEP_WRITER;
+        boolean any = waiting.local() || waiting.received();
+        if (idleChecks >= CHECKS_WITH_BOTH_SIGNS && any && usesTemplate && blocked.getAsBoolean()) {
+            return Action.RELEASE_WRITER;
         }
-        return idleChecks > 0 && rested && usesTemplate && single && blocked.getAsBoolean()
-                ? Action.LET_WRITES_PASS
-                : Action.KEEP_WRITER;
+        return idleChecks > 0 && waiting.untried() && blocked.getAsBoolean() ? Action.TRY_WRITE : Action.KEEP_WRITER;
     }
 
     /** Returns whether a thread waits for another one, as opposed to running, reading from a socket or sleeping. */

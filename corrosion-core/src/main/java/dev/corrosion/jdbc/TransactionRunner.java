@@ -1,10 +1,13 @@
 package dev.corrosion.jdbc;
 
+import dev.corrosion.Statement;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /** Runs transactions of the node, which are recorded, committed as one version and sent to peers. */
 @FunctionalInterface
@@ -24,9 +27,9 @@ public interface TransactionRunner {
             return false;
         }
 
-        /** See {@link dev.corrosion.store.WriteTask#isInteractive}. */
-        default boolean isInteractive() {
-            return false;
+        /** See {@link dev.corrosion.store.WriteTask#statements}. */
+        default @Nullable List<Statement> statements() {
+            return null;
         }
     }
 

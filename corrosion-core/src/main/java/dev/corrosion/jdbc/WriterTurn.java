@@ -1,8 +1,10 @@
 package dev.corrosion.jdbc;
 
+import dev.corrosion.Statement;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -22,7 +24,7 @@ final class WriterTurn implements TransactionRunner.Body {
 
     private final BiConsumer<WriterTurn, Connection> borrower;
     private final boolean next;
-    private final boolean interactive;
+    private final @Nullable List<Statement> statements;
     private final CompletableFuture<Boolean> granted = new CompletableFuture<>();
     private final CountDownLatch over = new CountDownLatch(1);
     private volatile boolean committing;
@@ -30,10 +32,10 @@ final class WriterTurn implements TransactionRunner.Body {
     private volatile @Nullable CompletableFuture<?> outcome;
 
     /** @param borrower runs on the writer thread, and returns when the turn is over */
-    WriterTurn(BiConsumer<WriterTurn, Connection> borrower, boolean next, boolean interactive) {
+    WriterTurn(BiConsumer<WriterTurn, Connection> borrower, boolean next, @Nullable List<Statement> statements) {
         this.borrower = borrower;
         this.next = next;
-        this.interactive = interactive;
+        this.statements = statements;
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // granted receives the failure
@@ -56,8 +58,8 @@ final class WriterTurn implements TransactionRunner.Body {
     }
 
     @Override
-    public boolean isInteractive() {
-        return interactive;
+    public @Nullable List<Statement> statements() {
+        return statements;
     }
 
     @Override
@@ -85,13 +87,28 @@ final class WriterTurn implements TransactionRunner.Body {
      *
      * @return the reason why the turn will not come, or null
      */
-    @Nullable Throwable awaitGrant(Duration timeout, CompletableFuture<?> cancelled)
-            throws InterruptedException, TimeoutException {
+    @Nullable Throwable awaitGrant(Wait wait, boolean interruptible) throws InterruptedException, TimeoutException {
+        CompletableFuture<?> either = CompletableFuture.anyOf(granted, wait.cancelled());
+        long deadline = System.nanoTime() + wait.timeout().toNanos();
+        boolean interrupted = false;
         try {
-            CompletableFuture.anyOf(granted, cancelled).get(timeout.toNanos(), TimeUnit.NANOSECONDS);
-            return null;
+            while (true) {
+                try {
+                    either.get(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
+                    return null;
+                } catch (InterruptedException e) {
+                    if (interruptible) {
+                        throw e;
+                    }
+                    interrupted = true;
+                }
+            }
         } catch (ExecutionException e) {
             return cause(e);
+        } finally {
+            if (interrupted) {
+                Thread.currentThread().interrupt();
+            }
         }
     }
 

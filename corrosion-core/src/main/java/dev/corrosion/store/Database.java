@@ -16,7 +16,9 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /** SQLite database with one writer and any number of readers. Thread-safe, unless stated otherwise. */
 public interface Database extends AutoCloseable {
@@ -74,11 +76,14 @@ public interface Database extends AutoCloseable {
      */
     <T> CompletableFuture<T> maintain(WriteTask<T> task);
 
-    /** Returns whether such work waits for the writer. */
-    boolean isWaiting(WaitingWrite kind);
+    /** Returns whether a task of {@link #write} waits for the writer. */
+    boolean isLocalWriteWaiting();
 
-    /** Lets the first {@link WaitingWrite#SINGLE} write, if one waits, run before all other tasks. */
-    void advanceSingleWrite();
+    /** Returns whether a task of {@link #writeInternal} waits for the writer. */
+    boolean isInternalWriteWaiting();
+
+    /** Returns the first waiting write with {@link WriteTask#statements} that is not among these, or null. */
+    @Nullable QueuedWrite firstQueuedWrite(Set<QueuedWrite> except);
 
     /** Reads with the timeout of the options; see {@link #read(ReadTask, Duration)}. */
     <T> T read(ReadTask<T> task);

@@ -2,10 +2,12 @@ package dev.corrosion.store;
 
 import dev.corrosion.CorrosionException;
 import dev.corrosion.OverloadedException;
+import dev.corrosion.Statement;
 import dev.corrosion.store.sqlite.DatabaseClosedException;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -15,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * again when the transaction that it shares is rolled back, and gets exactly one result. Completing its future earlier
  * cancels it.
  */
-final class PendingWrite<T> implements Watchdog.Watched {
+final class PendingWrite<T> implements Watchdog.Watched, QueuedWrite {
 
     private enum State {
         WAITING,
@@ -77,8 +79,19 @@ final class PendingWrite<T> implements Watchdog.Watched {
         return task.runsNext();
     }
 
-    boolean isInteractive() {
-        return task.isInteractive();
+    boolean hasStatements() {
+        return task.statements() != null;
+    }
+
+    @Override
+    public List<Statement> statements() {
+        return Objects.requireNonNull(task.statements());
+    }
+
+    @Override
+    public void advance() {
+        alone = true;
+        queue.advance(this);
     }
 
     WriteLane lane() {

@@ -21,6 +21,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
@@ -182,13 +183,18 @@ final class SqliteDatabase implements Database {
     }
 
     @Override
-    public boolean isWaiting(WaitingWrite kind) {
-        return writer.queue().has(kind);
+    public boolean isLocalWriteWaiting() {
+        return writer.queue().waiting(WriteLane.LOCAL) + writer.queue().waiting(WriteLane.URGENT) > 0;
     }
 
     @Override
-    public void advanceSingleWrite() {
-        writer.queue().advanceSingleWrite();
+    public boolean isInternalWriteWaiting() {
+        return writer.queue().waiting(WriteLane.APPLY) > 0;
+    }
+
+    @Override
+    public @Nullable QueuedWrite firstQueuedWrite(Set<QueuedWrite> except) {
+        return writer.queue().firstQueued(except);
     }
 
     @Override

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -105,23 +106,15 @@ final class WriteQueue {
         }
     }
 
-    synchronized boolean has(WaitingWrite kind) {
-        return kind == WaitingWrite.RECEIVED
-                ? waiting(WriteLane.APPLY) > 0
-                : firstLocal(kind == WaitingWrite.TRANSACTION) != null;
-    }
-
-    synchronized void advanceSingleWrite() {
-        PendingWrite<?> first = firstLocal(false);
-        if (first != null) {
-            remove(first);
-            ahead.addFirst(first);
+    synchronized void advance(PendingWrite<?> write) {
+        if (of(write.lane()).writes.remove(write)) {
+            ahead.addFirst(write);
         }
     }
 
-    private @Nullable PendingWrite<?> firstLocal(boolean interactive) {
+    synchronized @Nullable QueuedWrite firstQueued(Set<QueuedWrite> except) {
         return Stream.concat(of(WriteLane.URGENT).writes.stream(), of(WriteLane.LOCAL).writes.stream())
-                .filter(write -> write.isInteractive() == interactive)
+                .filter(write -> write.hasStatements() && !except.contains(write))
                 .findFirst()
                 .orElse(null);
     }

@@ -1,8 +1,11 @@
 package dev.corrosion.store;
 
+import dev.corrosion.Statement;
 import dev.corrosion.store.sqlite.DatabaseBackup;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Transaction: everything that it writes is committed, or nothing; see {@link Database#write}. */
 @FunctionalInterface
@@ -48,8 +51,8 @@ public interface WriteTask<T> {
         return false;
     }
 
-    /** Returns whether the task keeps the writer between statements, until its application ends it. */
-    default boolean isInteractive() {
-        return false;
+    /** Returns all that the task does; null if that is not known before it runs. */
+    default @Nullable List<Statement> statements() {
+        return null;
     }
 }

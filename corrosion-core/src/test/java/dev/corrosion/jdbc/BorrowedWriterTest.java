@@ -18,6 +18,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.ReentrantLock;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import reactor.core.scheduler.Schedulers;
 
 class BorrowedWriterTest {
 
@@ -34,7 +35,7 @@ class BorrowedWriterTest {
                 return outcome;
             };
             BorrowedWriter borrowed = new BorrowedWriter(
-                    new SharedWriter(database, TestNode.NEVER_RUNNING, () -> false),
+                    new SharedWriter(database, TestNode.NEVER_RUNNING, () -> false, Schedulers.immediate()),
                     runner,
                     hasty,
                     BorrowedWriter.Mode.REMOTE,

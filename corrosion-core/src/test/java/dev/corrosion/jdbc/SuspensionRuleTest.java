@@ -3,7 +3,6 @@ package dev.corrosion.jdbc;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.corrosion.store.WaitingWrite;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
@@ -16,32 +15,30 @@ class SuspensionRuleTest {
 
     @ParameterizedTest
     @CsvSource(textBlock = """
-            # checks, rested, template, blocked, waiting, action
-            0,   true,  true,  true,  SINGLE,      KEEP_WRITER
-            1,   true,  true,  true,  SINGLE,      LET_WRITES_PASS
-            1,   false, true,  true,  SINGLE,      KEEP_WRITER
-            99,  true,  false, true,  SINGLE,      KEEP_WRITER
-            99,  true,  true,  false, SINGLE,      KEEP_WRITER
-            99,  true,  true,  true,  TRANSACTION, KEEP_WRITER
-            99,  true,  true,  true,  RECEIVED,    KEEP_WRITER
-            499, true,  true,  false, SINGLE,      KEEP_WRITER
-            500, false, true,  false, TRANSACTION, RELEASE_WRITER
-            100, false, true,  true,  SINGLE,      RELEASE_WRITER
-            100, true,  false, true,  TRANSACTION, RELEASE_WRITER
-            100, true,  true,  true,  RECEIVED,    RELEASE_WRITER
-            999, true,  false, false, SINGLE,      KEEP_WRITER
-            999, true,  false, true,  RECEIVED,    KEEP_WRITER
-            999, true,  true,  false, RECEIVED,    KEEP_WRITER
-            999, true,  true,  true,  ,            KEEP_WRITER
+            # checks, template, blocked, waiting, action
+            0,   true,  true,  untried,     KEEP_WRITER
+            1,   true,  true,  untried,     TRY_WRITE
+            299, false, true,  untried,     TRY_WRITE
+            299, true,  false, untried,     KEEP_WRITER
+            99,  true,  true,  transaction, KEEP_WRITER
+            99,  true,  true,  received,    KEEP_WRITER
+            100, true,  true,  untried,     RELEASE_WRITER
+            100, true,  true,  transaction, RELEASE_WRITER
+            100, true,  true,  received,    RELEASE_WRITER
+            299, false, true,  transaction, KEEP_WRITER
+            300, false, true,  transaction, RELEASE_WRITER
+            300, true,  false, transaction, RELEASE_WRITER
+            999, false, false, untried,     KEEP_WRITER
+            999, false, true,  received,    KEEP_WRITER
+            999, true,  false, received,    KEEP_WRITER
+            999, true,  true,  nothing,     KEEP_WRITER
             """)
-    void decides(
-            long checks,
-            boolean rested,
-            boolean template,
-            boolean blocked,
-            WaitingWrite waiting,
-            SuspensionRule.Action action) {
-        assertThat(SuspensionRule.decide(checks, rested, template, () -> blocked, kind -> kind == waiting))
+    void decides(long checks, boolean template, boolean blocked, String work, SuspensionRule.Action action) {
+        boolean untried = work.equals("untried");
+        SuspensionRule.Waiting waiting =
+                new SuspensionRule.Waiting(untried, untried || work.equals("transaction"), work.equals("received"));
+
+        assertThat(SuspensionRule.decide(checks, template, () -> blocked, waiting))
                 .isEqualTo(action);
     }
 

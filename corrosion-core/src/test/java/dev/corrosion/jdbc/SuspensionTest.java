@@ -18,6 +18,7 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.SQLTransactionRollbackException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
@@ -151,6 +152,61 @@ class SuspensionTest {
                     .containsExactly("3", "1", "1", "1");
             assertThatThrownBy(() -> query(connection, "SELECT length(randomblob(1e12))"))
                     .hasMessageContaining("too big");
+        }
+    }
+
+    /** A reader has SQLite's own functions. */
+    @Test
+    void timeFunctionsBehaveLikeThoseOfSqlite() throws SQLException {
+        List<String> calls = List.of(
+                "date('2026-03-14', '+1 month', 'start of month')",
+                "time('12:30:45.678', 'subsec')",
+                "datetime(1700000000, 'unixepoch')",
+                "datetime(2460000.25)",
+                "datetime(CAST('2026-03-14' AS BLOB))",
+                "datetime('nonsense')",
+                "datetime(NULL)",
+                "datetime('')",
+                "julianday('2026-03-14T12:00:00Z')",
+                "unixepoch('2026-03-14T12:00:00.5Z', 'subsec')",
+                "unixepoch('2026-03-14')",
+                "strftime('%Y ü %j', '2026-03-14')",
+                "strftime('', 0)",
+                "strftime()",
+                "timediff('2026-03-14', '2025-01-01')",
+                "timediff('now', 'NOW')",
+                "typeof(unixepoch('subsec')) || typeof(unixepoch())",
+                "current_timestamp = datetime('now') AND current_date = date() AND current_time = time()",
+                "datetime('now', 'utc') = datetime('now')",
+                "abs(unixepoch() - " + Instant.now().getEpochSecond() + ") < 3600");
+        try (Connection writing = node.begin();
+                Connection reading = node.connect()) {
+            for (String call : calls) {
+                String sql = "SELECT quote(" + call + ")";
+                assertThat(query(writing, sql)).as(call).isEqualTo(query(reading, sql));
+            }
+        }
+    }
+
+    @Test
+    void timeFunctionsServeTheSchema(@TempDir Path directory) throws SQLException {
+        String schema = """
+                CREATE TABLE event (
+                    id TEXT PRIMARY KEY, at TEXT DEFAULT CURRENT_TIMESTAMP CHECK (date(at) IS NOT NULL));
+                CREATE INDEX event_day ON event (date(at));""";
+        try (TestNode timed = TestNode.withSchema(directory, schema);
+                Connection connection = timed.begin()) {
+            execute(connection, "INSERT INTO event (id) VALUES ('a')");
+            timed.corrosion.write(Statement.of("INSERT INTO event VALUES ('b', '2020-02-02 10:00')"));
+            connection.commit();
+            timed.corrosion.write(Statement.of("INSERT INTO event (id) VALUES ('c')"));
+
+            connection.setAutoCommit(true);
+            assertThat(query(
+                            connection,
+                            "SELECT id FROM event INDEXED BY event_day WHERE date(at) > '2021' ORDER BY id"))
+                    .containsExactly("a", "c");
+            assertThat(query(connection, "PRAGMA integrity_check")).containsExactly("ok");
         }
     }
 

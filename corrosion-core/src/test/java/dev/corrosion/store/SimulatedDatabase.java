@@ -18,6 +18,7 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -223,13 +224,18 @@ public final class SimulatedDatabase implements Database {
     }
 
     @Override
-    public boolean isWaiting(WaitingWrite kind) {
-        throw new AssertionError("the simulation has no interactive transactions");
+    public boolean isLocalWriteWaiting() {
+        throw new AssertionError("the simulation has no JDBC transactions");
     }
 
     @Override
-    public void advanceSingleWrite() {
-        throw new AssertionError("the simulation has no interactive transactions");
+    public boolean isInternalWriteWaiting() {
+        throw new AssertionError("the simulation has no JDBC transactions");
+    }
+
+    @Override
+    public QueuedWrite firstQueuedWrite(Set<QueuedWrite> except) {
+        throw new AssertionError("the simulation has no JDBC transactions");
     }
 
     @Override

@@ -126,7 +126,11 @@ public final class LocalWriter implements RunningTransaction {
     }
 
     /** How a transaction is queued; see {@link WriteTask}. */
-    private record Queueing(boolean alone, boolean urgent, boolean next, boolean interactive) {}
+    private record Queueing(
+            boolean alone,
+            boolean urgent,
+            boolean next,
+            @Nullable List<Statement> statements) {}
 
     public CompletableFuture<WriteResult> write(List<Statement> statements) {
         return write(statements, false, null);
@@ -146,7 +150,7 @@ public final class LocalWriter implements RunningTransaction {
                 connection -> requireRows(rowsAffected, execute(connection, statements, "nothing was written")),
                 restriction == null ? tables -> {} : restriction::check,
                 () -> {},
-                new Queueing(next, urgent, next, false)));
+                new Queueing(next, urgent, next, statements)));
         if (urgent) {
             lastWithPriority = written;
         }
@@ -194,7 +198,7 @@ public final class LocalWriter implements RunningTransaction {
             body.run(connection);
             return List.of();
         };
-        Queueing queueing = new Queueing(true, false, body.runsNext(), body.isInteractive());
+        Queueing queueing = new Queueing(true, false, body.runsNext(), body.statements());
         return counted(
                 refusal == null
                         ? database.write(new Transaction(alone, body::check, committed, queueing), timeout)
@@ -310,8 +314,8 @@ public final class LocalWriter implements RunningTransaction {
         }
 
         @Override
-        public boolean isInteractive() {
-            return queueing.interactive();
+        public @Nullable List<Statement> statements() {
+            return queueing.statements();
         }
 
         @Override

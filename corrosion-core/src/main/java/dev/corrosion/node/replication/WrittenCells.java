@@ -24,7 +24,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The replay stores the transaction after the writes that have passed it, although its statements ran first. That is
  * harmless if a statement builds on the stored value, as an increment does. But a statement that writes its first value
- * again would undo the later write, and its number of changed rows does not show that.
+ * again would undo the later write, and one that copies a changed value would store what the method has not seen. The
+ * number of changed rows shows neither.
  */
 final class WrittenCells implements RunningTransaction.Draft {
 
@@ -41,8 +42,8 @@ final class WrittenCells implements RunningTransaction.Draft {
     /** Sorted hashes of rows, cells and cells with their values. */
     private final long[] written;
 
-    /** Tells by its hash whether a passing write, in its trial run, has overwritten a value of the transaction. */
-    private LongPredicate overwritten = value -> false;
+    /** Tells by its hash whether a value differs from the one that the rehearsal of a passing write has left. */
+    private LongPredicate unexpected = value -> false;
 
     private WrittenCells(Replica replica, long version, long[] written) {
         this.replica = replica;
@@ -59,17 +60,20 @@ final class WrittenCells implements RunningTransaction.Draft {
 
     @Override
     public void noteRehearsal(Connection connection, BooleanSupplier succeeded) throws SQLException {
-        if (written.length > 0) {
-            LongStream.Builder kept = LongStream.builder();
-            forEach(replica, connection, version, version, change -> {
-                if (has(written, value(change))) {
-                    kept.add(value(change));
-                }
-                return true;
-            });
-            long[] left = kept.build().sorted().toArray();
-            overwritten = value -> succeeded.getAsBoolean() && !has(left, value);
-        }
+        LongStream.Builder values = LongStream.builder();
+        forEach(replica, connection, version, version, change -> {
+            if (has(written, cell(change))) {
+                values.add(value(change));
+            }
+            return true;
+        });
+        long[] expected = values.build().sorted().toArray();
+        unexpected = value -> succeeded.getAsBoolean() && !has(expected, value);
+    }
+
+    @Override
+    public boolean hasSameValues(RunningTransaction.@Nullable Draft other) {
+        return other instanceof WrittenCells cells && Arrays.equals(written, cells.written);
     }
 
     @Override
@@ -81,12 +85,11 @@ final class WrittenCells implements RunningTransaction.Draft {
             return true;
         });
         boolean readsChanged = replay.run();
-        Change lost = forEach(replica, connection, own, own, change -> !passing.isUndoneBy(change));
+        Change lost = forEach(replica, connection, own, own, change -> !passing.conflictsWith(change));
         if (lost != null) {
             return lost.table();
         }
-        // The method may have computed a shared cell from the outdated read, or read a counted key that has moved
-        // since.
+        // The method may have computed a shared cell from the outdated read, or read a key that has moved.
         return readsChanged ? passing.sharedCells.values().stream().findFirst().orElse(null) : null;
     }
 
@@ -102,10 +105,16 @@ final class WrittenCells implements RunningTransaction.Draft {
         /** Tables by the cells that the transaction had written too, except those on whose new value the replay builds. */
         private final Map<Long, String> sharedCells = new HashMap<>();
 
+        /** Tables in which a write has taken the key of a new row of the transaction, as when keys count from 1. */
+        private final Set<String> movedKeys = new HashSet<>();
+
         void add(Change change) {
             boolean shared = !change.isSentinel() && has(written, cell(change));
             if (shared) {
                 sharedCells.put(cell(change), change.table());
+                if (change.colVersion() == 1) {
+                    movedKeys.add(change.table());
+                }
             }
             if (has(written, row(change)) && !has(written, value(change))) {
                 (isDeletion(change) ? deletedRows : updatedRows).add(row(change));
@@ -115,17 +124,20 @@ final class WrittenCells implements RunningTransaction.Draft {
             }
         }
 
-        boolean isUndoneBy(Change replayed) {
+        boolean conflictsWith(Change replayed) {
+            if (!has(written, cell(replayed))) {
+                // The first run had set this cell to the value that it had, as an update of all columns does.
+                return !replayed.isSentinel() && replayed.colVersion() > 1;
+            }
             if (has(written, value(replayed))) {
-                return overwritten.test(value(replayed))
+                return unexpected.test(value(replayed))
                         || (isDeletion(replayed)
                                 ? updatedRows.contains(row(replayed))
                                 : differingCells.contains(cell(replayed)) || deletedRows.contains(row(replayed)));
             }
-            sharedCells.remove(cell(replayed));
-            // The first run had set this cell of an existing row to the value that it had, as an update of all columns
-            // does.
-            return !replayed.isSentinel() && replayed.colVersion() > 1 && !has(written, cell(replayed));
+            // Another value is right only if it builds on what a passing write has stored in the same cell.
+            return !movedKeys.contains(replayed.table())
+                    && (sharedCells.remove(cell(replayed)) == null || unexpected.test(value(replayed)));
         }
     }
 

@@ -12,8 +12,10 @@ import dev.corrosion.Corrosion;
 import dev.corrosion.Statement;
 import dev.corrosion.WriteException;
 import dev.corrosion.WriteResult;
+import dev.corrosion.internal.NodeInternals;
 import dev.corrosion.spring.ConstraintViolationException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -151,6 +153,7 @@ class SeparateWriteTests extends TransactionFixture {
         assertThat(n("a")).isEqualTo(11);
     }
 
+    @Tag("medium")
     @ParameterizedTest
     @EnumSource
     void theTransactionDoesNotOverwriteALaterWrite(Way way) {
@@ -196,6 +199,111 @@ class SeparateWriteTests extends TransactionFixture {
         assertThat(n("a")).isZero();
     }
 
+    @ParameterizedTest
+    @EnumSource
+    void theTransactionDoesNotCopyAValueThatWasWrittenLater(Way way) {
+        template.execute(row("a", 5)).block();
+
+        assertThatThrownBy(() -> committed(() -> {
+                    template.execute("INSERT INTO t SELECT 'copy', n FROM t WHERE id = 'a'")
+                            .block();
+                    write(way, set("a", 0));
+                }))
+                .isInstanceOf(ConcurrencyFailureException.class);
+
+        assertThat(ids()).isEqualTo("a");
+    }
+
+    @Test
+    void updatesWhoseOrderMattersAreNotSwapped() {
+        template.execute(row("a", 100)).block();
+
+        assertThatThrownBy(() -> committed(() -> {
+                    template.execute("UPDATE t SET n = n * 2").block();
+                    node.write(Statement.of("UPDATE t SET n = n + 10"));
+                }))
+                .isInstanceOf(ConcurrencyFailureException.class);
+
+        assertThat(n("a")).isEqualTo(110);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void theClockKeepsItsTimeInAReplay(Way way) {
+        String now = "strftime('%Y-%m-%dT%H:%M:%fZ')";
+        String seen = transaction.execute(status -> {
+            String stored = template.returning(
+                            String.class, Statement.of("INSERT INTO numbered VALUES (1, " + now + ") RETURNING text"))
+                    .blockLast();
+            await().until(() -> Instant.now().isAfter(Instant.parse(stored).plusMillis(2)));
+            write(way, row("a", 0));
+            return stored;
+        });
+
+        assertThat(template.queryOne(String.class, "SELECT text FROM numbered").block())
+                .isEqualTo(seen);
+    }
+
+    /** The first write waits ahead of the second, for which the method waits. */
+    @Test
+    void aConflictingWriteOfAnotherThreadWaitsWhileAHarmlessOnePasses() {
+        insert("a").block();
+        CompletableFuture<?> conflicting = transaction.execute(status -> {
+            long read =
+                    jdbc.sql("SELECT n FROM t WHERE id = 'a'").query(Long.class).single();
+            CompletableFuture<?> queued = CompletableFuture.supplyAsync(
+                            () -> NodeInternals.of(node)
+                                    .submit(List.of(Statement.of("UPDATE t SET n = n + 10 WHERE id = 'a'"))),
+                            task -> new Thread(task).start())
+                    .join();
+            onOtherThread(jdbc.sql("INSERT INTO t VALUES (?, 0)").param("b")::update);
+            jdbc.sql("UPDATE t SET n = ? WHERE id = 'a'").param(read + 1).update();
+            return queued;
+        });
+        conflicting.join();
+
+        assertThat(n("a")).isEqualTo(11);
+    }
+
+    @Test
+    void aFailingWriteOfAnotherThreadDoesNotHarmTheTransaction() {
+        committed(() -> {
+            insert("a").block();
+            assertThatThrownBy(
+                            () -> write(Way.OTHER_THREAD, Statement.of("INSERT OR ROLLBACK INTO t VALUES ('b', -1)")))
+                    .hasCauseInstanceOf(ConstraintViolationException.class);
+        });
+
+        assertThat(ids()).isEqualTo("a");
+    }
+
+    @Test
+    void anInterruptDoesNotLoseTheCommit() {
+        committed(() -> {
+            insert("a").block();
+            write(Way.ACKNOWLEDGED, row("b", 0));
+            Thread.currentThread().interrupt();
+        });
+
+        assertThat(Thread.interrupted()).isTrue();
+        assertThat(ids()).isEqualTo("ab");
+    }
+
+    @Test
+    void whatASavepointHasUndoneCausesNoConflict() {
+        committed(() -> {
+            insert("a").block();
+            assertThatThrownBy(() -> within(PROPAGATION_NESTED, () -> {
+                        insert("b").block();
+                        throw new IllegalStateException();
+                    }))
+                    .isInstanceOf(IllegalStateException.class);
+            write(Way.REQUIRES_NEW, row("b", 1));
+        });
+
+        assertThat(ids()).isEqualTo("ab");
+    }
+
     @Test
     void aMethodSeesItsOwnSeparateWrites() {
         committed(() -> {
@@ -215,6 +323,7 @@ class SeparateWriteTests extends TransactionFixture {
     }
 
     @Test
+    @Tag("long")
     void whatDependsOnAnOutdatedReadIsNotStored() {
         insert("a").block();
         List<Consumer<Statement>> writes = List.of(
@@ -406,7 +515,7 @@ class SeparateWriteTests extends TransactionFixture {
     }
 
     @Test
-    @Tag("medium")
+    @Tag("long")
     void aTransactionOfAnotherThreadDoesNotWaitForTheMethod() {
         committed(() -> {
             jdbc.sql("INSERT INTO t VALUES ('a', 0)").update();

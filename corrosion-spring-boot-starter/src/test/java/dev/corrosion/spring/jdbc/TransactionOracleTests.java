@@ -17,6 +17,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.NullUnmarked;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -50,10 +51,9 @@ class TransactionOracleTests {
     private final AtomicInteger conflicts = new AtomicInteger();
 
     @Tag("medium")
-    @ParameterizedTest
-    @EnumSource
-    void keepsTheRules(Manager manager) {
-        check(manager, Seeds.range("transactions", 1, 8), 1);
+    @Test
+    void keepsTheRules() {
+        check(Manager.JDBC, Seeds.range("transactions", 1, 6), 1);
     }
 
     /** Methods spend most of their time in deadlock timeouts, so several nodes share the seeds. */
@@ -62,7 +62,7 @@ class TransactionOracleTests {
     @ParameterizedTest
     @EnumSource
     void keepsTheRulesWithManySeeds(Manager manager) {
-        int seeds = check(manager, Seeds.upTo("transactions", 200, 2000), 6);
+        int seeds = check(manager, Seeds.upTo("transactions", 200, 2000), 12);
 
         System.out.println(manager + ": " + conflicts + " of " + seeds + " methods had a conflict");
         if (Seeds.areFixed("transactions")) {

@@ -1,0 +1,13 @@
+package dev.corrosion.store;
+
+import dev.corrosion.Statement;
+import java.util.List;
+
+/** A local write that waits for the writer, and whose statements are known. Equal to itself only. */
+public interface QueuedWrite {
+
+    List<Statement> statements();
+
+    /** Lets the write run next and alone, unless it has left the queue. */
+    void advance();
+}
