@@ -72,6 +72,7 @@ final class TransactionParticipation {
             }
         }
 
+        @SuppressWarnings("ReturnValueIgnored") // Spring throws after the deadline
         void requireTime() {
             if (millisLeft != null) {
                 millisLeft.getAsLong();
