@@ -251,14 +251,15 @@ class SeparateWriteTests extends TransactionFixture {
         CompletableFuture<?> conflicting = transaction.execute(status -> {
             long read =
                     jdbc.sql("SELECT n FROM t WHERE id = 'a'").query(Long.class).single();
-            CompletableFuture<?> queued = CompletableFuture.supplyAsync(
-                            () -> NodeInternals.of(node)
-                                    .submit(List.of(Statement.of("UPDATE t SET n = n + 10 WHERE id = 'a'"))),
+            Statement increment = Statement.of("UPDATE t SET n = n + 10 WHERE id = 'a'");
+            CompletableFuture<?>[] queued = new CompletableFuture<?>[1];
+            CompletableFuture.runAsync(
+                            () -> queued[0] = NodeInternals.of(node).submit(List.of(increment)),
                             task -> new Thread(task).start())
                     .join();
             onOtherThread(jdbc.sql("INSERT INTO t VALUES (?, 0)").param("b")::update);
             jdbc.sql("UPDATE t SET n = ? WHERE id = 'a'").param(read + 1).update();
-            return queued;
+            return queued[0];
         });
         conflicting.join();
 
