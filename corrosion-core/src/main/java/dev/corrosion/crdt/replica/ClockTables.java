@@ -53,8 +53,8 @@ public final class ClockTables {
     /** Selects all records of one row; the columns of cells are null if it has no cell records. */
     final String selectRow;
 
-    /** Selects one row if there are records of this row. */
-    final String selectKnown;
+    /** Selects the causal length of one row, if the row has records. */
+    final String selectLife;
 
     final String insertRow;
     final String updateRow;
@@ -72,7 +72,7 @@ public final class ClockTables {
         this.selectRow = "SELECT r.cl, r.n, r.cv, r.actor, r.version, r.seq, r.ts, c.col, c.cv, c.actor, c.version,"
                 + " c.seq, c.ts FROM " + rows() + " r LEFT JOIN " + cells() + " c ON " + sameKeys("c.", "r.")
                 + " WHERE " + isKey("r.");
-        this.selectKnown = "SELECT 1 FROM " + rows() + " WHERE " + isKey("");
+        this.selectLife = "SELECT cl FROM " + rows() + " WHERE " + isKey("");
         this.insertRow = "INSERT INTO " + rows() + " (" + ROW_COLUMNS + ", " + keys + ") VALUES ("
                 + Sql.placeholders(7 + parts) + ")";
         this.updateRow = "UPDATE " + rows() + " SET cl = ?, n = ?, cv = ?, actor = ?, version = ?, seq = ?, ts = ?"

@@ -193,24 +193,31 @@ public final class IncompleteRows {
     /** Returns whether the changes begin a life of their row here. A key that does not fit is left to the merge. */
     private boolean creates(UserTable table, List<Change> row) throws SQLException {
         long life = life(row);
-        RowClock here = life % 2 == 0 || table.changes().hasOtherKey(row.get(0).pk())
-                ? null
-                : clock(statements, table.clock(), row.get(0).pk());
-        return here != null && here.life() < life;
+        byte[] packed = row.get(0).pk();
+        List<@Nullable Object> key =
+                life % 2 == 0 || table.changes().hasOtherKey(packed) ? null : key(table.clock(), packed);
+        if (key == null) {
+            return false;
+        }
+        Long here = statements.number(table.clock().selectLife, key.toArray());
+        return here == null || here < life;
     }
 
     /** Returns the records of a row; null if the key does not fit the table. */
     static @Nullable RowClock clock(PreparedStatements statements, ClockTables clock, byte[] packed)
             throws SQLException {
+        List<@Nullable Object> key = key(clock, packed);
+        return key == null ? null : new RowClock(statements, clock, key, true);
+    }
+
+    private static @Nullable List<@Nullable Object> key(ClockTables clock, byte[] packed) {
         List<@Nullable Object> key;
         try {
             key = PackedKey.unpack(packed);
         } catch (IllegalArgumentException e) {
             return null;
         }
-        return key.size() == clock.table().key().size() && !key.contains(null)
-                ? new RowClock(statements, clock, key, true)
-                : null;
+        return key.size() == clock.table().key().size() && !key.contains(null) ? key : null;
     }
 
     private static long life(List<Change> row) {

@@ -63,7 +63,7 @@ final class RowClock {
     }
 
     private boolean hasRecords() throws SQLException {
-        try (ResultSet rows = statements.bound(clock.selectKnown, key).executeQuery()) {
+        try (ResultSet rows = statements.bound(clock.selectLife, key).executeQuery()) {
             return rows.next();
         }
     }
