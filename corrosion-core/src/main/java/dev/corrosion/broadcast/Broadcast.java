@@ -152,7 +152,7 @@ public final class Broadcast {
 
     private void committed(OutgoingVersion item, long now) {
         recent.add(item, now);
-        List<BroadcastPeer> targets = routes.targets(self, item.bytes());
+        List<BroadcastPeer> targets = routes.targets(self, item.isLarge());
         targets.forEach(place -> outbox.own(place.address(), item));
         tell(item.id(), targets, now);
     }
@@ -206,16 +206,22 @@ public final class Broadcast {
         VersionId id = new VersionId(head.actor(), head.version());
         if (head.actor().equals(self)) {
             refused++;
-        } else if (isKnown(id)) {
+            return;
+        }
+        boolean requested = missing.arrived(id, address);
+        if (!holdings.holds(id.actor(), id.version())) {
+            // A repeated head counts too, since its sender may be nearer. Off the tree, a member of this region
+            // is probably fetching the version already, which a comparison takes into account.
+            effects.add(requested && routes.isFar(from) ? new BroadcastEffect.Compare(from) : new Deliver(from, head));
+        }
+        // The rest of the tree needs the head, even if the version has come with the fetch of an earlier one.
+        if (!recent.add(new OutgoingVersion(id), now)) {
             duplicates++;
-        } else {
-            recent.add(new OutgoingVersion(id), now);
-            missing.arrived(id, address);
-            effects.add(new Deliver(from, head));
-            if (heads.size() < MAX_HEADS) {
-                heads.put(id, now + HEAD_LIFE_NANOS);
-                headsAt = Math.min(headsAt, now + HEAD_CHECK_NANOS);
-            }
+            return;
+        }
+        if (heads.size() < MAX_HEADS) {
+            heads.put(id, now + HEAD_LIFE_NANOS);
+            headsAt = Math.min(headsAt, now + HEAD_CHECK_NANOS);
         }
     }
 
@@ -234,7 +240,7 @@ public final class Broadcast {
     /** Forwards a version and announces it. */
     private void spread(OutgoingVersion item, ActorId from, long now) {
         ActorId origin = item.id().actor();
-        List<BroadcastPeer> targets = routes.targets(origin, item.bytes());
+        List<BroadcastPeer> targets = routes.targets(origin, item.isLarge());
         for (BroadcastPeer peer : targets) {
             if (!peer.id().equals(origin) && !peer.id().equals(from)) {
                 outbox.relay(peer.address(), item);

@@ -15,6 +15,9 @@ public sealed interface BroadcastEffect {
     /** Apply changes or a head that are new here. */
     record Deliver(ActorId from, Message message) implements BroadcastEffect {}
 
+    /** Compare ledgers with a peer that has a missing version. */
+    record Compare(ActorId peer) implements BroadcastEffect {}
+
     /** Return with a {@link BroadcastEvent.Flush} as soon as the events already queued have been handled. */
     record FlushSoon() implements BroadcastEffect {}
 

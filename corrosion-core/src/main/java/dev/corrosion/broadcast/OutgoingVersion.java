@@ -40,6 +40,11 @@ final class OutgoingVersion {
         return part;
     }
 
+    /** Returns whether the version is worth a second hop in a small cluster, to cross to each region only once. */
+    boolean isLarge() {
+        return part == null || bytes >= Routes.LARGE_BYTES;
+    }
+
     int bytes() {
         return bytes;
     }

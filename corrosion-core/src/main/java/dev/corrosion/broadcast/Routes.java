@@ -148,9 +148,9 @@ public final class Routes {
         return !direct && region.contains(member);
     }
 
-    /** Returns the peers that get a version of this size from this member. */
-    List<BroadcastPeer> targets(ActorId origin, int bytes) {
-        Region home = direct && bytes >= LARGE_BYTES
+    /** Returns the peers that get a version from this member. */
+    List<BroadcastPeer> targets(ActorId origin, boolean large) {
+        Region home = direct && large
                 ? regions.stream()
                         .filter(one -> one.contains(origin))
                         .findFirst()

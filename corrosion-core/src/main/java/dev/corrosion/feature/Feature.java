@@ -78,6 +78,9 @@ public record Feature(int number) {
     /** Adds the notice by which the members of a region fetch large versions from another region only once. */
     public static final Feature FETCH_NOTICES = new Feature(11);
 
+    /** Adds the sender's ledger to the answer to a fetch, as it was when the versions were read. */
+    public static final Feature FETCH_LEDGER = new Feature(12);
+
     /** Features that this version supports. */
     public static final Set<Feature> SUPPORTED = Set.of(
             MEMBER_SOFTWARE,
@@ -90,7 +93,8 @@ public record Feature(int number) {
             NEIGHBOURS,
             HAND_OVER,
             COMPRESSION,
-            FETCH_NOTICES);
+            FETCH_NOTICES,
+            FETCH_LEDGER);
 
     /** Highest feature number. */
     public static final int MAX_NUMBER = 0xFFFF;

@@ -83,6 +83,10 @@ final class SyncCodec {
                 Wire.writeRanges(out, wanted.versions().ranges());
             });
             writeFingerprint(out, fetch.horizon());
+            SyncBuckets buckets = fetch.buckets();
+            if (buckets != null) {
+                out.field(Feature.FETCH_LEDGER, field -> field.list(buckets.sums(), field::fixed64));
+            }
         } else if (message instanceof VerifyMessage verify) {
             VerifyCodec.write(out, verify);
         } else {
@@ -121,7 +125,7 @@ final class SyncCodec {
             case SYNC_HOLDS ->
                 new SyncHolds(
                         readHolds(in), in.number(), readEpoch(in), readConsistent(in), readPhase(in), readQuorum(in));
-            case SYNC_FETCH -> new SyncFetch(readWanted(in), readFingerprint(in));
+            case SYNC_FETCH -> readFetch(in);
             case SNAPSHOT_REQUEST -> new SnapshotRequest(in.text(), in.number());
             case SNAPSHOT_PENDING -> new SnapshotPending();
             case SNAPSHOT_HEADER -> new SnapshotHeader(in.text(), in.number(), in.number());
@@ -210,8 +214,13 @@ final class SyncCodec {
                 bits, buckets, in.fixed64(), readHolds(in), readFingerprint(in), in.bool() ? readHorizon(in) : null);
     }
 
-    private static List<SyncFetch.Wanted> readWanted(ByteReader in) {
-        return in.list(ActorId.BYTES + 1, () -> new SyncFetch.Wanted(in.actor(), RangeSet.of(Wire.readRanges(in))));
+    private static SyncFetch readFetch(ByteReader in) {
+        List<SyncFetch.Wanted> wanted =
+                in.list(ActorId.BYTES + 1, () -> new SyncFetch.Wanted(in.actor(), RangeSet.of(Wire.readRanges(in))));
+        Fingerprint horizon = readFingerprint(in);
+        ByteReader sums = in.field(Feature.FETCH_LEDGER);
+        return new SyncFetch(
+                wanted, horizon, sums == null ? null : new SyncBuckets(sums.list(Long.BYTES, sums::fixed64), horizon));
     }
 
     static void writeFingerprint(ByteWriter out, Fingerprint fingerprint) {

@@ -16,8 +16,17 @@ public sealed interface SyncEffect {
      */
     record Compare(long task, ActorId peer, InetSocketAddress address, boolean lacking) implements SyncEffect {}
 
-    /** Fetch these versions; ends with {@link SyncEvent.Fetched} or {@link SyncEvent.Failed}. */
-    record Fetch(long task, ActorId peer, InetSocketAddress address, Map<ActorId, RangeSet> wanted)
+    /**
+     * Fetch these versions; ends with {@link SyncEvent.Fetched} or {@link SyncEvent.Failed}.
+     *
+     * @param followed actors whose latest versions are wanted too, each with the versions that other peers have offered
+     */
+    record Fetch(
+            long task,
+            ActorId peer,
+            InetSocketAddress address,
+            Map<ActorId, RangeSet> wanted,
+            Map<ActorId, RangeSet> followed)
             implements SyncEffect {}
 
     /** Cancel a task. */

@@ -4,6 +4,7 @@ import dev.corrosion.ActorId;
 import dev.corrosion.ledger.RangeSet;
 import java.net.InetSocketAddress;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Predicate;
 
 /** Event handled by the scheduler. */
@@ -32,6 +33,19 @@ public sealed interface SyncEvent {
 
     /** A peer has versions that this node lacks. */
     record LackNoticed(ActorId peer) implements SyncEvent {}
+
+    /** Held versions have waited for some time, and this peer probably has the versions of the actor that they wait for. */
+    record Awaited(ActorId peer, ActorId actor) implements SyncEvent {}
+
+    /** A peer has announced a version that is too large to be pushed. */
+    record Offered(ActorId peer, ActorId actor, long version) implements SyncEvent {}
+
+    /**
+     * Versions that were fetched from a peer are held back until further ones of that peer arrive.
+     *
+     * @param actors the authors of both
+     */
+    record Needed(ActorId peer, Map<ActorId, RangeSet> versions, Set<ActorId> actors) implements SyncEvent {}
 
     /**
      * A comparison is complete.

@@ -4,6 +4,7 @@ import dev.corrosion.ActorId;
 import dev.corrosion.ledger.RangeSet;
 import java.net.InetSocketAddress;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 
 /** State of one peer in the scheduler. */
@@ -33,6 +34,18 @@ final class SyncPeer {
     /** Whether the peer has shown versions that are missing here. */
     boolean lacking;
 
+    /** Whether a comparison has succeeded, and no task has failed since. */
+    boolean compared;
+
+    /** Last time at which this node compared with the peer, or had nothing to fetch from it. */
+    long freeAt;
+
+    /** Whether the offers include versions that the peer has shown since that comparison. */
+    boolean announcing;
+
+    /** Whether broadcast has announced one of these, which makes this node the one that fetches it for its branch of the tree. */
+    boolean pushesHeads;
+
     int failures;
     long restUntil;
 
@@ -42,6 +55,9 @@ final class SyncPeer {
     /** Versions requested from this peer, and from no other. */
     Map<ActorId, RangeSet> claim = Map.of();
 
+    /** Actors whose latest versions are requested from this peer, and from no other. */
+    Set<ActorId> followed = Set.of();
+
     SyncPeer(ActorId id, InetSocketAddress address) {
         this.id = id;
         this.address = address;
@@ -49,6 +65,27 @@ final class SyncPeer {
 
     boolean isBusy() {
         return phase != Phase.IDLE;
+    }
+
+    /**
+     * Adds offers without a comparison. Returns false if one must come first, to align the horizons and to exchange the
+     * declarations of tables.
+     */
+    boolean announce(Map<ActorId, RangeSet> versions, long now) {
+        if (compared) {
+            if (!isBusy() && offers.isEmpty()) {
+                freeAt = now;
+                pushesHeads = false;
+            }
+            announcing = true;
+            VersionSets.add(offers, versions);
+        }
+        return compared;
+    }
+
+    /** Returns whether the latest versions of the actor are being fetched from this peer, or are about to be. */
+    boolean delivers(ActorId actor) {
+        return followed.contains(actor) || (announcing && offers.containsKey(actor));
     }
 
     boolean isResting(long now) {
@@ -65,6 +102,7 @@ final class SyncPeer {
     void end() {
         phase = Phase.IDLE;
         claim = Map.of();
+        followed = Set.of();
     }
 
     /** Removes versions that are no longer expected from this peer. */

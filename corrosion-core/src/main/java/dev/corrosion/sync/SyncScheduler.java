@@ -10,10 +10,14 @@ import dev.corrosion.sync.SyncPeer.Phase;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -27,6 +31,10 @@ import org.jspecify.annotations.Nullable;
  * has arrived for {@link #STALLED}; versions not received are then free for others. If more is missing than a chunk,
  * further peers are compared with, so that up to {@link #MAX_CONCURRENT} of them send at the same time. A peer that
  * failed is skipped for an interval, then for two, four, eight, and another one is tried at once.
+ *
+ * <p>A version that is too large to be pushed is fetched without a comparison, together with all later ones of its actor.
+ * If the versions of several actors depend on each other, one peer at a time delivers the latest of all of them. So the
+ * number of round trips does not depend on how fast the actors write.
  *
  * <p>A version is not fetched from another region while a member of this region offers it or is fetching it.
  *
@@ -42,6 +50,12 @@ public final class SyncScheduler {
 
     private static final int MAX_REST_DOUBLINGS = 3;
 
+    /** Intervals after which a comparison interrupts the fetches of announced versions. */
+    private static final int MAX_UNCOMPARED_INTERVALS = 4;
+
+    /** Time for which actors are fetched together after their versions have depended on each other. */
+    private static final Duration TOGETHER = Duration.ofSeconds(5);
+
     private final Duration interval;
     private final RandomGenerator random;
     private final Map<ActorId, SyncPeer> peers = new LinkedHashMap<>();
@@ -51,6 +65,9 @@ public final class SyncScheduler {
 
     /** Versions that a member of this region has offered but not delivered, as when the write rules allow only their author. */
     private final Map<ActorId, RangeSet> failedNearby = new TreeMap<>();
+
+    /** Actors that are fetched together, with the times until which they are. */
+    private final Map<ActorId, Long> together = new TreeMap<>();
 
     private long lastTask;
 
@@ -79,11 +96,16 @@ public final class SyncScheduler {
         } else if (event instanceof SyncEvent.PeerGone gone) {
             drop(peers.remove(gone.peer()), effects);
         } else if (event instanceof SyncEvent.LackNoticed noticed) {
-            SyncPeer peer = peers.get(noticed.peer());
-            if (peer != null) {
-                peer.wanted = true;
-                peer.lacking = true;
+            compareSoon(peers.get(noticed.peer()));
+        } else if (event instanceof SyncEvent.Awaited awaited) {
+            if (peers.values().stream().noneMatch(peer -> peer.delivers(awaited.actor()))) {
+                compareSoon(peers.get(awaited.peer()));
             }
+        } else if (event instanceof SyncEvent.Offered offered) {
+            offered(offered, now);
+            cancelFarFetches(effects);
+        } else if (event instanceof SyncEvent.Needed needed) {
+            needed(needed, now);
         } else if (event instanceof SyncEvent.Linked linked) {
             SyncPeer peer = peers.get(linked.peer());
             if (peer != null && peer.failures <= MAX_REST_DOUBLINGS) {
@@ -102,6 +124,35 @@ public final class SyncScheduler {
         }
         startWanted(effects, now);
         return effects;
+    }
+
+    private static void compareSoon(@Nullable SyncPeer peer) {
+        if (peer != null) {
+            peer.wanted = true;
+            peer.lacking = true;
+        }
+    }
+
+    private void offered(SyncEvent.Offered offered, long now) {
+        SyncPeer peer = peers.get(offered.peer());
+        RangeSet version = RangeSet.EMPTY.plus(offered.version(), offered.version());
+        if (peer != null && peer.announce(Map.of(offered.actor(), version), now)) {
+            peer.pushesHeads = true;
+        } else {
+            compareSoon(peer);
+        }
+    }
+
+    /** A node that is far behind compares again instead, so that it goes on fetching from several peers. */
+    private void needed(SyncEvent.Needed needed, long now) {
+        SyncPeer peer = peers.get(needed.peer());
+        if (peer != null
+                && VersionSets.size(needed.versions()) < ChunkSize.FIRST
+                && peer.announce(needed.versions(), now)) {
+            needed.actors().forEach(actor -> together.put(actor, now + TOGETHER.toNanos()));
+        } else {
+            compareSoon(peer);
+        }
     }
 
     /** Returns whether a task with a peer is running, or only waits for the end of another task. */
@@ -190,15 +241,17 @@ public final class SyncScheduler {
         for (SyncPeer peer : peers.values()) {
             if (peer.phase == Phase.FETCHING
                     && far.test(peer.id)
-                    && 2 * VersionSets.size(notNearby(peer.claim)) <= VersionSets.size(peer.claim)) {
+                    && 2 * VersionSets.size(notNearby(peer, peer.claim)) <= VersionSets.size(peer.claim)) {
                 effects.add(new Cancel(peer.task));
                 peer.end();
             }
         }
     }
 
-    private Map<ActorId, RangeSet> notNearby(Map<ActorId, RangeSet> versions) {
-        Map<ActorId, RangeSet> nearby = new TreeMap<>(fetchedNearby);
+    /** Broadcast announces a version to the members that fetch it for their region, so those wait for no other member's fetch. */
+    private Map<ActorId, RangeSet> notNearby(SyncPeer farPeer, Map<ActorId, RangeSet> versions) {
+        Map<ActorId, RangeSet> nearby =
+                new TreeMap<>(farPeer.announcing && farPeer.pushesHeads ? Map.of() : fetchedNearby);
         for (SyncPeer peer : peers.values()) {
             if (!peer.offers.isEmpty() && !far.test(peer.id)) {
                 VersionSets.add(nearby, peer.offers);
@@ -208,8 +261,13 @@ public final class SyncScheduler {
     }
 
     private void compared(SyncPeer peer, Map<ActorId, RangeSet> offered, long now) {
-        peer.offers.clear();
-        peer.offers.putAll(offered);
+        if (peer.phase == Phase.FETCHING) { // the horizons have come to differ
+            peer.offers.clear();
+        }
+        peer.announcing &= !peer.offers.isEmpty();
+        VersionSets.add(peer.offers, offered);
+        peer.compared = true;
+        peer.freeAt = now;
         peer.failures = 0;
         ended(peer);
         long more = VersionSets.size(offered) / peer.chunk.versions();
@@ -245,11 +303,18 @@ public final class SyncScheduler {
     }
 
     private void failed(SyncPeer peer, long now) {
+        boolean uncompared =
+                peer.announcing && peer.phase == Phase.FETCHING && now - peer.progressedAt < STALLED.toNanos();
         notDelivered(peer);
         ended(peer);
-        peer.chunk.failed();
         peer.offers.clear();
+        peer.announcing = false;
+        peer.compared = false;
         peer.wanted = true;
+        if (uncompared) {
+            return; // The peer refuses a fetch if its horizon has moved, which the comparison mends.
+        }
+        peer.chunk.failed();
         peer.restUntil = now + (interval.toNanos() << Math.min(peer.failures, MAX_REST_DOUBLINGS));
         peer.failures++;
         recruit(1, now);
@@ -292,12 +357,19 @@ public final class SyncScheduler {
     }
 
     private boolean start(SyncPeer peer, List<SyncEffect> effects, long now) {
-        Map<ActorId, RangeSet> chunk = VersionSets.oldest(unclaimed(peer), peer.chunk.versions());
-        if (!chunk.isEmpty()) {
+        together.values().removeIf(until -> now - until >= 0);
+        boolean overdue = peer.announcing
+                && !peer.offers.isEmpty()
+                && now - peer.freeAt > MAX_UNCOMPARED_INTERVALS * interval.toNanos();
+        Map<ActorId, RangeSet> free = unclaimed(peer, peer.offers);
+        Map<ActorId, RangeSet> chunk = VersionSets.oldest(free, peer.chunk.versions());
+        if (!chunk.isEmpty() && !overdue) {
+            Map<ActorId, RangeSet> followed = peer.announcing && chunk.equals(free) ? followed(peer, chunk) : Map.of();
             peer.begin(Phase.FETCHING, ++lastTask, now);
             peer.claim = chunk;
-            effects.add(new Fetch(peer.task, peer.id, peer.address, chunk));
-        } else if (peer.wanted && peer.offers.isEmpty()) {
+            peer.followed = followed.keySet();
+            effects.add(new Fetch(peer.task, peer.id, peer.address, chunk, followed));
+        } else if (overdue || (peer.wanted && peer.offers.isEmpty())) {
             peer.begin(Phase.COMPARING, ++lastTask, now);
             effects.add(new Compare(peer.task, peer.id, peer.address, peer.lacking));
             peer.wanted = false;
@@ -309,10 +381,38 @@ public final class SyncScheduler {
         return true;
     }
 
-    private Map<ActorId, RangeSet> unclaimed(SyncPeer peer) {
-        Map<ActorId, RangeSet> free = far.test(peer.id) ? notNearby(peer.offers) : peer.offers;
+    /** Returns the actors that a fetch follows, with the versions that other peers have offered of them. */
+    private Map<ActorId, RangeSet> followed(SyncPeer peer, Map<ActorId, RangeSet> chunk) {
+        Set<ActorId> actors = new TreeSet<>(chunk.keySet());
+        if (!Collections.disjoint(actors, together.keySet())) {
+            actors.addAll(together.keySet());
+        }
+        Map<ActorId, RangeSet> offered = new TreeMap<>();
         for (SyncPeer other : peers.values()) {
-            free = other.claim.isEmpty() ? free : VersionSets.minus(free, other.claim);
+            VersionSets.add(offered, other.offers);
+        }
+        Map<ActorId, RangeSet> free = unclaimed(peer, offered);
+        Map<ActorId, RangeSet> followed = new TreeMap<>();
+        actors.forEach(actor -> followed.put(actor, free.getOrDefault(actor, RangeSet.EMPTY)));
+        return followed;
+    }
+
+    /** Returns those of the versions that may be requested from this peer now. */
+    private Map<ActorId, RangeSet> unclaimed(SyncPeer peer, Map<ActorId, RangeSet> versions) {
+        Map<ActorId, RangeSet> free = far.test(peer.id) ? notNearby(peer, versions) : new TreeMap<>(versions);
+        for (SyncPeer other : peers.values()) {
+            if (other.phase == Phase.FETCHING) {
+                VersionSets.subtract(free, other.claim);
+                // A fetch that follows an actor must be the only one, or each would wait for the versions of the next.
+                Set<ActorId> taken = new HashSet<>(other.followed);
+                if (peer.announcing) {
+                    taken.addAll(other.claim.keySet());
+                }
+                if (!Collections.disjoint(taken, together.keySet())) {
+                    taken.addAll(together.keySet());
+                }
+                free.keySet().removeAll(taken);
+            }
         }
         return free;
     }

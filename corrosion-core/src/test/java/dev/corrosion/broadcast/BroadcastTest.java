@@ -356,11 +356,23 @@ class BroadcastTest {
     }
 
     @Test
+    void forwardsHeadOfVersionThatCameWithAnEarlierFetch() {
+        view(LARGE);
+        int origin = originRelayedBySelf();
+        VersionHead head = new VersionHead(actor(origin), 3);
+        applied.add(new VersionId(actor(origin), 3));
+        assertThat(broadcast.on(received(origin, head), now)).noneMatch(Deliver.class::isInstance);
+        now += Duration.ofMillis(20).toNanos();
+        assertThat(sends(new Tick())).anyMatch(send -> send.message().equals(head));
+    }
+
+    @Test
     void sendsOnlyHeadOfLargeVersion() {
         view(SMALL);
         assertThat(sends(new CommittedLarge(7))).singleElement().satisfies(send -> {
             assertThat(send.message()).isEqualTo(new VersionHead(actor(SELF), 7));
-            assertThat(send.to()).containsExactlyInAnyOrderElementsOf(addresses(1, SMALL));
+            // The other members of the far region fetch the version from the one that gets the head.
+            assertThat(send.to()).containsExactlyInAnyOrder(address(1), address(2), address(4));
         });
     }
 

@@ -129,6 +129,10 @@ class WireTest {
                         List.of(new SyncFetch.Wanted(
                                 B, RangeSet.EMPTY.plus(3, 4).plus(80, 90))),
                         Fingerprint.NONE),
+                new SyncFetch(
+                        List.of(new SyncFetch.Wanted(B, RangeSet.EMPTY.plus(3, SyncFetch.LATEST))),
+                        new Fingerprint(5, 6),
+                        new SyncBuckets(List.of(-1L, 7L), new Fingerprint(5, 6))),
                 new SnapshotRequest("", 0),
                 new SnapshotRequest("ab12", 1L << 40),
                 new SnapshotPending(),

@@ -48,6 +48,7 @@ class SameHistoryTest {
             selectClass(LoneNodeTest.class),
             selectClass(LostVersionTest.class),
             selectMethod(SitesTest.class, "twelveNodesAreCalmAfterAnOutage"),
+            selectIteration(selectMethod(SteadyLoadTest.class, "aFarNodeKeepsUp", SteadyLoad.Kind.class, int.class), 1),
             selectIteration(selectMethod(SitesTest.class, "rowsCrossFewTimes", SitesTest.Import.class), 2),
             selectIteration(
                     selectMethod(PartialFailureTest.class, "twelveNodes", PartialFailureTest.Failure.class, Path.class),

@@ -41,6 +41,15 @@ final class SimulatedNetwork {
     /** Additional time that a lost packet of a stream takes. */
     private static final Duration RETRANSMISSION = Duration.ofMillis(150);
 
+    /** Bytes of an answer that may be on their way in a {@link #pipelined} network, like the window of a QUIC stream. */
+    private static final int WINDOW_BYTES = 2 << 20;
+
+    /**
+     * Whether a stream sends a frame while earlier ones are on their way, as QUIC does. Otherwise it carries one frame at a
+     * time, which makes queues grow with few messages, but is too slow for a steady load on a long link.
+     */
+    boolean pipelined;
+
     private final VirtualTime time;
     private final RandomGenerator random;
     private final BiFunction<InetSocketAddress, InetSocketAddress, Link> links;
@@ -252,12 +261,16 @@ final class SimulatedNetwork {
         }
     }
 
-    /** Frames to one peer, in order. Each is sent when the previous one has been processed. */
+    /** Frames to one peer, in order. Each is delivered when the previous one has been processed. */
     private final class Stream {
 
         private final Port from;
         private final InetSocketAddress to;
         private final ArrayDeque<byte[]> waiting = new ArrayDeque<>();
+
+        /** In a pipelined network, the times at which the waiting frames arrive. */
+        private final ArrayDeque<Long> arrivals = new ArrayDeque<>();
+
         private long bytes;
         private boolean busy;
 
@@ -273,6 +286,7 @@ final class SimulatedNetwork {
             }
             bytes += frame.length;
             waiting.add(frame);
+            arrivals.add(pipelined ? time.now() + delay(links.apply(from.address, to), true) : 0);
             next();
         }
 
@@ -282,18 +296,21 @@ final class SimulatedNetwork {
                 return;
             }
             bytes -= frame.length;
+            long arrival = arrivals.remove();
             Link link = links.apply(from.address, to);
             busy = true;
             if (link.cut() || !ports.containsKey(to)) {
                 time.in(CONNECT_TIMEOUT, this::broken);
             } else {
-                time.in(Duration.ofNanos(delay(link, true)), () -> deliver(frame));
+                long delay = pipelined ? Math.max(0, arrival - time.now()) : delay(link, true);
+                time.in(Duration.ofNanos(delay), () -> deliver(frame));
             }
         }
 
         private void broken() {
             busy = false;
             waiting.clear();
+            arrivals.clear();
             bytes = 0;
             from.tell(listener -> listener.onShed(to));
         }
@@ -341,6 +358,7 @@ final class SimulatedNetwork {
         private final ArrayDeque<Answer> arrived = new ArrayDeque<>();
         private boolean taking;
         private long lastArrival;
+        private long unconfirmed;
         private long activity;
         private boolean over;
 
@@ -420,6 +438,10 @@ final class SimulatedNetwork {
                 answer.sent().completeExceptionally(new IOException("the asker is gone"));
             } else {
                 carry(to, asker.address, () -> arrived(answer));
+                unconfirmed += frame.length;
+                if (pipelined && unconfirmed <= WINDOW_BYTES) {
+                    answer.sent().complete(null);
+                }
             }
             return answer.sent();
         }
@@ -456,6 +478,7 @@ final class SimulatedNetwork {
                 return;
             }
             taking = true;
+            unconfirmed -= frame.length;
             arrive(
                     to,
                     asker.address,

@@ -47,6 +47,15 @@ final class Sites implements AutoCloseable {
         uplinks.forEach(uplink -> uplink.setRate(kbitPerSecond * 125));
     }
 
+    /** Sets the round trip between the sites, and the share of their packets that is lost. */
+    void stretch(Duration roundTrip, double loss) {
+        world.network.pipelined = true;
+        Duration near = roundTrip.dividedBy(20);
+        world.links.everywhere(link -> link.delay().compareTo(near) < 0
+                ? link
+                : new Link(roundTrip.dividedBy(2), near, loss, link.duplicates(), link.cut()));
+    }
+
     /** Returns the bytes that all uplinks have been offered. */
     long offered() {
         return uplinks.stream().mapToLong(Bottleneck::offered).sum();

@@ -26,6 +26,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
@@ -299,6 +300,72 @@ class SyncSchedulerTest {
         on(new LackNoticed(actor(2)));
 
         assertThat(offer(2, versions)).isEmpty();
+    }
+
+    @Test
+    void fetchesAnAnnouncedVersionAndAllLaterOnesWithoutAComparison() {
+        up(1);
+        equal(1);
+
+        List<SyncEffect> effects = announce(1, X, 7);
+
+        assertThat(compared(effects)).isEmpty();
+        assertThat(only(effects).wanted()).isEqualTo(Map.of(X, range(7, 7)));
+        assertThat(only(effects).followed()).containsOnlyKeys(X);
+    }
+
+    @Test
+    void followsAnActorAtOnePeerAtATime() {
+        up(1);
+        up(2);
+        equal(1);
+        equal(2);
+        announce(1, X, 7);
+
+        assertThat(announce(2, X, 8)).isEmpty();
+        assertThat(on(new SyncEvent.Awaited(actor(2), X))).isEmpty();
+        assertThat(only(received(1)).peer()).isEqualTo(actor(2));
+    }
+
+    @Test
+    void followsActorsTogetherWhoseVersionsDependOnEachOther() {
+        up(1);
+        equal(1);
+        announce(1, X, 7);
+
+        on(new SyncEvent.Needed(actor(1), Map.of(Y, range(3, 3)), Set.of(X, Y)));
+
+        assertThat(only(received(1)).followed()).containsOnlyKeys(X, Y);
+    }
+
+    @Test
+    void comparesAtOnceWithAPeerThatRefusesTheFetchOfAnAnnouncedVersion() {
+        up(1);
+        equal(1);
+        announce(1, X, 7);
+
+        assertThat(compared(failed(1))).containsExactly(actor(1));
+    }
+
+    /** Tombstone collection and the majority need comparisons. */
+    @Test
+    void comparesFromTimeToTimeWithAPeerThatNeverStopsAnnouncing() {
+        up(1);
+        equal(1);
+        announce(1, X, 1);
+        List<ActorId> compared = List.of();
+        int seconds = 0;
+        while (compared.isEmpty() && seconds++ < 100) {
+            now += Duration.ofSeconds(1).toNanos();
+            announce(1, X, seconds + 1);
+            compared = compared(received(1));
+        }
+
+        assertThat(seconds).isEqualTo(20);
+    }
+
+    private List<SyncEffect> announce(int peer, ActorId author, long version) {
+        return on(new SyncEvent.Offered(actor(peer), author, version));
     }
 
     private List<SyncEffect> up(int peer) {

@@ -16,6 +16,7 @@ import dev.corrosion.node.snapshot.SnapshotClient;
 import dev.corrosion.node.snapshot.SnapshotFiles;
 import dev.corrosion.node.snapshot.SnapshotPolicy;
 import dev.corrosion.node.tombstones.TombstoneCollector;
+import dev.corrosion.protocol.broadcast.VersionId;
 import dev.corrosion.protocol.membership.MemberRecord;
 import dev.corrosion.subscription.Subscriptions;
 import dev.corrosion.transport.Peer;
@@ -123,15 +124,28 @@ public final class AntiEntropy implements Replication.MissingVersionListener {
 
     @Override
     public void versionsMissing(ActorId peer) {
-        // After an outage, each node would otherwise open a link to each author whose versions it awaits.
-        if (!members.neighbourhood().deferred().contains(peer)) {
+        if (mayConnectTo(peer)) {
             client.lacking(peer);
         }
     }
 
     @Override
-    public void versionsSkipped(ActorId actor, ActorId peer) {
-        client.overtaken(actor, peer);
+    public void versionsAwaited(ActorId peer, ActorId actor) {
+        if (mayConnectTo(peer)) {
+            client.awaited(peer, actor);
+        }
+    }
+
+    @Override
+    public void versionOffered(ActorId peer, VersionId version) {
+        if (mayConnectTo(peer)) {
+            client.offered(peer, version);
+        }
+    }
+
+    /** After an outage, each node would otherwise open a link to each author whose versions it awaits. */
+    private boolean mayConnectTo(ActorId peer) {
+        return !members.neighbourhood().deferred().contains(peer);
     }
 
     /**

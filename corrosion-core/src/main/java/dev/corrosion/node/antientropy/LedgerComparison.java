@@ -18,6 +18,7 @@ import dev.corrosion.protocol.sync.SyncHolds;
 import dev.corrosion.protocol.sync.SyncMessage;
 import dev.corrosion.protocol.sync.SyncPhase;
 import dev.corrosion.protocol.sync.SyncRequest;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -158,13 +159,7 @@ final class LedgerComparison {
 
     private SyncRequest request(SyncBuckets theirs, Ledger.State here) {
         int bits = theirs.bits();
-        long[] mine = here.digest().buckets(bits);
-        Set<Integer> differing = new HashSet<>();
-        for (int i = 0; i < mine.length; i++) {
-            if (mine[i] != theirs.sums().get(i)) {
-                differing.add(i);
-            }
-        }
+        Set<Integer> differing = differing(here, theirs);
         HorizonFingerprint known = horizon.get();
         Horizon collected = known.fingerprint().equals(theirs.horizon()) ? null : known.horizon();
         return new SyncRequest(
@@ -174,6 +169,23 @@ final class LedgerComparison {
                 of(here.holds(), bits, differing),
                 known.fingerprint(),
                 collected);
+    }
+
+    static SyncBuckets buckets(Ledger.State here, HorizonFingerprint horizon) {
+        long[] sums = here.digest().buckets(LedgerDigest.bits(here.holds().size()));
+        return new SyncBuckets(Arrays.stream(sums).boxed().toList(), horizon.fingerprint());
+    }
+
+    /** Returns the buckets whose sums differ. */
+    static Set<Integer> differing(Ledger.State here, SyncBuckets theirs) {
+        long[] mine = here.digest().buckets(theirs.bits());
+        Set<Integer> differing = new HashSet<>();
+        for (int i = 0; i < mine.length; i++) {
+            if (mine[i] != theirs.sums().get(i)) {
+                differing.add(i);
+            }
+        }
+        return differing;
     }
 
     /** Returns the actors in these buckets. */

@@ -4,17 +4,14 @@ import dev.corrosion.ActorId;
 import dev.corrosion.ledger.ActorVersions;
 import dev.corrosion.ledger.Horizon;
 import dev.corrosion.ledger.Ledger;
-import dev.corrosion.ledger.LedgerDigest;
 import dev.corrosion.node.tombstones.HorizonFingerprint;
 import dev.corrosion.node.tombstones.TombstoneCollector;
 import dev.corrosion.protocol.sync.HorizonMismatch;
-import dev.corrosion.protocol.sync.SyncBuckets;
 import dev.corrosion.protocol.sync.SyncDigest;
 import dev.corrosion.protocol.sync.SyncEqual;
 import dev.corrosion.protocol.sync.SyncHolds;
 import dev.corrosion.protocol.sync.SyncMessage;
 import dev.corrosion.protocol.sync.SyncRequest;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.LongSupplier;
@@ -50,7 +47,7 @@ final class LedgerComparisonServer {
         Ledger.State here = ledger.state();
         HorizonFingerprint horizon = horizons.get();
         if (!theirs.holds().equals(here.digest().whole()) || !theirs.horizon().equals(horizon.fingerprint())) {
-            return buckets(here, horizon);
+            return LedgerComparison.buckets(here, horizon);
         }
         HorizonMismatch instead = rule.asked(peer, here.holds(), horizon.horizon());
         return instead == null ? new SyncEqual() : instead;
@@ -65,7 +62,7 @@ final class LedgerComparisonServer {
             theirs = horizon.horizon();
         }
         if (theirs == null || request.rest() != here.digest().rest(request.bits(), request.buckets())) {
-            return buckets(here, horizon);
+            return LedgerComparison.buckets(here, horizon);
         }
         Map<ActorId, ActorVersions> mine = LedgerComparison.of(here.holds(), request.bits(), request.buckets());
         Map<ActorId, ActorVersions> all = new HashMap<>(here.holds());
@@ -73,10 +70,5 @@ final class LedgerComparisonServer {
         all.putAll(LedgerComparison.of(request.holds(), request.bits(), request.buckets()));
         HorizonMismatch instead = rule.asked(peer, all, theirs);
         return instead == null ? new SyncHolds(mine, databaseBytes.getAsLong()) : instead;
-    }
-
-    private static SyncBuckets buckets(Ledger.State here, HorizonFingerprint horizon) {
-        long[] sums = here.digest().buckets(LedgerDigest.bits(here.holds().size()));
-        return new SyncBuckets(Arrays.stream(sums).boxed().toList(), horizon.fingerprint());
     }
 }

@@ -4,15 +4,12 @@ import dev.corrosion.ActorId;
 import dev.corrosion.Member;
 import dev.corrosion.Timing;
 import dev.corrosion.feature.Feature;
-import dev.corrosion.feature.Payload;
-import dev.corrosion.ledger.ActorVersions;
 import dev.corrosion.ledger.Ledger;
 import dev.corrosion.ledger.RangeSet;
 import dev.corrosion.node.replication.ApplyEvent;
 import dev.corrosion.node.replication.ApplyQueue;
 import dev.corrosion.node.replication.Broadcaster;
 import dev.corrosion.node.replication.HoldBackStatus;
-import dev.corrosion.node.replication.ReceivedVersions;
 import dev.corrosion.node.replication.Replication;
 import dev.corrosion.node.runtime.EventLoop;
 import dev.corrosion.node.runtime.MemberView;
@@ -24,38 +21,25 @@ import dev.corrosion.node.security.WriteGuard;
 import dev.corrosion.node.snapshot.DatabaseSize;
 import dev.corrosion.node.snapshot.SnapshotClient;
 import dev.corrosion.node.snapshot.SnapshotPolicy;
-import dev.corrosion.node.tombstones.HorizonFingerprint;
 import dev.corrosion.node.tombstones.TombstoneCollector;
-import dev.corrosion.protocol.ProtocolException;
-import dev.corrosion.protocol.Wire;
-import dev.corrosion.protocol.broadcast.Changes;
-import dev.corrosion.protocol.broadcast.EmptyVersions;
-import dev.corrosion.protocol.broadcast.VersionHead;
-import dev.corrosion.protocol.broadcast.VersionPart;
+import dev.corrosion.protocol.broadcast.VersionId;
 import dev.corrosion.protocol.membership.MemberRecord;
-import dev.corrosion.protocol.message.Message;
 import dev.corrosion.protocol.sync.FetchNotice;
 import dev.corrosion.protocol.sync.QuorumView;
-import dev.corrosion.protocol.sync.SyncFetch;
+import dev.corrosion.protocol.sync.SyncPhase;
 import dev.corrosion.sync.SyncEffect;
 import dev.corrosion.sync.SyncEvent;
 import dev.corrosion.sync.SyncScheduler;
 import dev.corrosion.sync.VersionSets;
-import dev.corrosion.transport.ExchangeHandler;
-import dev.corrosion.transport.Peer;
 import dev.corrosion.transport.Transport;
 import java.net.InetSocketAddress;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -70,8 +54,8 @@ public final class SyncClient {
 
     private static final Logger log = LoggerFactory.getLogger(SyncClient.class);
 
-    /** Time in which another member may deliver what the write rules have refused from one. */
-    private static final Duration FORBIDDEN_WAIT = Duration.ofSeconds(2);
+    /** Missing versions of an actor beyond which a comparison decides where to get them, and whether to take a snapshot. */
+    private static final long MAX_UNCOMPARED_VERSIONS = 1000;
 
     private static final int MAX_SEARCHED = 16_384;
 
@@ -91,11 +75,11 @@ public final class SyncClient {
     private final SnapshotChoice choice;
     private final SnapshotClient snapshots;
     private final SyncProgress progress;
-    private final WriteGuard guard;
     private final TableExchange tables;
     private final Supplier<CompletableFuture<DatabaseSize>> size;
     private final SyncScheduler scheduler;
-    private final GapDetector gaps;
+    private final LedgerDifference difference;
+    private final VersionFetcher fetcher;
     private final MemberView members;
     private final Broadcaster broadcaster;
     private final FetchNotices notices;
@@ -138,14 +122,14 @@ public final class SyncClient {
         this.choice = new SnapshotChoice(context, members, policy, snapshots, this::lacking);
         this.snapshots = snapshots;
         this.progress = progress;
-        this.guard = guard;
         this.tables = tables;
         this.size = size;
         this.timers = new Timers<>(loop, this::handle);
 
         this.scheduler = new SyncScheduler(
                 context.options().syncInterval(), context.host().newRandom());
-        this.gaps = new GapDetector(loop, actor -> ledger.of(actor).gaps(), (actor, peer) -> lacking(peer));
+        this.difference = new LedgerDifference(context, replication, tombstones, present::contains);
+        this.fetcher = new VersionFetcher(this, context, replication, tombstones, guard, difference);
         this.notices = new FetchNotices(context, members, this::unapplied, this::handle);
     }
 
@@ -179,9 +163,29 @@ public final class SyncClient {
 
     /** Records that a peer has versions which this node lacks. Any thread. */
     public void lacking(ActorId peer) {
+        notice(new SyncEvent.LackNoticed(peer));
+    }
+
+    /** Records that held versions wait for versions of an actor that a peer probably has. Any thread. */
+    void awaited(ActorId peer, ActorId actor) {
+        notice(new SyncEvent.Awaited(peer, actor));
+    }
+
+    /** Records that a peer has announced a missing version. Any thread. */
+    void offered(ActorId peer, VersionId version) {
+        boolean upToDate = progress.phase() == SyncPhase.COMPLETE
+                && ledger.of(version.actor()).gaps().size() <= MAX_UNCOMPARED_VERSIONS;
+        notice(
+                upToDate
+                        ? new SyncEvent.Offered(peer, version.actor(), version.version())
+                        : new SyncEvent.LackNoticed(peer));
+    }
+
+    /** Tells the scheduler of missing versions, unless a snapshot is about to bring them. Any thread. */
+    void notice(SyncEvent missing) {
         loop.execute(() -> {
             if (!snapshots.isRunning()) {
-                handle(new SyncEvent.LackNoticed(peer));
+                handle(missing);
             }
         });
     }
@@ -200,11 +204,6 @@ public final class SyncClient {
     /** Returns whether this node is fetching or installing a snapshot. On the event loop. */
     public boolean isCopying() {
         return snapshots.isRunning();
-    }
-
-    /** Records that a peer sent a version of an actor ahead of earlier ones. Any thread. */
-    public void overtaken(ActorId actor, ActorId peer) {
-        loop.execute(() -> gaps.noted(actor, peer));
     }
 
     /** Records that a link to a peer has been opened, or that a failed request may succeed now for another reason. Any thread. */
@@ -245,7 +244,8 @@ public final class SyncClient {
             if (effect instanceof SyncEffect.Compare compare) {
                 compare(compare);
             } else if (effect instanceof SyncEffect.Fetch fetch) {
-                fetch(fetch);
+                running.put(fetch.task(), loop.now());
+                fetcher.fetch(fetch);
             } else if (effect instanceof SyncEffect.Cancel cancel) {
                 running.remove(cancel.task());
                 queue.submit(new ApplyEvent.FetchFailed(cancel.task()));
@@ -263,7 +263,7 @@ public final class SyncClient {
     }
 
     /** Ends an exchange, unless it was cancelled. */
-    private void end(long task, SyncEvent event) {
+    void end(long task, SyncEvent event) {
         loop.execute(() -> {
             if (running.remove(task) != null) {
                 if (event instanceof SyncEvent.Compared compared) {
@@ -274,7 +274,7 @@ public final class SyncClient {
         });
     }
 
-    private void failed(long task, ActorId peer, Timing what, long begun, Throwable cause) {
+    void failed(long task, ActorId peer, Timing what, long begun, Throwable cause) {
         counters.syncFailures.increment();
         counters.timings.since(what, begun);
         progress.failed();
@@ -292,7 +292,8 @@ public final class SyncClient {
     }
 
     CompletableFuture<Map<ActorId, RangeSet>> lackingOf(MemberRecord member) {
-        return ledgers.compare(member.id(), member.address(), false).thenApply(found -> lacking(member.id(), found));
+        return ledgers.compare(member.id(), member.address(), false)
+                .thenApply(found -> difference.lacking(member.id(), found.holds()));
     }
 
     public PeerLedgers ledgers() {
@@ -324,9 +325,9 @@ public final class SyncClient {
 
     @SuppressWarnings("FutureReturnValueIgnored") // it continues by itself and does not fail
     private void found(SyncEffect.Compare compare, LedgerComparison.Found found, DatabaseSize here) {
-        Map<ActorId, RangeSet> lacking = lacking(compare.peer(), found);
+        Map<ActorId, RangeSet> lacking = difference.lacking(compare.peer(), found.holds());
         if (!holdBack.versions().isEmpty()) {
-            queue.submit(shown(compare.task(), compare.peer(), found));
+            queue.submit(difference.shown(compare.task(), compare.peer(), found.holds(), found.consistent()));
         }
         rows.ask(compare.address());
         boolean tellsQuorum = transport.understands(compare.address(), Feature.QUORUM);
@@ -340,12 +341,13 @@ public final class SyncClient {
             tombstones.offered(found.epoch());
         }
         SnapshotChoice.Source source =
-                choice.choose(compare.peer(), missing(lacking).values(), here, found.databaseBytes());
+                choice.choose(compare.peer(), difference.missing(lacking).values(), here, found.databaseBytes());
         if (source == SnapshotChoice.Source.SNAPSHOT) {
             fetchSnapshot(compare.peer(), compare.address(), found.databaseBytes());
         }
-        Map<ActorId, RangeSet> offered =
-                source == SnapshotChoice.Source.VERSIONS ? missing(broadcaster.notOnTheirWay(lacking)) : Map.of();
+        Map<ActorId, RangeSet> offered = source == SnapshotChoice.Source.VERSIONS
+                ? difference.missing(broadcaster.notOnTheirWay(lacking))
+                : Map.of();
         end(compare.task(), new SyncEvent.Compared(compare.task(), compare.peer(), offered));
     }
 
@@ -374,54 +376,8 @@ public final class SyncClient {
         });
     }
 
-    /**
-     * Returns what this node needs to show all that a peer shows. That includes the versions which the peer has skipped,
-     * as long as their author can supply them.
-     */
-    private ApplyEvent.Compared shown(long task, ActorId peer, LedgerComparison.Found found) {
-        Map<ActorId, RangeSet> needed = new TreeMap<>();
-        found.holds().forEach((actor, theirs) -> {
-            RangeSet applied = theirs.applied();
-            if (!actor.equals(self) && !applied.isEmpty()) {
-                long last = applied.ranges().get(applied.ranges().size() - 1).last();
-                needed.put(actor, present.contains(actor) ? applied.plus(1, last) : applied);
-            }
-        });
-        return new ApplyEvent.Compared(task, peer, VersionSets.missing(needed, ledger::of), found.consistent());
-    }
-
-    private Map<ActorId, RangeSet> lacking(ActorId peer, LedgerComparison.Found found) {
-        Map<ActorId, RangeSet> lacking = new TreeMap<>();
-        for (Map.Entry<ActorId, ActorVersions> entry : found.holds().entrySet()) {
-            ActorId actor = entry.getKey();
-            ActorVersions mine = ledger.of(actor);
-            if (entry.getValue().head() > mine.head()) {
-                heard(peer, actor, entry.getValue().head());
-            }
-            RangeSet missing = entry.getValue().missingAt(mine);
-            if (!actor.equals(self) && !missing.isEmpty()) {
-                lacking.put(actor, missing);
-            }
-        }
-        return lacking;
-    }
-
-    /**
-     * Records the highest version of an actor before anything below it is fetched, since that may arrive in any order:
-     * a node that has skipped versions takes a head among them as the sign that its database is an older copy (rule
-     * V8). Own versions are not fetched; the applier decides what unknown ones mean.
-     */
-    private void heard(ActorId peer, ActorId actor, long version) {
-        queue.submit(new ReceivedVersions(peer, new VersionHead(actor, version), tombstones.horizon()));
-    }
-
-    /** Returns the versions that are neither applied nor held back here. */
-    private Map<ActorId, RangeSet> missing(Map<ActorId, RangeSet> versions) {
-        return VersionSets.missing(VersionSets.minus(versions, holdBack.versions()), ledger::of);
-    }
-
     /** Which members may deliver in place of an author that is gone is unknown, so all are asked, once. */
-    private void askWritersBeyondNeighbours(ActorId author) {
+    void askWritersBeyondNeighbours(ActorId author) {
         if (present.contains(author)) {
             lacking(author);
         } else if (searched.size() < MAX_SEARCHED && searched.add(author)) {
@@ -429,163 +385,27 @@ public final class SyncClient {
         }
     }
 
-    private void fetch(SyncEffect.Fetch fetch) {
-        running.put(fetch.task(), loop.now());
-        Map<ActorId, RangeSet> wanted = missing(fetch.wanted());
-        if (wanted.isEmpty()) {
-            end(fetch.task(), new SyncEvent.Fetched(fetch.task(), fetch.peer(), Map.of(), false));
-            return;
-        }
-        List<SyncFetch.Wanted> list = new ArrayList<>();
-        wanted.forEach((actor, versions) -> list.add(new SyncFetch.Wanted(actor, versions)));
-        HorizonFingerprint horizon = tombstones.known();
-        Payload request = Wire.payload(new SyncFetch(list, horizon.fingerprint()));
-        transport.exchange(fetch.address(), request, new FetchHandler(fetch, horizon));
+    /** Stops waiting for versions that the write rules refuse. */
+    void forbidden(ActorId author, RangeSet versions) {
+        queue.submit(new ApplyEvent.Forbidden(author, versions));
+        progress.forbidden(author, versions);
     }
 
-    /**
-     * Passes the responses to the apply queue, as fast as that accepts them. Then it asks for the peer's ledger, which
-     * has all versions that may have overwritten parts of them.
-     */
-    private final class FetchHandler implements ExchangeHandler {
-
-        private final SyncEffect.Fetch fetch;
-        private final HorizonFingerprint horizon;
-        private final long begun = counters.timings.now();
-        private @Nullable Peer answering;
-
-        /** On the event loop. */
-        private CompletableFuture<Void> settled = CompletableFuture.completedFuture(null);
-
-        private long bytes;
-
-        FetchHandler(SyncEffect.Fetch fetch, HorizonFingerprint horizon) {
-            this.fetch = fetch;
-            this.horizon = horizon;
+    /** @throws CancellationException if the task has been cancelled */
+    void progressed(long task, ActorId peer) {
+        if (!running.containsKey(task)) {
+            throw new CancellationException("the request was cancelled");
         }
+        handle(new SyncEvent.Progressed(task, peer));
+    }
 
-        @Override
-        public void onPeer(Peer peer) {
-            answering = peer;
-        }
+    void provedLarge(ActorId peer) {
+        notices.provedLarge(peer);
+    }
 
-        @Override
-        public CompletionStage<?> onFrame(byte[] frame) {
-            Message message = Wire.decode(frame);
-            if (message instanceof Changes changes) {
-                Changes admitted = guard.admitted(Objects.requireNonNull(answering), changes);
-                List<VersionPart> left = admitted == null ? List.of() : admitted.parts();
-                if (left.size() < changes.parts().size()) {
-                    loop.execute(() -> VersionSets.minus(numbers(changes.parts()), numbers(left))
-                            .forEach(this::forbidden));
-                }
-                return take(admitted);
-            }
-            if (message instanceof EmptyVersions) {
-                return take(message);
-            }
-            throw new ProtocolException("not a reply to a fetch: " + message);
-        }
-
-        private static Map<ActorId, RangeSet> numbers(List<VersionPart> parts) {
-            Map<ActorId, RangeSet> numbers = new TreeMap<>();
-            parts.forEach(part ->
-                    numbers.merge(part.actor(), RangeSet.EMPTY.plus(part.version(), part.version()), RangeSet::plus));
-            return numbers;
-        }
-
-        /** Shortens the wait for versions that the peer may not deliver, unless their author can be asked instead. */
-        private void forbidden(ActorId author, RangeSet versions) {
-            if (!author.equals(fetch.peer())) {
-                askWritersBeyondNeighbours(author);
-            }
-            if (author.equals(fetch.peer()) || !present.contains(author)) {
-                loop.schedule(FORBIDDEN_WAIT, () -> {
-                    queue.submit(new ApplyEvent.Forbidden(author, versions));
-                    progress.forbidden(author, versions);
-                });
-            }
-        }
-
-        /** @param message null if the peer may not deliver any of it; the response continues */
-        private CompletionStage<?> take(@Nullable Message message) {
-            boolean confirmable = Objects.requireNonNull(answering).understands(Feature.WHOLE_ROWS);
-            return whileRunning(() -> {
-                if (message == null) {
-                    return CompletableFuture.completedFuture(null);
-                }
-                ApplyQueue.Receipt receipt = queue.submit(
-                        new ReceivedVersions(fetch.peer(), message, horizon.horizon(), fetch.task(), confirmable));
-                settled = CompletableFuture.allOf(settled, receipt.settled());
-                if (bytes < FetchNotices.LARGE_BYTES && message instanceof Changes changes) {
-                    bytes += changes.estimatedBytes();
-                    if (bytes >= FetchNotices.LARGE_BYTES) {
-                        notices.provedLarge(fetch.peer());
-                    }
-                }
-                return receipt.room();
-            });
-        }
-
-        /** Continues on the event loop, unless the fetch has been cancelled. */
-        private <T> CompletableFuture<T> whileRunning(Supplier<CompletableFuture<T>> step) {
-            return CompletableFuture.completedFuture(fetch.task())
-                    .thenComposeAsync(
-                            task -> {
-                                if (!running.containsKey(task)) {
-                                    throw new CancellationException("the request was cancelled");
-                                }
-                                handle(new SyncEvent.Progressed(task, fetch.peer()));
-                                return step.get();
-                            },
-                            loop::execute);
-        }
-
-        @Override
-        @SuppressWarnings("FutureReturnValueIgnored") // both outcomes are handled
-        public void onEnd() {
-            ledgers.compare(fetch.peer(), fetch.address(), true)
-                    .thenCompose(found -> whileRunning(() -> settle(found)))
-                    .whenComplete((offered, failure) -> loop.execute(() -> ended(offered, failure)));
-        }
-
-        /** Completes with the versions that the peer has now, once those that it sent are applied or held back. */
-        private CompletableFuture<Map<ActorId, RangeSet>> settle(LedgerComparison.Found found) {
-            Map<ActorId, RangeSet> offered = lacking(fetch.peer(), found);
-            return CompletableFuture.allOf(
-                            settled,
-                            queue.submit(shown(fetch.task(), fetch.peer(), found))
-                                    .settled())
-                    .thenApply(done -> offered);
-        }
-
-        private void ended(Map<ActorId, RangeSet> offered, @Nullable Throwable failure) {
-            if (failure == null) {
-                counters.timings.since(Timing.SYNC_FETCH, begun);
-                Map<ActorId, RangeSet> left = missing(fetch.wanted());
-                end(
-                        fetch.task(),
-                        new SyncEvent.Fetched(fetch.task(), fetch.peer(), left, bytes >= FetchNotices.LARGE_BYTES));
-                rows.ask(fetch.address());
-                progress.update();
-                if (left.isEmpty()
-                        && !holdBack.versions().isEmpty()
-                        && !missing(broadcaster.notOnTheirWay(offered)).isEmpty()) {
-                    lacking(fetch.peer()); // it has gone on meanwhile
-                }
-            } else if (failure.getCause() instanceof LedgerComparison.OtherHorizon) {
-                queue.submit(new ApplyEvent.FetchFailed(fetch.task()));
-                end(fetch.task(), new SyncEvent.Compared(fetch.task(), fetch.peer(), Map.of()));
-                lacking(fetch.peer());
-            } else {
-                onFailure(failure);
-            }
-        }
-
-        @Override
-        public void onFailure(Throwable cause) {
-            loop.execute(() -> queue.submit(new ApplyEvent.FetchFailed(fetch.task())));
-            failed(fetch.task(), fetch.peer(), Timing.SYNC_FETCH_FAILED, begun, cause);
-        }
+    void fetched(SyncEffect.Fetch fetch, Map<ActorId, RangeSet> left, boolean large) {
+        end(fetch.task(), new SyncEvent.Fetched(fetch.task(), fetch.peer(), left, large));
+        rows.ask(fetch.address());
+        progress.update();
     }
 }

@@ -36,9 +36,9 @@ import java.util.ArrayDeque;
 import java.util.Collections;
 import java.util.Deque;
 import java.util.LinkedHashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
@@ -214,32 +214,20 @@ public final class SyncServer implements AutoCloseable {
             return;
         }
         long content = contents.get();
+        Runnable requireUnchanged = () -> {
+            if (!tombstones.horizon().equals(horizon.horizon())) {
+                // Tombstones collected since may be missing in the frame, and the peer does not know that.
+                throw new CancellationException("tombstones were collected meanwhile");
+            }
+            if (contents.get() != content || content % 2 != 0) {
+                throw new CancellationException("the database was replaced meanwhile");
+            }
+        };
+        int frameBytes = bandwidth.frameBytes(VersionReader.FRAME_BYTES);
         admit(
                 peer.actorId(),
-                () -> new VersionSource(
-                        peer.software(),
-                        database,
-                        new VersionReader(
-                                replica, held(fetch.wanted()), bandwidth.frameBytes(VersionReader.FRAME_BYTES)),
-                        horizon.horizon(),
-                        tombstones::horizon,
-                        () -> contents.get() == content && content % 2 == 0),
+                () -> new VersionSource(context, holdBack, peer.software(), fetch, frameBytes, requireUnchanged),
                 responder);
-    }
-
-    /**
-     * Removes versions that this node does not have, because it could not know whether anything is left of them. A node
-     * whose database was replaced may receive requests that were meant for the previous one at this address.
-     */
-    private List<SyncFetch.Wanted> held(List<SyncFetch.Wanted> wanted) {
-        Map<ActorId, ActorVersions> holds = context.committedVersions();
-        return wanted.stream()
-                .map(one -> new SyncFetch.Wanted(
-                        one.actor(),
-                        one.versions()
-                                .intersect(holds.getOrDefault(one.actor(), ActorVersions.NONE)
-                                        .applied())))
-                .toList();
     }
 
     /**

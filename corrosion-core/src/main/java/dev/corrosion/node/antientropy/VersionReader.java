@@ -6,6 +6,8 @@ import dev.corrosion.crdt.ChangePage;
 import dev.corrosion.crdt.ReplicatedTable;
 import dev.corrosion.crdt.replica.ChangeReader;
 import dev.corrosion.crdt.replica.Replica;
+import dev.corrosion.ledger.ActorVersions;
+import dev.corrosion.ledger.RangeSet;
 import dev.corrosion.ledger.VersionRange;
 import dev.corrosion.protocol.broadcast.Changes;
 import dev.corrosion.protocol.broadcast.EmptyVersions;
@@ -17,7 +19,10 @@ import java.sql.SQLException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,6 +43,9 @@ final class VersionReader {
     private final Replica replica;
     private final int frameBytes;
     private final Deque<Wanted> ranges = new ArrayDeque<>();
+
+    /** Requested versions that this node has not had so far. */
+    private final Map<ActorId, RangeSet> unavailable = new LinkedHashMap<>();
 
     /** Current range and position; null before the first. */
     private @Nullable Wanted current;
@@ -60,10 +68,20 @@ final class VersionReader {
         this.frameBytes = frameBytes;
         this.replica = replica;
         this.tables = replica.tables();
-        for (SyncFetch.Wanted one : wanted) {
-            one.versions().ranges().forEach(range -> ranges.add(new Wanted(one.actor(), range)));
+        wanted.forEach(one -> unavailable.merge(one.actor(), one.versions(), RangeSet::plus));
+    }
+
+    /** Adds the requested versions that this node has now. Of others it could not know whether anything is left. */
+    void include(Function<ActorId, ActorVersions> ledger) {
+        unavailable.replaceAll((actor, versions) -> {
+            RangeSet held = versions.intersect(ledger.apply(actor).applied());
+            held.ranges().forEach(range -> ranges.add(new Wanted(actor, range)));
+            return versions.minus(held);
+        });
+        unavailable.values().removeIf(RangeSet::isEmpty);
+        if (current == null) {
+            advance();
         }
-        advance();
     }
 
     boolean isDone() {
@@ -94,11 +112,16 @@ final class VersionReader {
         }
     }
 
-    /** Returns the messages of the next frame; empty if the skipped versions need none. */
-    List<Message> read(Connection connection) throws SQLException {
+    /** Returns the messages of the next frames, until they have this size. A frame is empty if the skipped versions need none. */
+    List<List<Message>> read(Connection connection, long maxBytes) throws SQLException {
+        List<List<Message>> frames = new ArrayList<>();
+        long before = allBytes;
         try (ChangeReader reader = ChangeReader.of(connection, tables)) {
-            return read(reader);
+            do {
+                frames.add(read(reader));
+            } while (!isDone() && allBytes - before < maxBytes);
         }
+        return frames;
     }
 
     private List<Message> read(ChangeReader reader) throws SQLException {

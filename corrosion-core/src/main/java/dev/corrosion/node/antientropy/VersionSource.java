@@ -1,50 +1,71 @@
 package dev.corrosion.node.antientropy;
 
+import dev.corrosion.ActorId;
 import dev.corrosion.feature.Software;
-import dev.corrosion.ledger.Horizon;
+import dev.corrosion.ledger.ActorVersions;
+import dev.corrosion.ledger.Ledger;
+import dev.corrosion.ledger.RangeSet;
+import dev.corrosion.node.replication.HoldBackStatus;
+import dev.corrosion.node.runtime.NodeContext;
 import dev.corrosion.node.runtime.StreamedResponse;
 import dev.corrosion.protocol.Wire;
 import dev.corrosion.protocol.message.Message;
-import dev.corrosion.store.Database;
+import dev.corrosion.protocol.sync.QuorumView;
+import dev.corrosion.protocol.sync.SyncBuckets;
+import dev.corrosion.protocol.sync.SyncFetch;
+import dev.corrosion.protocol.sync.SyncHolds;
+import dev.corrosion.protocol.sync.SyncPhase;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
-import java.util.concurrent.CancellationException;
-import java.util.function.BooleanSupplier;
-import java.util.function.Supplier;
+import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Versions requested by a peer. The response is aborted when a concurrent change could make them incomplete. */
+/**
+ * Versions requested by a peer, with the ledger of the moment at which they were read.
+ *
+ * <p>A peer that asks for the latest versions gets them from one read transaction. It can then apply them at once,
+ * however much this node writes while they are on their way.
+ */
 final class VersionSource implements StreamedResponse.Source {
 
     /** Limit of one response, so that the peer has to queue again and others get their turn. */
     static final long MAX_CHANGES_BYTES = 8L << 20;
 
-    private final Software receiver;
-    private final Database database;
-    private final VersionReader reader;
-    private final Horizon horizon;
-    private final Supplier<Horizon> horizonNow;
-    private final BooleanSupplier sameContent;
+    /** Limit of what is read at once and waits in memory. The rest is read frame by frame. */
+    static final long MAX_READ_BYTES = 4L << 20;
 
-    /**
-     * Creates the source for a peer that has been compared with.
-     *
-     * @param horizon horizon at the comparison
-     * @param horizonNow returns the current horizon; once it has moved, nothing more is sent
-     * @param sameContent whether the reader's tables are still those of the database
-     */
+    private final NodeContext context;
+    private final HoldBackStatus holdBack;
+    private final Software receiver;
+    private final SyncFetch request;
+    private final VersionReader reader;
+    private final Runnable requireUnchanged;
+    private final Deque<List<Message>> frames = new ArrayDeque<>();
+
+    // As of the last read.
+    private Ledger.@Nullable State ledger;
+    private ActorVersions own = ActorVersions.NONE;
+    private boolean consistent = true;
+
+    private boolean ended;
+
+    /** @param requireUnchanged throws if a concurrent change may have made what was read incomplete */
     VersionSource(
+            NodeContext context,
+            HoldBackStatus holdBack,
             Software receiver,
-            Database database,
-            VersionReader reader,
-            Horizon horizon,
-            Supplier<Horizon> horizonNow,
-            BooleanSupplier sameContent) {
+            SyncFetch request,
+            int frameBytes,
+            Runnable requireUnchanged) {
+        this.context = context;
+        this.holdBack = holdBack;
         this.receiver = receiver;
-        this.database = database;
-        this.reader = reader;
-        this.horizon = horizon;
-        this.horizonNow = horizonNow;
-        this.sameContent = sameContent;
+        this.request = request;
+        this.reader = new VersionReader(context.replica(), request.wanted(), frameBytes);
+        this.requireUnchanged = requireUnchanged;
     }
 
     @Override
@@ -54,18 +75,50 @@ final class VersionSource implements StreamedResponse.Source {
 
     @Override
     public @Nullable List<Message> next() {
-        if (reader.isDone() || (reader.bytes() >= MAX_CHANGES_BYTES && reader.isBetweenVersions())) {
-            return null;
+        if (frames.isEmpty() && !ended) {
+            read();
         }
-        // Between commits, so that the ledger which the peer asks for next has every version that the frame reflects.
-        List<Message> messages = database.readBetweenCommits(() -> {}, reader::read);
-        if (!horizonNow.get().equals(horizon)) {
-            // Tombstones collected since may be missing in the frame, and the peer does not know that.
-            throw new CancellationException("tombstones were collected meanwhile");
+        return frames.poll();
+    }
+
+    private void read() {
+        boolean first = ledger == null;
+        long maxBytes = first && request.asksForLatest() ? MAX_READ_BYTES : 0;
+        frames.addAll(context.database().readBetweenCommits(this::noteLedger, connection -> {
+            reader.include(this::versionsOf);
+            return reader.read(connection, maxBytes);
+        }));
+        requireUnchanged.run();
+        ended = reader.isDone() || (reader.bytes() >= MAX_CHANGES_BYTES && reader.isBetweenVersions());
+        SyncBuckets theirs = request.buckets();
+        if (theirs != null && (first || ended)) {
+            // The peer must know the head of an actor before it applies versions below that (rule V8).
+            List<Message> messages = new ArrayList<>(List.of(holds(theirs)));
+            messages.addAll(frames.removeFirst());
+            frames.addFirst(messages);
         }
-        if (!sameContent.getAsBoolean()) {
-            throw new CancellationException("the database was replaced meanwhile");
+    }
+
+    private void noteLedger() {
+        ledger = context.ledger().state();
+        // The ledger has an own version only once that is on disk, which the response waits for.
+        own = new ActorVersions(context.replica().own().version(), RangeSet.EMPTY);
+        consistent &= holdBack.isConsistent();
+    }
+
+    private ActorVersions versionsOf(ActorId actor) {
+        return actor.equals(context.self())
+                ? own
+                : Objects.requireNonNull(ledger).holds().getOrDefault(actor, ActorVersions.NONE);
+    }
+
+    private SyncHolds holds(SyncBuckets theirs) {
+        Ledger.State here = Objects.requireNonNull(ledger);
+        Map<ActorId, ActorVersions> holds =
+                LedgerComparison.of(here.holds(), theirs.bits(), LedgerComparison.differing(here, theirs));
+        if (own.head() > 0) {
+            holds.put(context.self(), own);
         }
-        return messages;
+        return new SyncHolds(holds, 0, null, consistent, SyncPhase.COMPLETE, QuorumView.COMPLETE);
     }
 }

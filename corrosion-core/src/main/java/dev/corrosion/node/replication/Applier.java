@@ -24,10 +24,10 @@ import dev.corrosion.subscription.Commit;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Clock;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -54,8 +54,11 @@ public final class Applier {
         /** A peer has versions that this node lacks and that no broadcast will bring. */
         void versionsMissing(ActorId peer);
 
-        /** A peer sent a version of an actor ahead of earlier ones, which may still arrive. */
-        void versionsSkipped(ActorId actor, ActorId peer);
+        /** Held versions wait for versions of an actor that this peer probably has. */
+        void versionsAwaited(ActorId peer, ActorId actor);
+
+        /** A peer has announced a missing version that is too large to be pushed. */
+        void versionOffered(ActorId peer, VersionId version);
 
         /**
          * Another node holds versions of this actor that this database does not know, so the database is an older copy.
@@ -109,13 +112,14 @@ public final class Applier {
         this.saver = saver;
     }
 
+    private record Offer(ActorId peer, VersionId version) {}
+
     /** Result of a batch. */
     static final class Outcome {
         private final ApplyTransaction transaction;
         private final Set<ActorId> lacking = new TreeSet<>();
 
-        /** By actor, a peer that has pushed a version of it. */
-        private final Map<ActorId, ActorId> senders = new TreeMap<>();
+        private final List<Offer> offers = new ArrayList<>(0);
 
         private HoldBackStatus.@Nullable Incomplete incomplete;
         private boolean unknownOwnVersion;
@@ -204,13 +208,9 @@ public final class Applier {
         counters.changesApplied.add(done.changes);
         measure(done.authored);
         listener.applied(done.commit);
-        outcome.lacking.addAll(holdBack.requests(done));
+        outcome.offers.forEach(offer -> listener.versionOffered(offer.peer(), offer.version()));
         outcome.lacking.forEach(listener::versionsMissing);
-        outcome.senders.forEach((actor, peer) -> {
-            if (lacks(actor, done)) {
-                listener.versionsSkipped(actor, peer);
-            }
-        });
+        holdBack.requests(done).forEach(request -> listener.versionsAwaited(request.peer(), request.actor()));
         if (outcome.unknownOwnVersion) {
             reportOutdated();
         }
@@ -266,9 +266,6 @@ public final class Applier {
                         && completes(connection, part, outcome.transaction.update)) {
                     holdBack.add(new PendingVersion(received, part, priority.areChangedBy(part), now));
                 }
-                if (!received.fetched()) {
-                    outcome.senders.put(part.actor(), received.from());
-                }
             }
         } else if (message instanceof EmptyVersions empty) {
             if (!isOwn(empty.actor(), 0, outcome)) {
@@ -277,8 +274,8 @@ public final class Applier {
         } else if (message instanceof VersionHead head) {
             if (!isOwn(head.actor(), head.version(), outcome)) {
                 outcome.transaction.update.heard(head.actor(), head.version());
-                if (!received.fetched() && lacks(head.actor(), outcome.transaction)) {
-                    outcome.lacking.add(received.from());
+                if (!received.fetched() && lacks(head, outcome.transaction)) {
+                    outcome.offers.add(new Offer(received.from(), new VersionId(head.actor(), head.version())));
                 }
             }
         } else {
@@ -315,8 +312,9 @@ public final class Applier {
         }
     }
 
-    private boolean lacks(ActorId actor, ApplyTransaction transaction) {
-        return rejections.isLessThan(transaction.applied(actor).gaps(), actor);
+    private boolean lacks(VersionHead head, ApplyTransaction transaction) {
+        return !transaction.applied(head.actor()).contains(head.version())
+                && !rejections.of(head.actor()).contains(head.version());
     }
 
     /**

@@ -75,7 +75,7 @@ public final class Broadcaster {
     private long duplicatesCounted;
     private long droppedCounted;
 
-    /** @param lacking receives the peers that must be asked for versions which only they may deliver */
+    /** @param lacking receives the peers to compare with */
     public Broadcaster(
             NodeContext context,
             MemberView members,
@@ -243,6 +243,8 @@ public final class Broadcaster {
             } else if (effect instanceof BroadcastEffect.Deliver deliver) {
                 applying = queue.submit(new ReceivedVersions(deliver.from(), deliver.message(), null))
                         .room();
+            } else if (effect instanceof BroadcastEffect.Compare compare) {
+                lacking.accept(compare.peer());
             } else if (effect instanceof BroadcastEffect.FlushSoon) {
                 // At the end of the queue, so that tasks already waiting share the frames.
                 loop.execute(() -> handle(new BroadcastEvent.Flush()));

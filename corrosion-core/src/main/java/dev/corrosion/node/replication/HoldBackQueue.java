@@ -425,28 +425,35 @@ final class HoldBackQueue {
         }
     }
 
-    /** Returns the members that should be compared with now, because they probably have what is awaited. */
-    Set<ActorId> requests(Target target) {
-        Set<ActorId> peers = new TreeSet<>();
+    /** A member that probably has the awaited versions of an actor. */
+    record Request(ActorId peer, ActorId actor) {}
+
+    /** Returns whom to ask now. */
+    Set<Request> requests(Target target) {
+        Set<Request> requests = new LinkedHashSet<>();
         for (NavigableMap<Long, PendingVersion> ofActor : pushed.byActor()) {
             PendingVersion first = ofActor.firstEntry().getValue();
             if (isDue(first.since)) {
-                peers.add(first.received.from());
+                requests.add(new Request(first.received.from(), first.actor));
                 if (isOlder(first.since, FIRST_REQUEST_TO_AUTHOR)) {
-                    peers.add(first.actor);
+                    requests.add(new Request(first.actor, first.actor));
                 }
             }
         }
         for (Fetch fetch : fetches.values()) {
             if (fetch.compared != null && !fetch.versions.isEmpty() && isDue(fetch.since)) {
-                peers.add(fetch.peer);
                 missing(fetch.needed(), numbers(), target).keySet().stream()
                         .limit(SyncScheduler.MAX_CONCURRENT)
-                        .forEach(peers::add);
+                        .forEach(actor -> {
+                            requests.add(new Request(fetch.peer, actor));
+                            if (isOlder(fetch.since, FIRST_REQUEST_TO_AUTHOR)) {
+                                requests.add(new Request(actor, actor));
+                            }
+                        });
             }
         }
         requestedAt = now;
-        return peers;
+        return requests;
     }
 
     private boolean isDue(long since) {

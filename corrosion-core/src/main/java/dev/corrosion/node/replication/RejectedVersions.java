@@ -79,12 +79,6 @@ final class RejectedVersions {
         reasons.keySet().removeIf(id -> id.actor().equals(actor) && !remaining.contains(id.version()));
     }
 
-    /** Returns whether the gaps contain versions that were not rejected. */
-    synchronized boolean isLessThan(RangeSet gaps, ActorId actor) {
-        return !gaps.isEmpty()
-                && gaps.intersect(versions.getOrDefault(actor, RangeSet.EMPTY)).size() < gaps.size();
-    }
-
     synchronized List<String> describe() {
         return reasons.entrySet().stream()
                 .map(entry -> "version " + entry.getKey().version() + " of "

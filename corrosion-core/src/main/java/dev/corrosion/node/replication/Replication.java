@@ -6,6 +6,7 @@ import dev.corrosion.node.runtime.Bandwidth;
 import dev.corrosion.node.runtime.MemberView;
 import dev.corrosion.node.runtime.NodeContext;
 import dev.corrosion.node.security.WriteGuard;
+import dev.corrosion.protocol.broadcast.VersionId;
 import dev.corrosion.protocol.broadcast.VersionPart;
 import dev.corrosion.store.sqlite.PreparedStatements;
 import dev.corrosion.subscription.Commit;
@@ -29,8 +30,11 @@ public final class Replication {
         /** A peer has versions that this node lacks. */
         void versionsMissing(ActorId peer);
 
-        /** A peer sent a version of an actor ahead of earlier ones, which may still arrive. */
-        void versionsSkipped(ActorId actor, ActorId peer);
+        /** Held versions wait for versions of an actor that this peer probably has. */
+        void versionsAwaited(ActorId peer, ActorId actor);
+
+        /** A peer has announced a missing version that is too large to be pushed. */
+        void versionOffered(ActorId peer, VersionId version);
     }
 
     private final NodeContext context;
@@ -181,10 +185,13 @@ public final class Replication {
         }
 
         @Override
-        public void versionsSkipped(ActorId actor, ActorId peer) {
-            if (!queue.hasBacklog()) { // otherwise they are probably in it, overtaken by versions with priority
-                antiEntropy().versionsSkipped(actor, peer);
-            }
+        public void versionsAwaited(ActorId peer, ActorId actor) {
+            antiEntropy().versionsAwaited(peer, actor);
+        }
+
+        @Override
+        public void versionOffered(ActorId peer, VersionId version) {
+            antiEntropy().versionOffered(peer, version);
         }
 
         @Override

@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.UUID;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -134,7 +135,9 @@ class HoldBackQueueTest implements HoldBackQueue.Target {
         List<Integer> asked = new ArrayList<>();
         for (int millis = 100; millis <= 5000; millis += 100) {
             pass(Duration.ofMillis(100));
-            Set<ActorId> peers = queue.requests(this);
+            Set<ActorId> peers = queue.requests(this).stream()
+                    .map(HoldBackQueue.Request::peer)
+                    .collect(Collectors.toSet());
             if (!peers.isEmpty()) {
                 assertThat(peers).isEqualTo(millis < 2000 ? Set.of(PEER) : Set.of(PEER, actor("a")));
                 asked.add(millis);

@@ -1,6 +1,7 @@
 package dev.corrosion.node.replication;
 
 import dev.corrosion.ActorId;
+import dev.corrosion.protocol.broadcast.VersionId;
 import dev.corrosion.subscription.Commit;
 
 /** Listener of an {@link Applier} that only reports an outdated database. */
@@ -13,7 +14,10 @@ public record OutdatedListener(Runnable onOutdated) implements Applier.Listener 
     public void versionsMissing(ActorId peer) {}
 
     @Override
-    public void versionsSkipped(ActorId actor, ActorId peer) {}
+    public void versionsAwaited(ActorId peer, ActorId actor) {}
+
+    @Override
+    public void versionOffered(ActorId peer, VersionId version) {}
 
     @Override
     public void databaseOutdated() {

@@ -3,7 +3,6 @@ package dev.corrosion.node.replication;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.corrosion.ActorId;
-import dev.corrosion.ledger.RangeSet;
 import dev.corrosion.ledger.VersionRange;
 import java.util.List;
 import java.util.UUID;
@@ -30,12 +29,12 @@ class RejectedVersionsTest {
         assertThat(rejections.add(OTHER, 1, "no such table"))
                 .as("not remembered")
                 .isTrue();
-        assertThat(rejections.isLessThan(RangeSet.EMPTY.plus(1, 1), OTHER)).isTrue();
+        assertThat(rejections.of(OTHER).contains(1)).isFalse();
 
         rejections.remove(LIAR, List.of(new VersionRange(1, 100)));
 
         rejections.add(OTHER, 1, "no such table");
         assertThat(rejections.add(OTHER, 1, "no such table")).isFalse();
-        assertThat(rejections.isLessThan(RangeSet.EMPTY.plus(1, 1), OTHER)).isFalse();
+        assertThat(rejections.of(OTHER).contains(1)).isTrue();
     }
 }

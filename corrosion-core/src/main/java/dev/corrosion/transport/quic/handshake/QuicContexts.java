@@ -40,7 +40,9 @@ public final class QuicContexts {
     private static final int CONNECTION_WINDOW = 8 << 20;
 
     private static final int FRAME_STREAM_WINDOW = 1 << 20;
-    private static final int EXCHANGE_WINDOW = 512 << 10;
+
+    /** Lets a fetch fill a link of 100 Mbit/s with a round trip of 150 ms. */
+    private static final int EXCHANGE_WINDOW = 2 << 20;
 
     /** Each side sends its frames on one stream. */
     private static final int FRAME_STREAMS = 1;
