@@ -10,6 +10,8 @@ import dev.corrosion.benchmarks.cost.CostOptions;
 import dev.corrosion.benchmarks.cost.HttpWriteBenchmark;
 import dev.corrosion.benchmarks.crowd.CrowdBenchmark;
 import dev.corrosion.benchmarks.crowd.CrowdNodes;
+import dev.corrosion.benchmarks.crowd.LoadNode;
+import dev.corrosion.benchmarks.crowd.LoadsBenchmark;
 import dev.corrosion.benchmarks.discovery.BesideConsulBenchmark;
 import dev.corrosion.benchmarks.discovery.ConsulApiBenchmark;
 import dev.corrosion.benchmarks.discovery.ConsulApiNode;
@@ -46,7 +48,7 @@ import java.util.List;
 public final class Benchmarks {
 
     private static final String HELP = """
-            usage: java -jar benchmarks.jar figures|store|simulate|regional|propagation|subscriptions|discovery|consul-api|rolling|clients|backup|cost|http-write|postgres|crowd|calls|beside-consul|start [options]
+            usage: java -jar benchmarks.jar figures|store|simulate|regional|propagation|subscriptions|discovery|consul-api|rolling|clients|backup|cost|http-write|postgres|crowd|loads|calls|beside-consul|start [options]
 
             Prints the results as lines of the form "name: value", followed by a line for each target.
 
@@ -57,7 +59,8 @@ public final class Benchmarks {
             + SubscriptionOptions.HELP + "\n" + DiscoveryBenchmarkOptions.HELP + "\n" + ConsulApiBenchmark.HELP + "\n"
             + RollingOptions.HELP + "\n" + ClientsBenchmark.HELP + "\n"
             + BackupBenchmark.HELP + "\n" + CostOptions.HELP + "\n" + HttpWriteBenchmark.HELP + "\n"
-            + PostgresBenchmark.HELP + "\n" + CrowdBenchmark.HELP + "\n" + CallsBenchmark.HELP + "\n"
+            + PostgresBenchmark.HELP + "\n" + CrowdBenchmark.HELP + "\n" + LoadsBenchmark.HELP + "\n"
+            + CallsBenchmark.HELP + "\n"
             + BesideConsulBenchmark.HELP + "\n" + StartBenchmark.HELP;
 
     private Benchmarks() {}
@@ -111,6 +114,10 @@ public final class Benchmarks {
                     Arguments.parse(options, given -> new CrowdBenchmark(given, report))
                             .run();
                 case CrowdNodes.COMMAND -> Answers.give(new CrowdNodes(Path.of(options.get(0))));
+                case "loads" ->
+                    Arguments.parse(options, given -> new LoadsBenchmark(given, report))
+                            .run();
+                case LoadNode.COMMAND -> Answers.give(new LoadNode(Path.of(options.get(0))));
                 case "calls" ->
                     Arguments.parse(options, given -> new CallsBenchmark(given, report))
                             .run();

@@ -74,7 +74,8 @@ public final class CrowdNodes implements Answers.Answerer {
             CorrosionOptions.Builder options =
                     Nodes.options(directory.resolve("node-" + nodes.size()), SCHEMA, secretAndSeeds);
             if (regions > 1) {
-                new RegionDelays(regions).place(options, firstNumber + nodes.size());
+                new RegionDelays(regions, RegionDelays.AROUND_THE_WORLD_MILLIS)
+                        .place(options, firstNumber + nodes.size());
             }
             Corrosion node = Corrosion.open(options.build());
             node.subscribe(Statement.of("SELECT id, written_at FROM note"), SubscriptionOptions.DEFAULT)

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.StandardSocketOptions;
 import java.nio.ByteBuffer;
 import java.nio.channels.DatagramChannel;
 import java.nio.channels.SelectionKey;
@@ -20,14 +21,16 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Delays the packets between regions. A node listens at {@code 127.1.REGION.1}, and advertises a relay at {@code 127.2.REGION.1}, which
- * tells the region of a sender by its address. The regions lie evenly on a circle as long as the equator. Lasts as long as the process.
+ * tells the region of a sender by its address. The regions lie evenly on a circle. Lasts as long as the process.
  *
  * <p>Each node has its own relay and thread. One thread for all would get too little CPU beside many busy nodes, and fall behind.
  */
 final class RegionDelays {
 
-    /** Time that a packet takes to the opposite region: 20 000 km at 150 km per millisecond. */
-    private static final int FARTHEST_MILLIS = 133;
+    /** Time that a packet takes to the opposite side of the earth: 20 000 km at 150 km per millisecond. */
+    static final int AROUND_THE_WORLD_MILLIS = 133;
+
+    private static final int BUFFER_BYTES = 4 << 20;
 
     private record Key(DatagramChannel front, InetSocketAddress sender) {}
 
@@ -38,14 +41,17 @@ final class RegionDelays {
     }
 
     private final int regions;
+    private final int farthestMillis;
     private final Selector selector;
     private final Queue<Delayed> waiting = new PriorityQueue<>(Comparator.comparingLong(Delayed::due));
 
     /** The socket that stands for a sender towards a node. Confined to the thread of the selector. */
     private final Map<Key, DatagramChannel> backs = new HashMap<>();
 
-    RegionDelays(int regions) throws IOException {
+    /** Creates relays whose packets take this long to the opposite region. */
+    RegionDelays(int regions, int farthestMillis) throws IOException {
         this.regions = regions;
+        this.farthestMillis = farthestMillis;
         this.selector = Selector.open();
         Threads.daemon("relays", this::receiveAll).start();
     }
@@ -58,7 +64,7 @@ final class RegionDelays {
         InetSocketAddress node = address(1, region, advertised.getPort());
         listen(front, (sender, packet) -> {
             int apart = Math.abs(Byte.toUnsignedInt(sender.getAddress().getAddress()[2]) - region);
-            long millis = 2L * FARTHEST_MILLIS * Math.min(apart, regions - apart) / regions;
+            long millis = 2L * farthestMillis * Math.min(apart, regions - apart) / regions;
             DatagramChannel back = backs.get(new Key(front, sender));
             if (back == null) {
                 back = DatagramChannel.open().bind(address(3, region, 0));
@@ -79,6 +85,7 @@ final class RegionDelays {
     }
 
     private void listen(DatagramChannel channel, Receiver receiver) throws IOException {
+        channel.setOption(StandardSocketOptions.SO_RCVBUF, BUFFER_BYTES);
         channel.configureBlocking(false).register(selector, SelectionKey.OP_READ, receiver);
         selector.wakeup();
     }
