@@ -129,10 +129,6 @@ class WireTest {
                         List.of(new SyncFetch.Wanted(
                                 B, RangeSet.EMPTY.plus(3, 4).plus(80, 90))),
                         Fingerprint.NONE),
-                new SyncFetch(
-                        List.of(new SyncFetch.Wanted(B, RangeSet.EMPTY.plus(3, SyncFetch.LATEST))),
-                        new Fingerprint(5, 6),
-                        new SyncBuckets(List.of(-1L, 7L), new Fingerprint(5, 6))),
                 new SnapshotRequest("", 0),
                 new SnapshotRequest("ab12", 1L << 40),
                 new SnapshotPending(),
@@ -198,6 +194,17 @@ class WireTest {
     @MethodSource("messages")
     void decodesEncodedMessage(Message message) {
         assertThat(Wire.decode(Wire.payload(message).complete())).isEqualTo(message);
+    }
+
+    @Test
+    void decodesFetchWithBucketSums() {
+        Fingerprint horizon = new Fingerprint(5, 6);
+        SyncFetch fetch = new SyncFetch(
+                List.of(new SyncFetch.Wanted(B, RangeSet.EMPTY.plus(3, SyncFetch.LATEST))),
+                horizon,
+                new SyncBuckets(List.of(-1L, 7L), horizon));
+
+        assertThat(Wire.decode(Wire.payload(fetch).complete())).isEqualTo(fetch);
     }
 
     @ParameterizedTest
