@@ -52,6 +52,7 @@ class PriorityTest {
                 ENDLESS.withIdleTimeout(Duration.ofMillis(500)).withUrgentIdleTimeout(Duration.ofMillis(1));
         try (TestNode node = TestNode.withSchema(directory, SCHEMA);
                 Connection holder = node.begin(options)) {
+            BusyWriter.occupy(holder);
             TestNode.add(holder, "idle");
 
             CompletableFuture.runAsync(() -> node.corrosion.write(Statement.of("INSERT INTO checks VALUES (1)")))
