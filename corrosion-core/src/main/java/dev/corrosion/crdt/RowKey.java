@@ -40,9 +40,14 @@ public record RowKey(byte[] packed) {
         return other instanceof RowKey key && Arrays.equals(packed, key.packed);
     }
 
+    /** With the factor 31 of {@link Arrays#hashCode}, consecutive integer keys would share each hash in groups of eight. */
     @Override
     public int hashCode() {
-        return Arrays.hashCode(packed);
+        int hash = 0;
+        for (byte part : packed) {
+            hash = hash * 257 + part;
+        }
+        return hash;
     }
 
     @Override

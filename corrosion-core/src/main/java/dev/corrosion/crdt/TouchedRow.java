@@ -35,10 +35,11 @@ public record TouchedRow(
         GONE
     }
 
+    /** Returns the approximate heap of the values. */
     public long valueBytes() {
         long bytes = 0;
         for (Object value : values.values()) {
-            bytes += Change.valueBytes(value);
+            bytes += value instanceof String text ? text.length() : Change.valueBytes(value);
         }
         return bytes;
     }

@@ -8,7 +8,7 @@ final class Utf8 {
     /** Returns the length in UTF-8 without encoding the text. */
     static int length(String text) {
         int length = 0;
-        for (int i = 0; i < text.length(); i++) {
+        for (int i = 0, chars = text.length(); i < chars; i++) {
             char c = text.charAt(i);
             if (c < 0x80) {
                 length += 1;

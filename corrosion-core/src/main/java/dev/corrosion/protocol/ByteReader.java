@@ -2,11 +2,11 @@ package dev.corrosion.protocol;
 
 import dev.corrosion.ActorId;
 import dev.corrosion.feature.Feature;
+import dev.corrosion.sql.UnicodeText;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -25,6 +25,9 @@ final class ByteReader {
 
     /** Maximum of a version, sequence number or incarnation, far below the overflow. */
     static final long MAX_NUMBER = 1L << 60;
+
+    /** What Java decodes invalid UTF-8 to. */
+    private static final char REPLACEMENT_CHARACTER = '\uFFFD';
 
     private final ByteBuffer buffer;
     private final Map<Feature, ByteReader> fields;
@@ -163,12 +166,12 @@ final class ByteReader {
     }
 
     String text() {
-        ByteBuffer slice = ByteBuffer.wrap(blob());
-        try {
-            return StandardCharsets.UTF_8.newDecoder().decode(slice).toString();
-        } catch (CharacterCodingException e) {
-            throw new ProtocolException("a text is not valid UTF-8", e);
+        byte[] bytes = blob();
+        String text = new String(bytes, StandardCharsets.UTF_8);
+        if (text.indexOf(REPLACEMENT_CHARACTER) >= 0 && !UnicodeText.isValid(bytes)) {
+            throw new ProtocolException("a text is not valid UTF-8");
         }
+        return text;
     }
 
     ActorId actor() {

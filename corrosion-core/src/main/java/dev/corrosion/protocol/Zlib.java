@@ -1,11 +1,9 @@
 package dev.corrosion.protocol;
 
-import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
-import java.io.IOException;
-import java.io.InputStream;
+import java.util.zip.DataFormatException;
 import java.util.zip.Deflater;
-import java.util.zip.InflaterInputStream;
+import java.util.zip.Inflater;
 
 /** Compresses bytes in the format of RFC 1950. */
 public final class Zlib {
@@ -45,14 +43,19 @@ public final class Zlib {
      * @throws ProtocolException unless the bytes inflate to exactly that size
      */
     public static byte[] inflate(byte[] deflated, int size) {
-        try (InputStream in = new InflaterInputStream(new ByteArrayInputStream(deflated))) {
-            byte[] bytes = in.readNBytes(size);
-            if (bytes.length < size || in.read() >= 0) {
+        Inflater inflater = new Inflater();
+        try {
+            inflater.setInput(deflated);
+            byte[] bytes = new byte[size];
+            // With the whole input at hand, each call fills the buffer or reaches the end of the data.
+            if (inflater.inflate(bytes) < size || inflater.inflate(new byte[1]) > 0 || !inflater.finished()) {
                 throw new ProtocolException("compressed data does not have its declared size of " + size + " bytes");
             }
             return bytes;
-        } catch (IOException e) {
+        } catch (DataFormatException e) {
             throw new ProtocolException("compressed data cannot be decompressed", e);
+        } finally {
+            inflater.end();
         }
     }
 }

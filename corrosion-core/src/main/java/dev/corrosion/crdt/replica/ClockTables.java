@@ -1,5 +1,6 @@
 package dev.corrosion.crdt.replica;
 
+import dev.corrosion.crdt.PackedKey;
 import dev.corrosion.crdt.ReplicatedTable;
 import dev.corrosion.crdt.Sql;
 import dev.corrosion.sql.PlainSql;
@@ -56,6 +57,12 @@ public final class ClockTables {
     /** Selects the causal length of one row, if the row has records. */
     final String selectLife;
 
+    /** Like {@link #selectRow} for the keys of a {@link KeyBatch}, followed by the number of the key. */
+    final String selectRows;
+
+    /** Counts the keys of a {@link KeyBatch} whose rows have reached the causal length that is the number of the key. */
+    final String countLives;
+
     final String insertRow;
     final String updateRow;
     final String putCell;
@@ -69,9 +76,14 @@ public final class ClockTables {
         }
         int parts = table.key().size();
         this.keys = IntStream.range(0, parts).mapToObj(ClockTables::key).collect(Collectors.joining(", "));
-        this.selectRow = "SELECT r.cl, r.n, r.cv, r.actor, r.version, r.seq, r.ts, c.col, c.cv, c.actor, c.version,"
-                + " c.seq, c.ts FROM " + rows() + " r LEFT JOIN " + cells() + " c ON " + sameKeys("c.", "r.")
-                + " WHERE " + isKey("r.");
+        String records =
+                "SELECT r.cl, r.n, r.cv, r.actor, r.version, r.seq, r.ts, c.col, c.cv, c.actor, c.version, c.seq, c.ts";
+        String withCells = " LEFT JOIN " + cells() + " c ON " + sameKeys("c.", "r.");
+        String ofBatch = " FROM " + KeyBatch.sql(parts) + " b CROSS JOIN " + rows() + " r ON "
+                + eachKey(" AND ", i -> "r." + key(i) + " = b.column" + (i + 2));
+        this.selectRow = records + " FROM " + rows() + " r" + withCells + " WHERE " + isKey("r.");
+        this.selectRows = records + ", b.column1" + ofBatch + withCells;
+        this.countLives = "SELECT count(*)" + ofBatch + " WHERE r.cl >= b.column1";
         this.selectLife = "SELECT cl FROM " + rows() + " WHERE " + isKey("");
         this.insertRow = "INSERT INTO " + rows() + " (" + ROW_COLUMNS + ", " + keys + ") VALUES ("
                 + Sql.placeholders(7 + parts) + ")";
@@ -99,6 +111,17 @@ public final class ClockTables {
     /** Returns whether the number belongs to a column that was dropped. */
     boolean isVacant(int id) {
         return !ids.containsValue(id);
+    }
+
+    /** Returns the values of a packed key; null if they do not fit the table. */
+    @Nullable List<@Nullable Object> fittingKey(byte[] packed) {
+        List<@Nullable Object> key;
+        try {
+            key = PackedKey.unpack(packed);
+        } catch (IllegalArgumentException e) {
+            return null;
+        }
+        return key.size() == table.key().size() && !key.contains(null) ? key : null;
     }
 
     /** Returns the name of the row table. */

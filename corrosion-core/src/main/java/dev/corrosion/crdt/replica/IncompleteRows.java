@@ -1,7 +1,6 @@
 package dev.corrosion.crdt.replica;
 
 import dev.corrosion.crdt.Change;
-import dev.corrosion.crdt.PackedKey;
 import dev.corrosion.crdt.ReplicatedTable;
 import dev.corrosion.crdt.RowKey;
 import dev.corrosion.store.sqlite.PreparedStatements;
@@ -79,12 +78,40 @@ public final class IncompleteRows {
         if (evidence == Evidence.ORIGINAL && version.stream().allMatch(IncompleteRows::isFirstWrite)) {
             return false;
         }
-        for (List<Change> row : byRow(version)) {
-            if (!isProven(row, evidence) && isUnknown(row)) {
-                return true;
+        List<List<Change>> updated = new ArrayList<>(byRow(version));
+        updated.removeIf(row -> isProven(row, evidence));
+        for (int from = 0; from < updated.size(); from += KeyBatch.SIZE) {
+            List<List<Change>> rows = updated.subList(from, Math.min(from + KeyBatch.SIZE, updated.size()));
+            if (rows.size() == KeyBatch.SIZE && areAllKnown(rows)) {
+                continue;
+            }
+            for (List<Change> row : rows) {
+                if (isUnknown(row)) {
+                    return true;
+                }
             }
         }
         return false;
+    }
+
+    /** Returns whether one query finds that the lives of all rows have begun here. */
+    private boolean areAllKnown(List<List<Change>> rows) throws SQLException {
+        UserTable table = catalog.writable(statements, rows.get(0).get(0).table());
+        KeyBatch batch = new KeyBatch();
+        for (List<Change> row : rows) {
+            Change first = row.get(0);
+            List<@Nullable Object> key = table != null && first.table().equals(table.name())
+                    ? table.clock().fittingKey(first.pk())
+                    : null;
+            if (key == null) {
+                return false;
+            }
+            batch.add(life(row), key);
+        }
+        try (ResultSet known =
+                batch.query(statements, Objects.requireNonNull(table).clock().countLives)) {
+            return known.next() && known.getInt(1) == KeyBatch.SIZE;
+        }
     }
 
     private boolean isUnknown(List<Change> row) throws SQLException {
@@ -194,8 +221,9 @@ public final class IncompleteRows {
     private boolean creates(UserTable table, List<Change> row) throws SQLException {
         long life = life(row);
         byte[] packed = row.get(0).pk();
-        List<@Nullable Object> key =
-                life % 2 == 0 || table.changes().hasOtherKey(packed) ? null : key(table.clock(), packed);
+        List<@Nullable Object> key = life % 2 == 0 || table.changes().hasOtherKey(packed)
+                ? null
+                : table.clock().fittingKey(packed);
         if (key == null) {
             return false;
         }
@@ -206,18 +234,8 @@ public final class IncompleteRows {
     /** Returns the records of a row; null if the key does not fit the table. */
     static @Nullable RowClock clock(PreparedStatements statements, ClockTables clock, byte[] packed)
             throws SQLException {
-        List<@Nullable Object> key = key(clock, packed);
+        List<@Nullable Object> key = clock.fittingKey(packed);
         return key == null ? null : new RowClock(statements, clock, key, true);
-    }
-
-    private static @Nullable List<@Nullable Object> key(ClockTables clock, byte[] packed) {
-        List<@Nullable Object> key;
-        try {
-            key = PackedKey.unpack(packed);
-        } catch (IllegalArgumentException e) {
-            return null;
-        }
-        return key.size() == clock.table().key().size() && !key.contains(null) ? key : null;
     }
 
     private static long life(List<Change> row) {

@@ -53,7 +53,26 @@ final class Merger {
         this.whole = whole;
     }
 
-    void apply(Change change) throws SQLException {
+    MergeResult merge(List<Change> changes) throws SQLException {
+        ClockReadAhead ahead = new ClockReadAhead(statements, changes);
+        for (int i = 0; i < changes.size(); i++) {
+            int index = i;
+            apply(changes.get(i), table -> ahead.take(table, index));
+        }
+        // An insert has no sentinel (L1), and its row exists even if this table has none of its columns.
+        for (Change change : ofUnknownColumns) {
+            rowOf(change, table -> null).apply(change.asSentinel());
+        }
+        writeRow();
+        return new MergeResult(impact, touched);
+    }
+
+    /** Supplies the clock of a row if it has been read already. */
+    private interface ReadClock {
+        @Nullable RowClock of(UserTable table) throws SQLException;
+    }
+
+    private void apply(Change change, ReadClock read) throws SQLException {
         if (change.site().equals(self) && change.dbVersion() > ownVersion) {
             throw new MergeException(
                     "version " + change.dbVersion() + " of this actor was received from another node, but"
@@ -73,7 +92,7 @@ final class Merger {
                 }
                 return;
             }
-            impact.add(rowOf(change).apply(change));
+            impact.add(rowOf(change, read).apply(change));
         } catch (SQLException e) {
             throw rejected(change, e);
         }
@@ -95,21 +114,12 @@ final class Merger {
         return table == null || (change.cl() % 2 == 1 && !table.knows(change));
     }
 
-    MergeResult finish() throws SQLException {
-        // An insert has no sentinel (L1), and its row exists even if this table has none of its columns.
-        for (Change change : ofUnknownColumns) {
-            rowOf(change).apply(change.asSentinel());
-        }
-        writeRow();
-        return new MergeResult(impact, touched);
-    }
-
     /** Returns whether records of this actor were replaced, so that its last version may not occur any more. */
     boolean hasReplacedOwn() {
         return ownReplaced;
     }
 
-    private RowMerge rowOf(Change change) throws SQLException {
+    private RowMerge rowOf(Change change, ReadClock read) throws SQLException {
         if (row != null && isOfCurrentRow(change)) {
             return row;
         }
@@ -121,8 +131,12 @@ final class Merger {
                     null);
         }
         List<@Nullable Object> key = key(change, table);
-        boolean isNew = change.cl() == 1 && change.colVersion() == 1; // unless two nodes inserted the same row
-        row = new RowMerge(statements, actors, hidden, table, change.pk(), key, whole, !isNew);
+        RowClock clock = read.of(table);
+        if (clock == null) {
+            boolean isNew = change.cl() == 1 && change.colVersion() == 1; // unless two nodes inserted the same row
+            clock = new RowClock(statements, table.clock(), key, !isNew);
+        }
+        row = new RowMerge(statements, actors, hidden, table, change.pk(), key, whole, clock);
         first = change;
         return row;
     }

@@ -151,10 +151,7 @@ public final class Merges {
         local.merging(true);
         try {
             Merger merger = new Merger(prepared, catalog, writer.actors(), hidden, own.id(), ownVersion, whole);
-            for (Change change : changes) {
-                merger.apply(change);
-            }
-            MergeResult result = merger.finish();
+            MergeResult result = merger.merge(changes);
             if (merger.hasReplacedOwn()) {
                 own.noteVersion();
             }

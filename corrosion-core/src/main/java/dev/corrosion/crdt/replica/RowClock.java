@@ -6,6 +6,7 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Types;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
@@ -53,13 +54,38 @@ final class RowClock {
     /** @param expected whether the row probably has records; if not, there is a faster query for that */
     RowClock(PreparedStatements statements, ClockTables clock, List<@Nullable Object> key, boolean expected)
             throws SQLException {
+        this(statements, clock, key);
+        if (expected || hasRecords()) {
+            try (ResultSet rows = statements.bound(clock.selectRow, key).executeQuery()) {
+                while (rows.next()) {
+                    load(rows);
+                }
+            }
+        }
+    }
+
+    private RowClock(PreparedStatements statements, ClockTables clock, List<@Nullable Object> key) {
         this.statements = statements;
         this.clock = clock;
         this.key = key;
         this.cells = new @Nullable Stamp[clock.width()];
-        if (expected || hasRecords()) {
-            load();
+    }
+
+    /** Reads the clocks of a {@link KeyBatch} of different rows. */
+    static List<RowClock> readAll(PreparedStatements statements, ClockTables clock, List<List<@Nullable Object>> keys)
+            throws SQLException {
+        List<RowClock> all = new ArrayList<>(keys.size());
+        KeyBatch batch = new KeyBatch();
+        for (List<@Nullable Object> key : keys) {
+            batch.add(all.size(), key);
+            all.add(new RowClock(statements, clock, key));
         }
+        try (ResultSet rows = batch.query(statements, clock.selectRows)) {
+            while (rows.next()) {
+                all.get(rows.getInt(14)).load(rows);
+            }
+        }
+        return all;
     }
 
     private boolean hasRecords() throws SQLException {
@@ -68,19 +94,15 @@ final class RowClock {
         }
     }
 
-    private void load() throws SQLException {
-        try (ResultSet rows = statements.bound(clock.selectRow, key).executeQuery()) {
-            while (rows.next()) {
-                if (!known) {
-                    loadBase(rows);
-                }
-                int id = rows.getInt(8);
-                if (!rows.wasNull()) {
-                    Stamp apart = Stamp.read(rows, 9);
-                    storedApart.put(id, apart);
-                    put(id, apart);
-                }
-            }
+    private void load(ResultSet rows) throws SQLException {
+        if (!known) {
+            loadBase(rows);
+        }
+        int id = rows.getInt(8);
+        if (id != 0 || !rows.wasNull()) {
+            Stamp apart = Stamp.read(rows, 9);
+            storedApart.put(id, apart);
+            put(id, apart);
         }
     }
 

@@ -66,10 +66,7 @@ final class RowMerge {
     /** Latest life of the row that has a cell in a key column of this table (rule A3). */
     private long lifeWithOtherKey;
 
-    /**
-     * @param whole see {@link Merger}
-     * @param expected see {@link RowClock}
-     */
+    /** @param whole see {@link Merger} */
     RowMerge(
             PreparedStatements statements,
             Actors actors,
@@ -78,7 +75,7 @@ final class RowMerge {
             byte[] pk,
             List<@Nullable Object> key,
             boolean whole,
-            boolean expected)
+            RowClock row)
             throws SQLException {
         this.whole = whole;
         this.statements = statements;
@@ -88,7 +85,7 @@ final class RowMerge {
         this.key = key;
         this.hidden = hidden;
         this.pk = pk;
-        this.row = new RowClock(statements, clock, key, expected);
+        this.row = row;
         this.existed = row.causalLength() % 2 == 1;
         if (row.isHidden()) {
             superseded = IncompleteRows.contains(statements, table.name(), pk);

@@ -16,6 +16,7 @@ import java.util.List;
  * @param fillsCells whether an update in a pushed or intact version wrote a cell for the first time, as in a column that is
  *     newer than its row. Such a change looks like one of an insert
  * @param intact whether this part ends a fetched version that is known to have lost no change
+ * @param estimatedBytes approximate size in memory and in a frame; kept because each queue asks for it
  */
 public record VersionPart(
         ActorId actor,
@@ -25,7 +26,20 @@ public record VersionPart(
         boolean last,
         List<Change> changes,
         boolean fillsCells,
-        boolean intact) {
+        boolean intact,
+        int estimatedBytes) {
+
+    public VersionPart(
+            ActorId actor,
+            long version,
+            long fromSeq,
+            long toSeq,
+            boolean last,
+            List<Change> changes,
+            boolean fillsCells,
+            boolean intact) {
+        this(actor, version, fromSeq, toSeq, last, changes, fillsCells, intact, estimate(changes));
+    }
 
     public VersionPart(ActorId actor, long version, long fromSeq, long toSeq, boolean last, List<Change> changes) {
         this(actor, version, fromSeq, toSeq, last, changes, false, false);
@@ -43,8 +57,7 @@ public record VersionPart(
         return fromSeq == 0 && last;
     }
 
-    /** Returns the approximate size in memory and in a frame, in bytes. */
-    public int estimatedBytes() {
+    private static int estimate(List<Change> changes) {
         int bytes = 40;
         for (Change change : changes) {
             bytes += change.estimatedBytes();
