@@ -323,7 +323,6 @@ public final class SyncClient {
         }
     }
 
-    @SuppressWarnings("FutureReturnValueIgnored") // it continues by itself and does not fail
     private void found(SyncEffect.Compare compare, LedgerComparison.Found found, DatabaseSize here) {
         Map<ActorId, RangeSet> lacking = difference.lacking(compare.peer(), found.holds());
         if (!holdBack.versions().isEmpty()) {
@@ -340,15 +339,43 @@ public final class SyncClient {
         if (found.epoch() != null) {
             tombstones.offered(found.epoch());
         }
-        SnapshotChoice.Source source =
-                choice.choose(compare.peer(), difference.missing(lacking).values(), here, found.databaseBytes());
-        if (source == SnapshotChoice.Source.SNAPSHOT) {
-            fetchSnapshot(compare.peer(), compare.address(), found.databaseBytes());
-        }
-        Map<ActorId, RangeSet> offered = source == SnapshotChoice.Source.VERSIONS
-                ? difference.missing(broadcaster.notOnTheirWay(lacking))
-                : Map.of();
+        boolean versions = choosesVersions(compare.peer(), compare.address(), lacking, here, found.databaseBytes());
+        Map<ActorId, RangeSet> offered = versions ? difference.missing(broadcaster.notOnTheirWay(lacking)) : Map.of();
         end(compare.task(), new SyncEvent.Compared(compare.task(), compare.peer(), offered));
+    }
+
+    /** Returns whether the node fetches these versions. Otherwise it has begun a snapshot, or waits for one. */
+    @SuppressWarnings("FutureReturnValueIgnored") // the snapshot continues by itself and does not fail
+    private boolean choosesVersions(
+            ActorId peer,
+            InetSocketAddress address,
+            Map<ActorId, RangeSet> lacking,
+            DatabaseSize here,
+            long peerBytes) {
+        SnapshotChoice.Source source =
+                choice.choose(peer, difference.missing(lacking).values(), here, peerBytes);
+        if (source == SnapshotChoice.Source.SNAPSHOT) {
+            fetchSnapshot(peer, address, peerBytes);
+        }
+        return source == SnapshotChoice.Source.VERSIONS;
+    }
+
+    /** Ends a fetch that has turned out to be large, if a snapshot of the peer's database is less work. */
+    CompletableFuture<Void> considerSnapshot(SyncEffect.Fetch fetch, Map<ActorId, RangeSet> lacking, long peerBytes) {
+        return size.get()
+                .thenAcceptAsync(
+                        here -> {
+                            if (!choosesVersions(fetch.peer(), fetch.address(), lacking, here, peerBytes)) {
+                                abandon(fetch);
+                            }
+                        },
+                        loop::execute);
+    }
+
+    /** Ends a fetch and forgets what its peer has offered, without holding that against the peer. */
+    void abandon(SyncEffect.Fetch fetch) {
+        queue.submit(new ApplyEvent.FetchFailed(fetch.task()));
+        end(fetch.task(), new SyncEvent.Compared(fetch.task(), fetch.peer(), Map.of()));
     }
 
     /**

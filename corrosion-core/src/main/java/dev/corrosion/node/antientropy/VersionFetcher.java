@@ -138,8 +138,12 @@ final class VersionFetcher {
             }
             if (message instanceof SyncHolds holds) {
                 shown = holds;
-                return whileRunning(
-                        () -> CompletableFuture.completedFuture(difference.lacking(fetch.peer(), holds.holds())));
+                return whileRunning(() -> {
+                    Map<ActorId, RangeSet> lacking = difference.lacking(fetch.peer(), holds.holds());
+                    return holds.databaseBytes() == 0
+                            ? CompletableFuture.completedFuture(null)
+                            : client.considerSnapshot(fetch, lacking, holds.databaseBytes());
+                });
             }
             throw new ProtocolException("not a reply to a fetch: " + message);
         }
@@ -228,8 +232,7 @@ final class VersionFetcher {
                 }
                 client.fetched(fetch, left, bytes >= FetchNotices.LARGE_BYTES);
             } else if (failure.getCause() instanceof LedgerComparison.OtherHorizon) {
-                queue.submit(new ApplyEvent.FetchFailed(fetch.task()));
-                client.end(fetch.task(), new SyncEvent.Compared(fetch.task(), fetch.peer(), Map.of()));
+                client.abandon(fetch);
                 client.lacking(fetch.peer());
             } else {
                 onFailure(failure);

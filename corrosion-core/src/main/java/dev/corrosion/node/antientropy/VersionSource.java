@@ -8,6 +8,7 @@ import dev.corrosion.ledger.RangeSet;
 import dev.corrosion.node.replication.HoldBackStatus;
 import dev.corrosion.node.runtime.NodeContext;
 import dev.corrosion.node.runtime.StreamedResponse;
+import dev.corrosion.node.snapshot.DatabaseSize;
 import dev.corrosion.protocol.Wire;
 import dev.corrosion.protocol.message.Message;
 import dev.corrosion.protocol.sync.QuorumView;
@@ -93,7 +94,7 @@ final class VersionSource implements StreamedResponse.Source {
         SyncBuckets theirs = request.buckets();
         if (theirs != null && (first || ended)) {
             // The peer must know the head of an actor before it applies versions below that (rule V8).
-            List<Message> messages = new ArrayList<>(List.of(holds(theirs)));
+            List<Message> messages = new ArrayList<>(List.of(holds(theirs, first && maxBytes > 0 && !ended)));
             messages.addAll(frames.removeFirst());
             frames.addFirst(messages);
         }
@@ -112,13 +113,15 @@ final class VersionSource implements StreamedResponse.Source {
                 : Objects.requireNonNull(ledger).holds().getOrDefault(actor, ActorVersions.NONE);
     }
 
-    private SyncHolds holds(SyncBuckets theirs) {
+    /** @param large whether to add the size of the database, from which the peer can tell that a snapshot is less work */
+    private SyncHolds holds(SyncBuckets theirs, boolean large) {
         Ledger.State here = Objects.requireNonNull(ledger);
         Map<ActorId, ActorVersions> holds =
                 LedgerComparison.of(here.holds(), theirs.bits(), LedgerComparison.differing(here, theirs));
         if (own.head() > 0) {
             holds.put(context.self(), own);
         }
-        return new SyncHolds(holds, 0, null, consistent, SyncPhase.COMPLETE, QuorumView.COMPLETE);
+        long databaseBytes = large ? DatabaseSize.of(context.database()).bytes() : 0;
+        return new SyncHolds(holds, databaseBytes, null, consistent, SyncPhase.COMPLETE, QuorumView.COMPLETE);
     }
 }
