@@ -17,6 +17,7 @@ import dev.corrosion.node.snapshot.SnapshotPolicy;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -88,6 +89,22 @@ class SnapshotTest {
         try (Stream<Path> files = Files.list(cluster.database("b").getParent())) {
             assertThat(files.map(file -> file.getFileName().toString())).noneMatch(name -> name.contains("incoming"));
         }
+    }
+
+    /** No periodic comparison comes to help. */
+    @Test
+    void installsSnapshotWhenOneAnnouncedVersionDoublesTheDatabase() {
+        SnapshotPolicy bySize = new SnapshotPolicy(Long.MAX_VALUE, 4L << 20, Long.MAX_VALUE - 1, 0);
+        Corrosion a = cluster.start(options("a").syncInterval(Duration.ofHours(1)), bySize);
+        Corrosion b = cluster.start(options("b").syncInterval(Duration.ofHours(1)), bySize);
+        add(a, "first");
+        await().until(() -> b.status().activity().sync().synced() && todos(b).size() == 1);
+
+        a.write(Statement.of("INSERT INTO todo (id, title) WITH RECURSIVE n (i) AS"
+                + " (VALUES (1) UNION ALL SELECT i + 1 FROM n LIMIT 60) SELECT i, hex(zeroblob(50000)) FROM n"));
+
+        await().until(() -> todos(b).size() == 61);
+        awaitInstalled(b);
     }
 
     @Test
