@@ -96,7 +96,7 @@ class ArchitectureTest {
             .whereLayer("query")
             .mayOnlyBeAccessedByLayers("subscription", "node")
             .whereLayer("sync")
-            .mayOnlyBeAccessedByLayers("node")
+            .mayOnlyBeAccessedByLayers("broadcast", "node")
             .whereLayer("broadcast")
             .mayOnlyBeAccessedByLayers("node")
             .whereLayer("membership")

@@ -15,7 +15,7 @@ final class Announcements {
 
     private final long delay;
     private final Map<InetSocketAddress, Set<VersionId>> waiting = new LinkedHashMap<>();
-    private long due = MissingVersions.NEVER;
+    private long due = Broadcast.NEVER;
 
     Announcements(Duration delay) {
         this.delay = delay.toNanos();
@@ -41,7 +41,7 @@ final class Announcements {
     /** Sends the announcements if they are due. */
     void tell(SendQueues outbox, long now) {
         if (now >= due) {
-            due = MissingVersions.NEVER;
+            due = Broadcast.NEVER;
             waiting.forEach(outbox::announce);
             waiting.clear();
         }

@@ -3,8 +3,8 @@ package dev.corrosion.broadcast;
 import dev.corrosion.ActorId;
 import dev.corrosion.broadcast.BroadcastEffect.Deliver;
 import dev.corrosion.broadcast.BroadcastEffect.FlushSoon;
+import dev.corrosion.broadcast.BroadcastEffect.Report;
 import dev.corrosion.broadcast.BroadcastEffect.StartTimer;
-import dev.corrosion.ledger.RangeSet;
 import dev.corrosion.protocol.broadcast.Announcement;
 import dev.corrosion.protocol.broadcast.Changes;
 import dev.corrosion.protocol.broadcast.VersionHead;
@@ -12,6 +12,7 @@ import dev.corrosion.protocol.broadcast.VersionId;
 import dev.corrosion.protocol.broadcast.VersionPart;
 import dev.corrosion.protocol.broadcast.Want;
 import dev.corrosion.protocol.message.Message;
+import dev.corrosion.sync.SyncEvent;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -23,7 +24,8 @@ import java.util.Map;
 /**
  * Broadcasts versions along trees that every node computes from its view of the members. A version spreads in the
  * region of its origin, crosses the bridges to the other regions, and spreads there. Nothing is learned or negotiated. Lost messages are
- * detected with announcements: every node informs a few neighbours shortly after new versions, and they request what they lack. Anything older than the
+ * detected with announcements: every node informs a few neighbours shortly after new versions, and they report what they lack to the
+ * scheduler of anti-entropy. Anything older than the
  * window of remembered versions is left to anti-entropy. In a small cluster, the tree has one level: the origin sends to everybody,
  * except that a large version goes to one member of each other region, which passes it on.
  *
@@ -37,10 +39,8 @@ public final class Broadcast {
     /** Bytes of changes in one frame, which is also the size of the largest version that is pushed. */
     public static final int MAX_FRAME_BYTES = 64 << 10;
 
-    /** Timeout before the next node is asked for a missing version, in this region and elsewhere. */
-    private static final long RETRY_NANOS = Duration.ofMillis(20).toNanos();
-
-    private static final long FAR_RETRY_NANOS = Duration.ofMillis(500).toNanos();
+    /** No time. */
+    static final long NEVER = Long.MAX_VALUE;
 
     /** By then, a version has reached most of the world. Earlier announcements to other regions would compete with it for CPU. */
     private static final Duration FAR_ANNOUNCEMENT_DELAY = Duration.ofMillis(120);
@@ -55,26 +55,22 @@ public final class Broadcast {
     private static final int MAX_PERHAPS_MISSED = 256;
 
     private final ActorId self;
-    private final BroadcastOptions options;
     private final AppliedVersions holdings;
     private final RecentVersions recent;
-    private final PushStreams streams = new PushStreams();
-    private final MissingVersions missing = new MissingVersions(streams);
     private final SendQueues outbox;
     private final Map<VersionId, Long> heads = new LinkedHashMap<>();
     private final Announcements announcements;
     private final Announcements farAnnouncements;
     private List<BroadcastEffect> effects = new ArrayList<>();
     private Routes routes;
-    private long headsAt = MissingVersions.NEVER;
-    private long armed = MissingVersions.NEVER;
+    private long headsAt = NEVER;
+    private long armed = NEVER;
     private boolean flushing;
     private long duplicates;
     private long refused;
 
     public Broadcast(ActorId self, BroadcastOptions options, AppliedVersions holdings) {
         this.self = self;
-        this.options = options;
         this.holdings = holdings;
         this.recent = new RecentVersions(options.recentVersions(), options.recentBytes());
         this.outbox = new SendQueues(options);
@@ -106,11 +102,6 @@ public final class Broadcast {
     /** Returns the limit of {@link #queuedBytes}. */
     public long maxQueuedBytes() {
         return outbox.maxQueuedBytes();
-    }
-
-    /** Returns those versions of an origin that are not queued behind the ones that have just been pushed to this node. */
-    public RangeSet notOnTheirWay(ActorId origin, RangeSet versions, long now) {
-        return streams.notOnTheirWay(origin, versions, now);
     }
 
     /** Handles an event and returns the effects to carry out. */
@@ -160,11 +151,11 @@ public final class Broadcast {
     private void received(BroadcastEvent.Received received, long now) {
         Message message = received.message();
         if (message instanceof Changes changes) {
-            changes(received.from(), received.address(), changes, now);
+            changes(received.from(), changes, now);
         } else if (message instanceof VersionHead head) {
-            head(received.from(), received.address(), head, now);
+            head(received.from(), head, now);
         } else if (message instanceof Announcement announcement) {
-            announced(received, announcement, now);
+            announced(received, announcement);
         } else if (message instanceof Want want) {
             for (VersionId id : want.versions()) {
                 recent.find(id).ifPresent(item -> outbox.own(received.address(), item));
@@ -172,7 +163,7 @@ public final class Broadcast {
         }
     }
 
-    private void changes(ActorId from, InetSocketAddress address, Changes changes, long now) {
+    private void changes(ActorId from, Changes changes, long now) {
         List<VersionPart> fresh = new ArrayList<>(changes.parts().size());
         for (VersionPart part : changes.parts()) {
             if (part.actor().equals(self) || !part.isWhole()) {
@@ -181,9 +172,6 @@ public final class Broadcast {
             }
             VersionId id = new VersionId(part.actor(), part.version());
             OutgoingVersion item = new OutgoingVersion(id, part);
-            if (!missing.arrived(id, address)) {
-                streams.arrived(id, item.bytes(), now);
-            }
             boolean known = isKnown(id);
             if (known) {
                 duplicates++;
@@ -200,19 +188,18 @@ public final class Broadcast {
         if (!fresh.isEmpty()) {
             effects.add(new Deliver(from, fresh.size() == changes.parts().size() ? changes : new Changes(fresh)));
         }
+        effects.add(new Report(new SyncEvent.Pushed(from, changes.parts())));
     }
 
-    private void head(ActorId from, InetSocketAddress address, VersionHead head, long now) {
+    private void head(ActorId from, VersionHead head, long now) {
         VersionId id = new VersionId(head.actor(), head.version());
         if (head.actor().equals(self)) {
             refused++;
             return;
         }
-        boolean requested = missing.arrived(id, address);
-        if (!holdings.holds(id.actor(), id.version())) {
-            // A repeated head counts too, since its sender may be nearer. Off the tree, a member of this region
-            // is probably fetching the version already, which a comparison takes into account.
-            effects.add(requested && routes.isFar(from) ? new BroadcastEffect.Compare(from) : new Deliver(from, head));
+        if (!holdings.holds(id.actor(), id.version())) { // a repeated head counts too, since its sender may be nearer
+            effects.add(new Deliver(from, head));
+            effects.add(new Report(new SyncEvent.Offered(from, id.actor(), id.version())));
         }
         // The rest of the tree needs the head, even if the version has come with the fetch of an earlier one.
         if (!recent.add(new OutgoingVersion(id), now)) {
@@ -225,7 +212,8 @@ public final class Broadcast {
         }
     }
 
-    private boolean isKnown(VersionId id) {
+    /** Returns whether a version or its head has been received. */
+    public boolean isKnown(VersionId id) {
         return recent.contains(id) || holdings.holds(id.actor(), id.version());
     }
 
@@ -261,34 +249,23 @@ public final class Broadcast {
         return routes.isNear(peer) ? announcements : farAnnouncements;
     }
 
-    private void announced(BroadcastEvent.Received received, Announcement announcement, long now) {
+    private void announced(BroadcastEvent.Received received, Announcement announcement) {
         announcementsFor(received.from()).knownBy(received.address(), announcement.versions());
-        boolean near = routes.isNear(received.from());
-        for (VersionId id : announcement.versions()) {
-            if (id.actor().equals(self) || isKnown(id)) {
-                continue;
-            }
-            long patience =
-                    near ? options.patience().toNanos() : options.farPatience().toNanos();
-
-            missing.announced(
-                    id,
-                    received.address(),
-                    routes.isFar(received.from()),
-                    patience,
-                    near ? RETRY_NANOS : FAR_RETRY_NANOS,
-                    now);
+        List<VersionId> missing = announcement.versions().stream()
+                .filter(id -> !id.actor().equals(self) && !isKnown(id))
+                .toList();
+        if (!missing.isEmpty()) {
+            boolean near = routes.isNear(received.from());
+            effects.add(new Report(new SyncEvent.Announced(received.from(), received.address(), missing, near)));
         }
-        missing.ask(outbox, now);
     }
 
     private void tick(long now) {
         if (now >= armed) {
-            armed = MissingVersions.NEVER;
+            armed = NEVER;
         }
         announcements.tell(outbox, now);
         farAnnouncements.tell(outbox, now);
-        missing.ask(outbox, now);
         if (now >= headsAt) {
             passOnHeads(now);
         }
@@ -298,7 +275,7 @@ public final class Broadcast {
     }
 
     private void passOnHeads(long now) {
-        headsAt = MissingVersions.NEVER;
+        headsAt = NEVER;
         for (Iterator<Map.Entry<VersionId, Long>> all = heads.entrySet().iterator(); all.hasNext(); ) {
             Map.Entry<VersionId, Long> head = all.next();
             VersionId id = head.getKey();
@@ -315,7 +292,7 @@ public final class Broadcast {
 
     private void arm(long now) {
         long announcementsAt = Math.min(announcements.wake(), farAnnouncements.wake());
-        long wake = Math.min(Math.min(announcementsAt, headsAt), Math.min(missing.wake(), outbox.wake()));
+        long wake = Math.min(Math.min(announcementsAt, headsAt), outbox.wake());
         if (wake < armed) {
             armed = wake;
             effects.add(new StartTimer(Duration.ofNanos(Math.max(0, wake - now))));

@@ -2,6 +2,7 @@ package dev.corrosion.broadcast;
 
 import dev.corrosion.ActorId;
 import dev.corrosion.protocol.message.Message;
+import dev.corrosion.sync.SyncEvent;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
@@ -15,8 +16,8 @@ public sealed interface BroadcastEffect {
     /** Apply changes or a head that are new here. */
     record Deliver(ActorId from, Message message) implements BroadcastEffect {}
 
-    /** Compare ledgers with a peer that has a missing version. */
-    record Compare(ActorId peer) implements BroadcastEffect {}
+    /** Tell the scheduler of requests what is missing or has arrived. */
+    record Report(SyncEvent event) implements BroadcastEffect {}
 
     /** Return with a {@link BroadcastEvent.Flush} as soon as the events already queued have been handled. */
     record FlushSoon() implements BroadcastEffect {}

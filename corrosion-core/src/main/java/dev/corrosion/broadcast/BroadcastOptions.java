@@ -10,8 +10,6 @@ import java.time.Duration;
  * @param directMembers cluster size up to which the origin sends to everybody
  * @param bridges most links between two regions
  * @param announcementDelay delay after new versions until neighbours in the region are informed
- * @param patience time for an announced version to arrive before it is requested, within the region
- * @param farPatience the same for versions announced by another region
  * @param bytesPerSecond limit of the changes sent by this node
  * @param peerBytesPerSecond limit of the changes sent to one peer
  * @param burstBytes bytes sent at once before the limits apply
@@ -23,8 +21,6 @@ public record BroadcastOptions(
         int directMembers,
         int bridges,
         Duration announcementDelay,
-        Duration patience,
-        Duration farPatience,
         long bytesPerSecond,
         long peerBytesPerSecond,
         long burstBytes,
@@ -36,8 +32,6 @@ public record BroadcastOptions(
             MembershipOptions.SMALL,
             2,
             Duration.ofMillis(20),
-            Duration.ofMillis(10),
-            Duration.ofMillis(30),
             64L << 20,
             16L << 20,
             1L << 20,
@@ -65,8 +59,6 @@ public record BroadcastOptions(
                 directMembers,
                 bridges,
                 announcementDelay,
-                patience,
-                farPatience,
                 rate,
                 Math.min(DEFAULT.peerBytesPerSecond, rate),
                 burst,
@@ -80,8 +72,6 @@ public record BroadcastOptions(
                 directMembers,
                 bridges,
                 announcementDelay,
-                patience,
-                farPatience,
                 bytesPerSecond,
                 peerBytesPerSecond,
                 burstBytes,

@@ -6,7 +6,6 @@ import dev.corrosion.protocol.broadcast.Changes;
 import dev.corrosion.protocol.broadcast.VersionHead;
 import dev.corrosion.protocol.broadcast.VersionId;
 import dev.corrosion.protocol.broadcast.VersionPart;
-import dev.corrosion.protocol.broadcast.Want;
 import dev.corrosion.protocol.message.Message;
 import java.net.InetSocketAddress;
 import java.util.ArrayDeque;
@@ -44,7 +43,6 @@ final class SendQueues {
         private final Deque<OutgoingVersion> own = new ArrayDeque<>(2);
         private final Deque<OutgoingVersion> relayed = new ArrayDeque<>(2);
         private final List<VersionId> announced = new ArrayList<>(2);
-        private final List<VersionId> wants = new ArrayList<>(2);
         private final Set<VersionId> dropped = new LinkedHashSet<>(2);
         private long bytes;
         private long emptyAt = LONG_AGO;
@@ -66,7 +64,7 @@ final class SendQueues {
     private final long peerBurstNanos;
     private final Map<InetSocketAddress, Peer> peers = new LinkedHashMap<>();
     private long emptyAt = LONG_AGO;
-    private long wake = MissingVersions.NEVER;
+    private long wake = Broadcast.NEVER;
     private boolean touched;
     private long droppedVersions;
     private long queuedBytes;
@@ -97,13 +95,6 @@ final class SendQueues {
             if (announced.size() < Announcement.MAX_VERSIONS) {
                 announced.add(id);
             }
-        }
-    }
-
-    void want(InetSocketAddress to, VersionId id) {
-        List<VersionId> wants = peer(to).wants;
-        if (wants.size() < Announcement.MAX_VERSIONS) {
-            wants.add(id);
         }
     }
 
@@ -166,7 +157,7 @@ final class SendQueues {
 
     List<Send> flush(long now) {
         touched = false;
-        wake = MissingVersions.NEVER;
+        wake = Broadcast.NEVER;
         peers.values().forEach(peer -> peer.resting = peer.resting && peer.restUntil > now);
         Map<Peer, List<OutgoingVersion>> taken = new LinkedHashMap<>();
         take(taken, peer -> peer.own, now);
@@ -275,11 +266,6 @@ final class SendQueues {
             Announcement announcement = new Announcement(peer.announced);
             to(sends, announcement, announcement, to);
             peer.announced.clear();
-        }
-        if (!peer.wants.isEmpty()) {
-            Want want = new Want(peer.wants);
-            to(sends, want, want, to);
-            peer.wants.clear();
         }
     }
 

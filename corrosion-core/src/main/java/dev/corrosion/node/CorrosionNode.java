@@ -203,7 +203,7 @@ final class CorrosionNode implements Corrosion, NodeInternals, SpooledRows.Sourc
     void start(StartupState state) {
         state.damage().ifPresent(parts.damage()::foundAtStart);
         parts.healing().start(state.healing());
-        replication.start(antiEntropy, parts.identity()::giveUp);
+        replication.start(antiEntropy.client()::report, parts.identity()::giveUp);
         membership.reportCopiesTo(parts.identity());
         parts.tombstones().start(new TombstoneListener(parts));
         context.transport().start(new PeerMessageRouter(parts));

@@ -2,6 +2,8 @@ package dev.corrosion.sync;
 
 import dev.corrosion.ActorId;
 import dev.corrosion.ledger.RangeSet;
+import dev.corrosion.protocol.broadcast.Want;
+import dev.corrosion.protocol.sync.FetchNotice;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Map;
@@ -28,6 +30,12 @@ public sealed interface SyncEffect {
             Map<ActorId, RangeSet> wanted,
             Map<ActorId, RangeSet> followed)
             implements SyncEffect {}
+
+    /** Request announced versions, which broadcast then delivers. */
+    record Request(InetSocketAddress address, Want versions) implements SyncEffect {}
+
+    /** Tell the neighbours in this region what this node is fetching. */
+    record Notify(FetchNotice notice) implements SyncEffect {}
 
     /** Cancel a task. */
     record Cancel(long task) implements SyncEffect {}

@@ -2,7 +2,10 @@ package dev.corrosion.sync;
 
 import dev.corrosion.ActorId;
 import dev.corrosion.ledger.RangeSet;
+import dev.corrosion.protocol.broadcast.VersionId;
+import dev.corrosion.protocol.broadcast.VersionPart;
 import java.net.InetSocketAddress;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -25,8 +28,11 @@ public sealed interface SyncEvent {
     /** These members are in other regions from now on. */
     record RegionsChanged(Predicate<ActorId> far) implements SyncEvent {}
 
-    /** Nearby members are fetching these versions, so they are not fetched from other regions. Replaces the last such event. */
-    record FetchedNearby(Map<ActorId, RangeSet> versions) implements SyncEvent {}
+    /** A neighbour in this region is fetching these versions, or has ended its fetch if there are none. */
+    record FetchedNearby(ActorId peer, Map<ActorId, RangeSet> versions) implements SyncEvent {}
+
+    /** The running fetch from this peer has brought more than a few packets. */
+    record ProvedLarge(ActorId peer) implements SyncEvent {}
 
     /** A member is gone. */
     record PeerGone(ActorId peer) implements SyncEvent {}
@@ -34,8 +40,26 @@ public sealed interface SyncEvent {
     /** A peer has versions that this node lacks. */
     record LackNoticed(ActorId peer) implements SyncEvent {}
 
-    /** Held versions have waited for some time, and this peer probably has the versions of the actor that they wait for. */
-    record Awaited(ActorId peer, ActorId actor) implements SyncEvent {}
+    /**
+     * A peer has these missing versions in memory.
+     *
+     * @param near whether the peer is in this region of a large cluster, and so announces soon after the tree delivers
+     */
+    record Announced(ActorId peer, InetSocketAddress address, List<VersionId> versions, boolean near)
+            implements SyncEvent {}
+
+    /** Broadcast has delivered these versions. */
+    record Pushed(ActorId peer, List<VersionPart> versions) implements SyncEvent {}
+
+    /** These versions are held back from now on, and wait for others. */
+    record Held(Map<ActorId, RangeSet> versions, List<Awaited> awaited) implements SyncEvent {}
+
+    /**
+     * Held versions wait for versions of an actor, which their sender probably has.
+     *
+     * @param since tells one wait from the next
+     */
+    record Awaited(ActorId sender, ActorId actor, long since) {}
 
     /** A peer has announced a version that is too large to be pushed. */
     record Offered(ActorId peer, ActorId actor, long version) implements SyncEvent {}
@@ -43,7 +67,7 @@ public sealed interface SyncEvent {
     /**
      * Versions that were fetched from a peer are held back until further ones of that peer arrive.
      *
-     * @param actors the authors of both
+     * @param actors the authors of the held versions
      */
     record Needed(ActorId peer, Map<ActorId, RangeSet> versions, Set<ActorId> actors) implements SyncEvent {}
 
@@ -75,6 +99,9 @@ public sealed interface SyncEvent {
 
     /** Timer of the periodic comparisons. */
     record Tick() implements SyncEvent {}
+
+    /** Timer of the waits for versions that are on their way. */
+    record Due() implements SyncEvent {}
 
     /** Check whether a task is still in progress. */
     record CheckProgress(long task, ActorId peer) implements SyncEvent {}

@@ -2,6 +2,10 @@ package dev.corrosion.sync;
 
 import dev.corrosion.ActorId;
 import dev.corrosion.ledger.RangeSet;
+import dev.corrosion.protocol.broadcast.Announcement;
+import dev.corrosion.protocol.broadcast.VersionId;
+import dev.corrosion.protocol.broadcast.Want;
+import dev.corrosion.protocol.sync.FetchNotice;
 import dev.corrosion.sync.SyncEffect.Cancel;
 import dev.corrosion.sync.SyncEffect.Compare;
 import dev.corrosion.sync.SyncEffect.Fetch;
@@ -20,10 +24,14 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides with which peers to compare ledgers, and which versions to fetch from which peer. It compares with a neighbour as
+ * Knows which versions this node lacks and which peers have them, and decides whom to ask when. No other part of the node
+ * requests versions. Those that may be on their way get time to arrive: see {@link MissingVersions} and {@link SharedFetches}.
+ *
+ * <p>It compares with a neighbour as
  * soon as that appears, with any peer that has shown missing versions, and with a random neighbour at every interval. Offered
  * versions are fetched in chunks, oldest first.
  *
@@ -58,10 +66,16 @@ public final class SyncScheduler {
 
     private final Duration interval;
     private final RandomGenerator random;
+    private final Predicate<ActorId> mayAsk;
     private final Map<ActorId, SyncPeer> peers = new LinkedHashMap<>();
     private Predicate<ActorId> neighbours = peer -> true;
     private Predicate<ActorId> far = peer -> false;
-    private Map<ActorId, RangeSet> fetchedNearby = Map.of();
+    private final MissingVersions missing;
+    private final SharedFetches shared;
+    private Map<ActorId, RangeSet> held = Map.of();
+
+    /** Time of the next {@link SyncEvent.Due}. */
+    private long due = Long.MAX_VALUE;
 
     /** Versions that a member of this region has offered but not delivered, as when the write rules allow only their author. */
     private final Map<ActorId, RangeSet> failedNearby = new TreeMap<>();
@@ -71,36 +85,73 @@ public final class SyncScheduler {
 
     private long lastTask;
 
-    public SyncScheduler(Duration interval, RandomGenerator random) {
+    /**
+     * @param arrived whether a version has been received
+     * @param mayAsk whether a member may be asked now for what held versions wait for
+     */
+    public SyncScheduler(
+            ActorId self,
+            Duration interval,
+            RandomGenerator random,
+            Predicate<VersionId> arrived,
+            Predicate<ActorId> mayAsk) {
+        this.mayAsk = mayAsk;
         this.interval = interval;
         this.random = random;
+        this.missing = new MissingVersions(arrived);
+        this.shared = new SharedFetches(self);
     }
 
     /** Handles an event and returns the effects to carry out. */
     public List<SyncEffect> on(SyncEvent event, long now) {
         List<SyncEffect> effects = new ArrayList<>();
+        if (event instanceof SyncEvent.Pushed pushed) {
+            missing.pushed(pushed, now);
+        } else if (event instanceof SyncEvent.Announced announced) {
+            missing.announced(announced, far.test(announced.peer()), now);
+        } else if (event instanceof SyncEvent.Held holding) {
+            held = holding.versions();
+            missing.awaited(holding.awaited(), now);
+        } else {
+            schedule(event, now, effects);
+        }
+        if (shared.isFetching()) {
+            shared.notice(unapplied(), now).ifPresent(own -> effects.add(new SyncEffect.Notify(new FetchNotice(own))));
+            if (!shared.isFetching()) {
+                cancelFarFetches(effects); // this node now waits for larger IDs too
+            }
+        }
+        long next = Math.min(missing.due(), shared.due());
+        if (next < due) {
+            due = next;
+            effects.add(new StartTimer(Duration.ofNanos(Math.max(0, next - now)), new SyncEvent.Due()));
+        }
+        return effects;
+    }
+
+    /** Handles an event that may begin or end a task. */
+    private void schedule(SyncEvent event, long now, List<SyncEffect> effects) {
         if (event instanceof SyncEvent.Start) {
             effects.add(nextTick());
         } else if (event instanceof SyncEvent.PeerUp up) {
             appeared(up.peer(), up.address(), effects);
             if (effects.isEmpty() && !neighbours.test(up.peer())) {
-                return effects;
+                return;
             }
         } else if (event instanceof SyncEvent.NeighboursChanged changed) {
             neighboursChanged(changed.neighbours());
         } else if (event instanceof SyncEvent.RegionsChanged changed) {
             far = changed.far();
         } else if (event instanceof SyncEvent.FetchedNearby nearby) {
-            fetchedNearby = nearby.versions();
-            cancelFarFetches(effects);
+            fetchedNearby(nearby, now, effects);
+        } else if (event instanceof SyncEvent.ProvedLarge large) {
+            provedLarge(large.peer(), now);
         } else if (event instanceof SyncEvent.PeerGone gone) {
             drop(peers.remove(gone.peer()), effects);
         } else if (event instanceof SyncEvent.LackNoticed noticed) {
             compareSoon(peers.get(noticed.peer()));
-        } else if (event instanceof SyncEvent.Awaited awaited) {
-            if (peers.values().stream().noneMatch(peer -> peer.delivers(awaited.actor()))) {
-                compareSoon(peers.get(awaited.peer()));
-            }
+        } else if (event instanceof SyncEvent.Due) {
+            askDue(now, effects);
         } else if (event instanceof SyncEvent.Offered offered) {
             offered(offered, now);
             cancelFarFetches(effects);
@@ -123,7 +174,46 @@ public final class SyncScheduler {
             onTask(event, now, effects);
         }
         startWanted(effects, now);
-        return effects;
+    }
+
+    private void askDue(long now, List<SyncEffect> effects) {
+        if (now >= due) {
+            due = Long.MAX_VALUE;
+        }
+        shared.expire(now);
+        missing.ask(this::compareUnlessDelivered, now).forEach((address, versions) -> {
+            int count = Math.min(versions.size(), Announcement.MAX_VERSIONS);
+            effects.add(new SyncEffect.Request(address, new Want(versions.subList(0, count))));
+        });
+    }
+
+    private void compareUnlessDelivered(ActorId peer, ActorId actor) {
+        if (mayAsk.test(peer) && peers.values().stream().noneMatch(other -> other.delivers(actor))) {
+            compareSoon(peers.get(peer));
+        }
+    }
+
+    private void fetchedNearby(SyncEvent.FetchedNearby notice, long now, List<SyncEffect> effects) {
+        if (notice.versions().isEmpty()) {
+            compareSoon(peers.get(notice.peer()));
+        }
+        if (isNearby(notice.peer())) {
+            shared.received(notice.peer(), notice.versions(), now);
+            cancelFarFetches(effects);
+        }
+    }
+
+    private void provedLarge(ActorId source, long now) {
+        if (peers.keySet().stream().anyMatch(far)) {
+            shared.provedLarge(unapplied(), now);
+        }
+        if (far.test(source)) { // a neighbour may have the versions already
+            peers.values().stream().filter(peer -> isNearby(peer.id)).limit(2).forEach(SyncScheduler::compareSoon);
+        }
+    }
+
+    private boolean isNearby(ActorId peer) {
+        return neighbours.test(peer) && !far.test(peer);
     }
 
     private static void compareSoon(@Nullable SyncPeer peer) {
@@ -136,7 +226,11 @@ public final class SyncScheduler {
     private void offered(SyncEvent.Offered offered, long now) {
         SyncPeer peer = peers.get(offered.peer());
         RangeSet version = RangeSet.EMPTY.plus(offered.version(), offered.version());
-        if (peer != null && peer.announce(Map.of(offered.actor(), version), now)) {
+        // Off the tree, a member of this region is probably fetching the version already, which a comparison takes into
+        // account.
+        boolean offTree = missing.answers(new VersionId(offered.actor(), offered.version()), offered.peer())
+                && far.test(offered.peer());
+        if (peer != null && !offTree && peer.announce(Map.of(offered.actor(), version), now)) {
             peer.pushesHeads = true;
         } else {
             compareSoon(peer);
@@ -145,11 +239,14 @@ public final class SyncScheduler {
 
     /** A node that is far behind compares again instead, so that it goes on fetching from several peers. */
     private void needed(SyncEvent.Needed needed, long now) {
+        Map<ActorId, RangeSet> versions = missing.withoutQueued(needed.versions(), now);
+        if (versions.isEmpty()) {
+            return;
+        }
         SyncPeer peer = peers.get(needed.peer());
-        if (peer != null
-                && VersionSets.size(needed.versions()) < ChunkSize.FIRST
-                && peer.announce(needed.versions(), now)) {
-            needed.actors().forEach(actor -> together.put(actor, now + TOGETHER.toNanos()));
+        if (peer != null && VersionSets.size(versions) < ChunkSize.FIRST && peer.announce(versions, now)) {
+            Stream.concat(versions.keySet().stream(), needed.actors().stream())
+                    .forEach(actor -> together.put(actor, now + TOGETHER.toNanos()));
         } else {
             compareSoon(peer);
         }
@@ -161,9 +258,9 @@ public final class SyncScheduler {
         return peer != null && (peer.isBusy() || !peer.offers.isEmpty() || (peer.wanted && peer.failures == 0));
     }
 
-    /** Returns the versions that are being fetched, with those that the same peers will send next. */
-    public Map<ActorId, RangeSet> fetching() {
-        Map<ActorId, RangeSet> versions = new TreeMap<>();
+    /** Returns the versions that are held back or being fetched, with those that the same peers will send next. */
+    private Map<ActorId, RangeSet> unapplied() {
+        Map<ActorId, RangeSet> versions = new TreeMap<>(held);
         peers.values().stream()
                 .filter(peer -> peer.phase == Phase.FETCHING)
                 .forEach(peer -> VersionSets.add(versions, peer.offers));
@@ -175,7 +272,7 @@ public final class SyncScheduler {
         if (event instanceof SyncEvent.Compared compared) {
             SyncPeer peer = at(compared.peer(), compared.task());
             if (peer != null) {
-                compared(peer, compared.offered(), now);
+                compared(peer, missing.withoutQueued(compared.offered(), now), now);
                 cancelFarFetches(effects);
             }
         } else if (event instanceof SyncEvent.Fetched fetched) {
@@ -250,8 +347,7 @@ public final class SyncScheduler {
 
     /** Broadcast announces a version to the members that fetch it for their region, so those wait for no other member's fetch. */
     private Map<ActorId, RangeSet> notNearby(SyncPeer farPeer, Map<ActorId, RangeSet> versions) {
-        Map<ActorId, RangeSet> nearby =
-                new TreeMap<>(farPeer.announcing && farPeer.pushesHeads ? Map.of() : fetchedNearby);
+        Map<ActorId, RangeSet> nearby = farPeer.announcing && farPeer.pushesHeads ? new TreeMap<>() : shared.awaited();
         for (SyncPeer peer : peers.values()) {
             if (!peer.offers.isEmpty() && !far.test(peer.id)) {
                 VersionSets.add(nearby, peer.offers);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.corrosion.ActorId;
 import dev.corrosion.broadcast.BroadcastEffect.Deliver;
 import dev.corrosion.broadcast.BroadcastEffect.FlushSoon;
+import dev.corrosion.broadcast.BroadcastEffect.Report;
 import dev.corrosion.broadcast.BroadcastEffect.Send;
 import dev.corrosion.broadcast.BroadcastEffect.StartTimer;
 import dev.corrosion.broadcast.BroadcastEvent.Committed;
@@ -22,6 +23,7 @@ import dev.corrosion.protocol.broadcast.VersionId;
 import dev.corrosion.protocol.broadcast.VersionPart;
 import dev.corrosion.protocol.broadcast.Want;
 import dev.corrosion.protocol.message.Message;
+import dev.corrosion.sync.SyncEvent;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -59,7 +61,20 @@ class BroadcastTest {
         });
         assertThat(broadcast.on(received(1, new Changes(List.of(part(1, 1, 10)))), now))
                 .filteredOn(effect -> !(effect instanceof BroadcastEffect.StartTimer))
-                .containsExactly(new Deliver(actor(1), new Changes(List.of(part(1, 1, 10)))));
+                .containsExactly(
+                        new Deliver(actor(1), new Changes(List.of(part(1, 1, 10)))),
+                        new Report(new SyncEvent.Pushed(actor(1), List.of(part(1, 1, 10)))));
+    }
+
+    @Test
+    void reportsOnlyThoseAnnouncedVersionsThatAreUnknown() {
+        view(SMALL);
+        VersionId unknown = new VersionId(actor(1), 2);
+        sends(received(1, new Changes(List.of(part(1, 1, 10)))));
+        List<VersionId> all = List.of(new VersionId(actor(1), 1), unknown, new VersionId(actor(SELF), 1));
+
+        assertThat(broadcast.on(received(2, new Announcement(all)), now))
+                .contains(new Report(new SyncEvent.Announced(actor(2), address(2), List.of(unknown), false)));
     }
 
     @Test
@@ -115,7 +130,7 @@ class BroadcastTest {
                 .containsExactly(new Send(
                         changes,
                         targets.stream().skip(1).map(BroadcastPeer::address).toList()));
-        assertThat(broadcast.on(received(origin, changes), now)).isEmpty();
+        assertThat(broadcast.on(received(origin, changes), now)).hasOnlyElementsOfType(Report.class);
         assertThat(broadcast.duplicates()).isEqualTo(1);
     }
 
@@ -128,25 +143,7 @@ class BroadcastTest {
 
         assertThat(broadcast.on(received(origin, changes), now)).noneMatch(Deliver.class::isInstance);
         assertThat(sends(new Flush())).extracting(Send::message).containsExactly(changes);
-        assertThat(broadcast.on(received(origin, changes), now)).isEmpty();
-    }
-
-    @Test
-    void asksNearAnnouncerWithoutWaitingForFarOne() {
-        view(LARGE);
-        Announcement announcement = new Announcement(List.of(new VersionId(actor(1), 1)));
-        int far = IntStream.range(1, LARGE)
-                .filter(node -> !routes(LARGE).isNear(actor(node)))
-                .findFirst()
-                .orElseThrow();
-        sends(received(far, announcement));
-        now += options.farPatience().toNanos();
-        assertThat(sends(new Tick())).flatMap(Send::to).containsExactly(address(far));
-
-        sends(received(sameRegion(1), announcement));
-        now += options.patience().toNanos();
-
-        assertThat(sends(new Tick())).flatMap(Send::to).containsExactly(address(sameRegion(1)));
+        assertThat(broadcast.on(received(origin, changes), now)).hasOnlyElementsOfType(Report.class);
     }
 
     @Test
@@ -155,7 +152,7 @@ class BroadcastTest {
         applied.add(new VersionId(actor(7), 1));
         applied.add(new VersionId(actor(7), 2));
         assertThat(broadcast.on(received(7, new Changes(List.of(part(7, 1, 10)))), now))
-                .isEmpty();
+                .hasOnlyElementsOfType(Report.class);
         assertThat(broadcast.duplicates()).isEqualTo(1);
     }
 
@@ -222,41 +219,6 @@ class BroadcastTest {
     }
 
     @Test
-    void requestsMissingVersionFromEachAnnouncerOnce() {
-        view(LARGE);
-        VersionId id = new VersionId(actor(1), 1);
-        int near = sameRegion(1);
-        int other = sameRegion(2);
-        assertThat(sends(received(near, new Announcement(List.of(id))))).isEmpty();
-        assertThat(sends(received(other, new Announcement(List.of(id))))).isEmpty();
-        List<InetSocketAddress> requested = new ArrayList<>();
-        for (int i = 0; i < 30; i++) {
-            now += options.patience().toNanos();
-            for (Send send : sends(new Tick())) {
-                assertThat(send.message()).isEqualTo(new Want(List.of(id)));
-                requested.addAll(send.to());
-            }
-        }
-        assertThat(requested).containsExactly(address(near), address(other));
-    }
-
-    @Test
-    void requestsNothingThatIsQueuedBehindArrivingVersions() {
-        view(SMALL);
-        VersionId last = new VersionId(actor(1), 9);
-        sends(received(2, new Announcement(List.of(last))));
-        for (int version = 1; version <= 3; version++) {
-            sends(received(1, new Changes(List.of(part(1, version, 50_000)))));
-            now += Duration.ofSeconds(1).toNanos();
-            assertThat(sends(new Tick())).noneMatch(send -> send.message() instanceof Want);
-        }
-
-        now += Duration.ofSeconds(1).toNanos();
-
-        assertThat(sends(new Tick())).extracting(Send::message).containsExactly(new Want(List.of(last)));
-    }
-
-    @Test
     void sendsLargeVersionToOneMemberOfAnotherRegionInSmallCluster() {
         view(SMALL);
 
@@ -277,36 +239,6 @@ class BroadcastTest {
         now += SendQueues.REST_NANOS;
 
         assertThat(sends(new Tick())).isEmpty();
-    }
-
-    @Test
-    void asksEachLateAnnouncerOnce() {
-        view(LARGE);
-        Announcement announcement = new Announcement(List.of(new VersionId(actor(1), 1)));
-        int[] far = IntStream.range(1, LARGE)
-                .filter(node -> !routes(LARGE).isNear(actor(node)))
-                .toArray();
-        List<InetSocketAddress> asked = new ArrayList<>();
-        for (int announcer : List.of(far[0], far[1], sameRegion(1), sameRegion(2))) {
-            sends(received(announcer, announcement));
-            for (int i = 0; i < 300; i++) {
-                now += Duration.ofMillis(10).toNanos();
-                sends(new Tick()).forEach(send -> asked.addAll(send.to()));
-            }
-        }
-
-        assertThat(asked).hasSize(4).endsWith(address(far[1]), address(sameRegion(1)), address(sameRegion(2)));
-    }
-
-    @Test
-    void doesNotRequestVersionThatArrivesInTime() {
-        view(LARGE);
-        VersionId id = new VersionId(actor(1), 1);
-        sends(received(sameRegion(1), new Announcement(List.of(id))));
-        int origin = (int) id.actor().value().getLeastSignificantBits();
-        broadcast.on(received(origin, new Changes(List.of(part(origin, 1, 10)))), now);
-        now += Duration.ofSeconds(1).toNanos();
-        assertThat(sends(new Tick())).noneMatch(send -> send.message() instanceof Want);
     }
 
     @Test
@@ -498,7 +430,7 @@ class BroadcastTest {
             } else if (effect instanceof FlushSoon) {
                 sends.addAll(sends(new Flush()));
             } else {
-                assertThat(effect).isInstanceOfAny(StartTimer.class, Deliver.class);
+                assertThat(effect).isInstanceOfAny(StartTimer.class, Deliver.class, Report.class);
             }
         }
         return sends;
@@ -544,8 +476,6 @@ class BroadcastTest {
                 defaults.directMembers(),
                 defaults.bridges(),
                 defaults.announcementDelay(),
-                defaults.patience(),
-                defaults.farPatience(),
                 bytesPerSecond,
                 peerBytesPerSecond,
                 burstBytes,

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.corrosion.ActorId;
 import dev.corrosion.ledger.RangeSet;
+import dev.corrosion.protocol.sync.FetchNotice;
 import dev.corrosion.sync.SyncEffect.Cancel;
 import dev.corrosion.sync.SyncEffect.Compare;
 import dev.corrosion.sync.SyncEffect.Fetch;
@@ -37,7 +38,8 @@ class SyncSchedulerTest {
     private static final ActorId X = actor(100);
     private static final ActorId Y = actor(101);
 
-    private final SyncScheduler scheduler = new SyncScheduler(INTERVAL, new Random(1));
+    private final SyncScheduler scheduler =
+            new SyncScheduler(actor(50), INTERVAL, new Random(1), id -> false, peer -> true);
     private final Map<ActorId, Long> tasks = new HashMap<>();
     private long now = 1000;
 
@@ -264,12 +266,42 @@ class SyncSchedulerTest {
         up(1);
         Fetch begun = only(offer(1, Map.of(X, range(1, 10))));
 
-        List<SyncEffect> effects = on(new SyncEvent.FetchedNearby(Map.of(X, range(1, 9))));
+        List<SyncEffect> effects = on(new SyncEvent.FetchedNearby(actor(2), Map.of(X, range(1, 9))));
 
         assertThat(effects).contains(new SyncEffect.Cancel(begun.task()));
         assertThat(only(effects).wanted()).isEqualTo(Map.of(X, range(10, 10)));
         assertThat(fetches(received(1))).isEmpty();
-        assertThat(only(on(new SyncEvent.FetchedNearby(Map.of()))).wanted()).isEqualTo(Map.of(X, range(1, 9)));
+        now += Duration.ofSeconds(5).toNanos();
+        assertThat(only(on(new SyncEvent.Due())).wanted()).isEqualTo(Map.of(X, range(1, 9)));
+    }
+
+    @Test
+    void notifiesItsNeighboursOfALargeFetchUntilItIsApplied() {
+        Map<ActorId, RangeSet> versions = Map.of(X, range(1, 10));
+        SyncEffect notice = new SyncEffect.Notify(new FetchNotice(versions));
+        on(new SyncEvent.RegionsChanged(actor(1)::equals));
+        up(1);
+        offer(1, versions);
+
+        assertThat(on(new SyncEvent.ProvedLarge(actor(1)))).contains(notice);
+        assertThat(on(new SyncEvent.Held(versions, List.of()))).isEmpty();
+        assertThat(received(1)).isEmpty();
+        now += Duration.ofSeconds(1).toNanos();
+        assertThat(on(new SyncEvent.Due())).contains(notice);
+        assertThat(on(new SyncEvent.Held(Map.of(), List.of())))
+                .containsExactly(new SyncEffect.Notify(new FetchNotice(Map.of())));
+    }
+
+    @Test
+    void ofTwoNeighboursWithLargeFetchesTheSmallerIdGoesOn() {
+        Map<ActorId, RangeSet> versions = Map.of(X, range(1, 10));
+        on(new SyncEvent.RegionsChanged(actor(1)::equals));
+        up(1);
+        Cancel cancel = new Cancel(only(offer(1, versions)).task());
+        on(new SyncEvent.ProvedLarge(actor(1)));
+
+        assertThat(on(new SyncEvent.FetchedNearby(actor(51), versions))).doesNotContain(cancel);
+        assertThat(on(new SyncEvent.FetchedNearby(actor(49), versions))).contains(cancel);
     }
 
     /** Each node that has crashed leaves thousands of empty versions. */
@@ -323,7 +355,9 @@ class SyncSchedulerTest {
         announce(1, X, 7);
 
         assertThat(announce(2, X, 8)).isEmpty();
-        assertThat(on(new SyncEvent.Awaited(actor(2), X))).isEmpty();
+        on(new SyncEvent.Held(Map.of(), List.of(new SyncEvent.Awaited(actor(2), X, 0))));
+        now += Duration.ofSeconds(1).toNanos();
+        assertThat(compared(on(new SyncEvent.Due()))).isEmpty();
         assertThat(only(received(1)).peer()).isEqualTo(actor(2));
     }
 

@@ -16,9 +16,9 @@ import dev.corrosion.node.snapshot.SnapshotClient;
 import dev.corrosion.node.snapshot.SnapshotFiles;
 import dev.corrosion.node.snapshot.SnapshotPolicy;
 import dev.corrosion.node.tombstones.TombstoneCollector;
-import dev.corrosion.protocol.broadcast.VersionId;
 import dev.corrosion.protocol.membership.MemberRecord;
 import dev.corrosion.subscription.Subscriptions;
+import dev.corrosion.sync.SyncEvent;
 import dev.corrosion.transport.Peer;
 import java.util.Map;
 import java.util.Optional;
@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * Compares ledgers with peers and exchanges the missing versions, or a snapshot of the whole database where that is less
  * work.
  */
-public final class AntiEntropy implements Replication.MissingVersionListener {
+public final class AntiEntropy {
 
     /** Waiting tasks that read or write snapshot files: the transport delivers the next frame when one is done. */
     private static final int MAX_SNAPSHOT_TASKS = 64;
@@ -122,30 +122,9 @@ public final class AntiEntropy implements Replication.MissingVersionListener {
         client.start();
     }
 
-    @Override
+    /** Compares with a member, unless links to it are deferred. Any thread. */
     public void versionsMissing(ActorId peer) {
-        if (mayConnectTo(peer)) {
-            client.lacking(peer);
-        }
-    }
-
-    @Override
-    public void versionsAwaited(ActorId peer, ActorId actor) {
-        if (mayConnectTo(peer)) {
-            client.awaited(peer, actor);
-        }
-    }
-
-    @Override
-    public void versionOffered(ActorId peer, VersionId version) {
-        if (mayConnectTo(peer)) {
-            client.offered(peer, version);
-        }
-    }
-
-    /** After an outage, each node would otherwise open a link to each author whose versions it awaits. */
-    private boolean mayConnectTo(ActorId peer) {
-        return !members.neighbourhood().deferred().contains(peer);
+        context.loop().execute(() -> client.report(new SyncEvent.LackNoticed(peer)));
     }
 
     /**

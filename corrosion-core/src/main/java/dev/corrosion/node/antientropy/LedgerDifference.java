@@ -80,6 +80,11 @@ final class LedgerDifference {
         queue.submit(new ReceivedVersions(peer, new VersionHead(actor, version), tombstones.horizon()));
     }
 
+    /** Returns the {@link #missing} versions without the pushed ones that wait for the writer. */
+    Map<ActorId, RangeSet> unreceived(Map<ActorId, RangeSet> versions) {
+        return versions.isEmpty() ? versions : missing(VersionSets.minus(versions, queue.pushedVersions()));
+    }
+
     /** Returns the versions that are neither applied nor held back here. */
     Map<ActorId, RangeSet> missing(Map<ActorId, RangeSet> versions) {
         return VersionSets.missing(VersionSets.minus(versions, holdBack.versions()), ledger::of);

@@ -4,11 +4,12 @@ import dev.corrosion.ActorId;
 import dev.corrosion.Member;
 import dev.corrosion.Timing;
 import dev.corrosion.feature.Feature;
+import dev.corrosion.feature.Payload;
+import dev.corrosion.ledger.ActorVersions;
 import dev.corrosion.ledger.Ledger;
 import dev.corrosion.ledger.RangeSet;
 import dev.corrosion.node.replication.ApplyEvent;
 import dev.corrosion.node.replication.ApplyQueue;
-import dev.corrosion.node.replication.Broadcaster;
 import dev.corrosion.node.replication.HoldBackStatus;
 import dev.corrosion.node.replication.Replication;
 import dev.corrosion.node.runtime.EventLoop;
@@ -22,7 +23,7 @@ import dev.corrosion.node.snapshot.DatabaseSize;
 import dev.corrosion.node.snapshot.SnapshotClient;
 import dev.corrosion.node.snapshot.SnapshotPolicy;
 import dev.corrosion.node.tombstones.TombstoneCollector;
-import dev.corrosion.protocol.broadcast.VersionId;
+import dev.corrosion.protocol.Wire;
 import dev.corrosion.protocol.membership.MemberRecord;
 import dev.corrosion.protocol.sync.FetchNotice;
 import dev.corrosion.protocol.sync.QuorumView;
@@ -30,7 +31,6 @@ import dev.corrosion.protocol.sync.SyncPhase;
 import dev.corrosion.sync.SyncEffect;
 import dev.corrosion.sync.SyncEvent;
 import dev.corrosion.sync.SyncScheduler;
-import dev.corrosion.sync.VersionSets;
 import dev.corrosion.transport.Transport;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -81,8 +81,6 @@ public final class SyncClient {
     private final LedgerDifference difference;
     private final VersionFetcher fetcher;
     private final MemberView members;
-    private final Broadcaster broadcaster;
-    private final FetchNotices notices;
     private final Timers<SyncEvent> timers;
 
     /** Members that are alive or suspect. On the event loop. */
@@ -108,7 +106,6 @@ public final class SyncClient {
             TableExchange tables,
             Supplier<CompletableFuture<DatabaseSize>> size) {
         this.members = members;
-        this.broadcaster = replication.broadcaster();
         this.self = context.self();
         this.loop = context.loop();
         this.transport = context.transport();
@@ -127,21 +124,19 @@ public final class SyncClient {
         this.timers = new Timers<>(loop, this::handle);
 
         this.scheduler = new SyncScheduler(
-                context.options().syncInterval(), context.host().newRandom());
+                self,
+                context.options().syncInterval(),
+                context.host().newRandom(),
+                replication.broadcaster()::isKnown,
+                this::mayAsk);
         this.difference = new LedgerDifference(context, replication, tombstones, present::contains);
         this.fetcher = new VersionFetcher(this, context, replication, tombstones, guard, difference);
-        this.notices = new FetchNotices(context, members, this::unapplied, this::handle);
-    }
-
-    private Map<ActorId, RangeSet> unapplied() {
-        Map<ActorId, RangeSet> versions = scheduler.fetching();
-        VersionSets.add(versions, holdBack.versions());
-        return versions;
     }
 
     /** Completes when the notice is handled. Any thread. */
     public CompletionStage<?> onNotice(ActorId peer, FetchNotice notice) {
-        return CompletableFuture.runAsync(() -> notices.received(peer, notice), loop::execute);
+        return CompletableFuture.runAsync(
+                () -> handle(new SyncEvent.FetchedNearby(peer, notice.versions())), loop::execute);
     }
 
     public void start() {
@@ -166,19 +161,26 @@ public final class SyncClient {
         notice(new SyncEvent.LackNoticed(peer));
     }
 
-    /** Records that held versions wait for versions of an actor that a peer probably has. Any thread. */
-    void awaited(ActorId peer, ActorId actor) {
-        notice(new SyncEvent.Awaited(peer, actor));
+    /** Tells the scheduler what broadcast has brought or shown. On the event loop. */
+    public void report(SyncEvent event) {
+        if (event instanceof SyncEvent.Offered head) {
+            if (mayAsk(head.peer())) {
+                handle(isUpToDate(head) ? head : new SyncEvent.LackNoticed(head.peer()));
+            }
+        } else if (!(event instanceof SyncEvent.LackNoticed lack) || mayAsk(lack.peer())) {
+            handle(event);
+        }
     }
 
-    /** Records that a peer has announced a missing version. Any thread. */
-    void offered(ActorId peer, VersionId version) {
-        boolean upToDate = progress.phase() == SyncPhase.COMPLETE
-                && ledger.of(version.actor()).gaps().size() <= MAX_UNCOMPARED_VERSIONS;
-        notice(
-                upToDate
-                        ? new SyncEvent.Offered(peer, version.actor(), version.version())
-                        : new SyncEvent.LackNoticed(peer));
+    /** After an outage, each node would otherwise open a link to each author whose versions it awaits. */
+    private boolean mayAsk(ActorId peer) {
+        return !snapshots.isRunning() && !members.neighbourhood().deferred().contains(peer);
+    }
+
+    private boolean isUpToDate(SyncEvent.Offered head) {
+        ActorVersions mine = ledger.of(head.actor());
+        return progress.phase() == SyncPhase.COMPLETE
+                && mine.gaps().size() + Math.max(0, head.version() - mine.head()) <= MAX_UNCOMPARED_VERSIONS;
     }
 
     /** Tells the scheduler of missing versions, unless a snapshot is about to bring them. Any thread. */
@@ -246,6 +248,11 @@ public final class SyncClient {
             } else if (effect instanceof SyncEffect.Fetch fetch) {
                 running.put(fetch.task(), loop.now());
                 fetcher.fetch(fetch);
+            } else if (effect instanceof SyncEffect.Request request) {
+                transport.sendFrame(request.address(), Wire.payload(request.versions()));
+            } else if (effect instanceof SyncEffect.Notify notify) {
+                Payload notice = Wire.payload(notify.notice());
+                members.nearby().forEach(neighbour -> transport.sendFrame(neighbour.address(), notice));
             } else if (effect instanceof SyncEffect.Cancel cancel) {
                 running.remove(cancel.task());
                 queue.submit(new ApplyEvent.FetchFailed(cancel.task()));
@@ -340,7 +347,7 @@ public final class SyncClient {
             tombstones.offered(found.epoch());
         }
         boolean versions = choosesVersions(compare.peer(), compare.address(), lacking, here, found.databaseBytes());
-        Map<ActorId, RangeSet> offered = versions ? difference.missing(broadcaster.notOnTheirWay(lacking)) : Map.of();
+        Map<ActorId, RangeSet> offered = versions ? difference.unreceived(lacking) : Map.of();
         end(compare.task(), new SyncEvent.Compared(compare.task(), compare.peer(), offered));
     }
 
@@ -427,7 +434,7 @@ public final class SyncClient {
     }
 
     void provedLarge(ActorId peer) {
-        notices.provedLarge(peer);
+        handle(new SyncEvent.ProvedLarge(peer));
     }
 
     void fetched(SyncEffect.Fetch fetch, Map<ActorId, RangeSet> left, boolean large) {

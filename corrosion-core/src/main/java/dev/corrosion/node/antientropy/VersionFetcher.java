@@ -8,7 +8,6 @@ import dev.corrosion.ledger.Ledger;
 import dev.corrosion.ledger.RangeSet;
 import dev.corrosion.node.replication.ApplyEvent;
 import dev.corrosion.node.replication.ApplyQueue;
-import dev.corrosion.node.replication.Broadcaster;
 import dev.corrosion.node.replication.HoldBackStatus;
 import dev.corrosion.node.replication.ReceivedVersions;
 import dev.corrosion.node.replication.Replication;
@@ -37,9 +36,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
@@ -51,6 +48,9 @@ final class VersionFetcher {
     /** Time in which another member may deliver what the write rules have refused from one. */
     private static final Duration FORBIDDEN_WAIT = Duration.ofSeconds(2);
 
+    /** Estimated size of the changes from which a fetch is large. */
+    private static final long LARGE_BYTES = 32 << 10;
+
     private final SyncClient client;
     private final EventLoop loop;
     private final Transport transport;
@@ -58,7 +58,6 @@ final class VersionFetcher {
     private final NodeCounters counters;
     private final ApplyQueue queue;
     private final HoldBackStatus holdBack;
-    private final Broadcaster broadcaster;
     private final TombstoneCollector tombstones;
     private final WriteGuard guard;
     private final LedgerDifference difference;
@@ -77,7 +76,6 @@ final class VersionFetcher {
         this.counters = context.counters();
         this.queue = replication.queue();
         this.holdBack = replication.applier().holdBack();
-        this.broadcaster = replication.broadcaster();
         this.tombstones = tombstones;
         this.guard = guard;
         this.difference = difference;
@@ -154,9 +152,9 @@ final class VersionFetcher {
             if (left.size() < changes.parts().size()) {
                 VersionSets.minus(numbers(changes.parts()), numbers(left)).forEach(this::forbidden);
             }
-            if (admitted != null && bytes < FetchNotices.LARGE_BYTES) {
+            if (admitted != null && bytes < LARGE_BYTES) {
                 bytes += admitted.estimatedBytes();
-                if (bytes >= FetchNotices.LARGE_BYTES) {
+                if (bytes >= LARGE_BYTES) {
                     client.provedLarge(fetch.peer());
                 }
             }
@@ -228,22 +226,17 @@ final class VersionFetcher {
                 counters.timings.since(Timing.SYNC_FETCH, begun);
                 Map<ActorId, RangeSet> left = difference.missing(fetch.wanted());
                 if (left.isEmpty() && !holdBack.versions().isEmpty()) {
-                    need(difference.missing(broadcaster.notOnTheirWay(offered)));
+                    client.notice(new SyncEvent.Needed(
+                            fetch.peer(),
+                            difference.unreceived(offered),
+                            fetch.wanted().keySet()));
                 }
-                client.fetched(fetch, left, bytes >= FetchNotices.LARGE_BYTES);
+                client.fetched(fetch, left, bytes >= LARGE_BYTES);
             } else if (failure.getCause() instanceof LedgerComparison.OtherHorizon) {
                 client.abandon(fetch);
                 client.lacking(fetch.peer());
             } else {
                 onFailure(failure);
-            }
-        }
-
-        private void need(Map<ActorId, RangeSet> versions) {
-            if (!versions.isEmpty()) {
-                Set<ActorId> actors = new TreeSet<>(versions.keySet());
-                actors.addAll(fetch.wanted().keySet());
-                client.notice(new SyncEvent.Needed(fetch.peer(), versions, actors));
             }
         }
 

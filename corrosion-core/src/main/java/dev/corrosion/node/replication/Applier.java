@@ -21,10 +21,10 @@ import dev.corrosion.protocol.broadcast.VersionPart;
 import dev.corrosion.protocol.message.Message;
 import dev.corrosion.store.WriteTask;
 import dev.corrosion.subscription.Commit;
+import dev.corrosion.sync.SyncEvent;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Clock;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -51,14 +51,8 @@ public final class Applier {
         /** Versions have been applied, which have written these rows. */
         void applied(Commit commit);
 
-        /** A peer has versions that this node lacks and that no broadcast will bring. */
-        void versionsMissing(ActorId peer);
-
-        /** Held versions wait for versions of an actor that this peer probably has. */
-        void versionsAwaited(ActorId peer, ActorId actor);
-
-        /** A peer has announced a missing version that is too large to be pushed. */
-        void versionOffered(ActorId peer, VersionId version);
+        /** A peer has versions that this node lacks, or held versions wait for others. */
+        void versionsMissing(SyncEvent event);
 
         /**
          * Another node holds versions of this actor that this database does not know, so the database is an older copy.
@@ -112,14 +106,10 @@ public final class Applier {
         this.saver = saver;
     }
 
-    private record Offer(ActorId peer, VersionId version) {}
-
     /** Result of a batch. */
     static final class Outcome {
         private final ApplyTransaction transaction;
         private final Set<ActorId> lacking = new TreeSet<>();
-
-        private final List<Offer> offers = new ArrayList<>(0);
 
         private HoldBackStatus.@Nullable Incomplete incomplete;
         private boolean unknownOwnVersion;
@@ -200,6 +190,7 @@ public final class Applier {
         if (outcome.incomplete != null) {
             status.update(outcome.incomplete);
         }
+        boolean held = !status.versions().isEmpty();
         status.update(holdBack);
         done.update.publish();
         counters.batchesApplied.increment();
@@ -208,9 +199,10 @@ public final class Applier {
         counters.changesApplied.add(done.changes);
         measure(done.authored);
         listener.applied(done.commit);
-        outcome.offers.forEach(offer -> listener.versionOffered(offer.peer(), offer.version()));
-        outcome.lacking.forEach(listener::versionsMissing);
-        holdBack.requests(done).forEach(request -> listener.versionsAwaited(request.peer(), request.actor()));
+        outcome.lacking.forEach(peer -> listener.versionsMissing(new SyncEvent.LackNoticed(peer)));
+        if (held || !status.versions().isEmpty()) {
+            listener.versionsMissing(new SyncEvent.Held(status.versions(), holdBack.awaited(done)));
+        }
         if (outcome.unknownOwnVersion) {
             reportOutdated();
         }
@@ -238,6 +230,7 @@ public final class Applier {
         rejections.clear(); // the new content may have them
         holdBack.dropFetched();
         status.update(holdBack);
+        listener.versionsMissing(new SyncEvent.Held(status.versions(), List.of()));
         status.update(HoldBackStatus.Incomplete.read(replica.statements()));
     }
 
@@ -274,9 +267,6 @@ public final class Applier {
         } else if (message instanceof VersionHead head) {
             if (!isOwn(head.actor(), head.version(), outcome)) {
                 outcome.transaction.update.heard(head.actor(), head.version());
-                if (!received.fetched() && lacks(head, outcome.transaction)) {
-                    outcome.offers.add(new Offer(received.from(), new VersionId(head.actor(), head.version())));
-                }
             }
         } else {
             throw new CorrosionException("not about versions: " + message);
@@ -310,11 +300,6 @@ public final class Applier {
             }
             counters.timings.took(version.path(), TimeUnit.MILLISECONDS.toNanos(lag));
         }
-    }
-
-    private boolean lacks(VersionHead head, ApplyTransaction transaction) {
-        return !transaction.applied(head.actor()).contains(head.version())
-                && !rejections.of(head.actor()).contains(head.version());
     }
 
     /**

@@ -199,7 +199,7 @@ public final class ApplyQueue {
     }
 
     /** Returns the pushed versions that are queued or being applied. */
-    synchronized Map<ActorId, RangeSet> pushedVersions() {
+    public synchronized Map<ActorId, RangeSet> pushedVersions() {
         Map<ActorId, List<VersionRange>> ranges = new HashMap<>();
         Stream.concat(applying.stream(), waiting.stream()).forEach(item -> {
             if (item.event() instanceof ReceivedVersions received

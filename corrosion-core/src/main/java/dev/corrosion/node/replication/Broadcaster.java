@@ -1,6 +1,5 @@
 package dev.corrosion.node.replication;
 
-import dev.corrosion.ActorId;
 import dev.corrosion.NodeActivity;
 import dev.corrosion.broadcast.Broadcast;
 import dev.corrosion.broadcast.BroadcastEffect;
@@ -8,7 +7,6 @@ import dev.corrosion.broadcast.BroadcastEvent;
 import dev.corrosion.broadcast.BroadcastOptions;
 import dev.corrosion.feature.Payload;
 import dev.corrosion.ledger.Horizon;
-import dev.corrosion.ledger.RangeSet;
 import dev.corrosion.node.runtime.EventLoop;
 import dev.corrosion.node.runtime.MemberView;
 import dev.corrosion.node.runtime.NodeContext;
@@ -19,15 +17,15 @@ import dev.corrosion.protocol.Wire;
 import dev.corrosion.protocol.broadcast.Announcement;
 import dev.corrosion.protocol.broadcast.Changes;
 import dev.corrosion.protocol.broadcast.VersionHead;
+import dev.corrosion.protocol.broadcast.VersionId;
 import dev.corrosion.protocol.broadcast.VersionPart;
 import dev.corrosion.protocol.broadcast.Want;
 import dev.corrosion.protocol.message.Message;
-import dev.corrosion.sync.VersionSets;
+import dev.corrosion.sync.SyncEvent;
 import dev.corrosion.transport.Peer;
 import dev.corrosion.transport.Transport;
 import java.net.InetSocketAddress;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
@@ -58,7 +56,7 @@ public final class Broadcaster {
     private final WriteGuard guard;
     private final Predicate<ReceivedVersions> mergeable;
     private final Supplier<Horizon> horizons;
-    private final Consumer<ActorId> lacking;
+    private final Consumer<SyncEvent> scheduler;
     private final RateLimitedLog warnings;
 
     private Horizon horizon = Horizon.NONE;
@@ -75,7 +73,7 @@ public final class Broadcaster {
     private long duplicatesCounted;
     private long droppedCounted;
 
-    /** @param lacking receives the peers to compare with */
+    /** @param scheduler is told what is missing or has arrived */
     public Broadcaster(
             NodeContext context,
             MemberView members,
@@ -84,7 +82,7 @@ public final class Broadcaster {
             WriteGuard guard,
             Predicate<ReceivedVersions> mergeable,
             Supplier<Horizon> horizons,
-            Consumer<ActorId> lacking) {
+            Consumer<SyncEvent> scheduler) {
 
         this.loop = context.loop();
         this.transport = context.transport();
@@ -94,7 +92,7 @@ public final class Broadcaster {
         this.guard = guard;
         this.mergeable = mergeable;
         this.horizons = horizons;
-        this.lacking = lacking;
+        this.scheduler = scheduler;
         this.warnings = new RateLimitedLog(log, RateLimitedLog.MAX_WARNINGS, loop::now);
 
         this.broadcast = new Broadcast(context.self(), options, (actor, version) -> context.ledger()
@@ -192,7 +190,7 @@ public final class Broadcaster {
                     .filter(part -> !left.contains(part))
                     .map(VersionPart::actor)
                     .distinct()
-                    .forEach(lacking);
+                    .forEach(author -> scheduler.accept(new SyncEvent.LackNoticed(author)));
 
             // The rest of the tree would not hear of these versions. A head is forwarded once its version has come
             // from the author.
@@ -204,15 +202,9 @@ public final class Broadcaster {
         return admitted;
     }
 
-    /** Returns those of the versions that are neither on their way to this node nor waiting for its writer. On the event loop. */
-    public Map<ActorId, RangeSet> notOnTheirWay(Map<ActorId, RangeSet> versions) {
-        if (versions.isEmpty()) {
-            return versions;
-        }
-        Map<ActorId, RangeSet> rest = VersionSets.minus(versions, queue.pushedVersions());
-        rest.replaceAll((origin, ofOrigin) -> broadcast.notOnTheirWay(origin, ofOrigin, loop.now()));
-        rest.values().removeIf(RangeSet::isEmpty);
-        return rest;
+    /** Returns whether a version or its head has been received. On the event loop. */
+    public boolean isKnown(VersionId id) {
+        return broadcast.isKnown(id);
     }
 
     /** Records that the transport dropped a frame. Any thread. */
@@ -243,8 +235,8 @@ public final class Broadcaster {
             } else if (effect instanceof BroadcastEffect.Deliver deliver) {
                 applying = queue.submit(new ReceivedVersions(deliver.from(), deliver.message(), null))
                         .room();
-            } else if (effect instanceof BroadcastEffect.Compare compare) {
-                lacking.accept(compare.peer());
+            } else if (effect instanceof BroadcastEffect.Report report) {
+                scheduler.accept(report.event());
             } else if (effect instanceof BroadcastEffect.FlushSoon) {
                 // At the end of the queue, so that tasks already waiting share the frames.
                 loop.execute(() -> handle(new BroadcastEvent.Flush()));

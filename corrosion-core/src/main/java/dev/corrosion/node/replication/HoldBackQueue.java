@@ -4,6 +4,7 @@ import dev.corrosion.ActorId;
 import dev.corrosion.crdt.replica.IncompleteRows.Evidence;
 import dev.corrosion.ledger.ActorVersions;
 import dev.corrosion.ledger.RangeSet;
+import dev.corrosion.sync.SyncEvent;
 import dev.corrosion.sync.SyncScheduler;
 import dev.corrosion.sync.VersionSets;
 import java.sql.SQLException;
@@ -50,12 +51,6 @@ final class HoldBackQueue {
 
     /** Fetches and comparisons that wait. */
     static final int MAX_FETCHES = 256;
-
-    /** Wait before the first request for what is missing. Later ones follow when the wait has doubled. */
-    private static final Duration FIRST_REQUEST = Duration.ofMillis(150);
-
-    /** The author is mostly no neighbour, so a short delay on a link would make all nodes behind it begin a handshake. */
-    private static final Duration FIRST_REQUEST_TO_AUTHOR = Duration.ofSeconds(2);
 
     /** A longer time between two events is a pause of this process, in which nothing could arrive. */
     private static final Duration MAX_STEP = Duration.ofSeconds(1);
@@ -126,7 +121,6 @@ final class HoldBackQueue {
     /** Nanoseconds without the pauses that occurred while versions waited. */
     private long now;
 
-    private long requestedAt;
     private long lastEvent;
 
     HoldBackQueue(long nanos) {
@@ -425,40 +419,21 @@ final class HoldBackQueue {
         }
     }
 
-    /** A member that probably has the awaited versions of an actor. */
-    record Request(ActorId peer, ActorId actor) {}
-
-    /** Returns whom to ask now. */
-    Set<Request> requests(Target target) {
-        Set<Request> requests = new LinkedHashSet<>();
+    /** Returns the actors whose versions the held ones wait for. */
+    List<SyncEvent.Awaited> awaited(Target target) {
+        List<SyncEvent.Awaited> awaited = new ArrayList<>();
         for (NavigableMap<Long, PendingVersion> ofActor : pushed.byActor()) {
             PendingVersion first = ofActor.firstEntry().getValue();
-            if (isDue(first.since)) {
-                requests.add(new Request(first.received.from(), first.actor));
-                if (isOlder(first.since, FIRST_REQUEST_TO_AUTHOR)) {
-                    requests.add(new Request(first.actor, first.actor));
-                }
-            }
+            awaited.add(new SyncEvent.Awaited(first.received.from(), first.actor, first.since));
         }
         for (Fetch fetch : fetches.values()) {
-            if (fetch.compared != null && !fetch.versions.isEmpty() && isDue(fetch.since)) {
+            if (fetch.compared != null && !fetch.versions.isEmpty()) {
                 missing(fetch.needed(), numbers(), target).keySet().stream()
                         .limit(SyncScheduler.MAX_CONCURRENT)
-                        .forEach(actor -> {
-                            requests.add(new Request(fetch.peer, actor));
-                            if (isOlder(fetch.since, FIRST_REQUEST_TO_AUTHOR)) {
-                                requests.add(new Request(actor, actor));
-                            }
-                        });
+                        .forEach(actor -> awaited.add(new SyncEvent.Awaited(fetch.peer, actor, fetch.since)));
             }
         }
-        requestedAt = now;
-        return requests;
-    }
-
-    private boolean isDue(long since) {
-        long first = FIRST_REQUEST.toNanos();
-        return Long.highestOneBit((now - since) / first) > Long.highestOneBit(Math.max(0, requestedAt - since) / first);
+        return awaited;
     }
 
     /** Returns the numbers of all versions in the queue. */

@@ -1,19 +1,19 @@
 package dev.corrosion.node.replication;
 
-import dev.corrosion.ActorId;
 import dev.corrosion.ledger.Horizon;
 import dev.corrosion.node.runtime.Bandwidth;
 import dev.corrosion.node.runtime.MemberView;
 import dev.corrosion.node.runtime.NodeContext;
 import dev.corrosion.node.security.WriteGuard;
-import dev.corrosion.protocol.broadcast.VersionId;
 import dev.corrosion.protocol.broadcast.VersionPart;
 import dev.corrosion.store.sqlite.PreparedStatements;
 import dev.corrosion.subscription.Commit;
 import dev.corrosion.subscription.Subscriptions;
+import dev.corrosion.sync.SyncEvent;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -23,19 +23,6 @@ import org.jspecify.annotations.Nullable;
  * do not bring are left to anti-entropy.
  */
 public final class Replication {
-
-    /** Notified of versions that this node lacks and that no broadcast will bring. Any thread. */
-    public interface MissingVersionListener {
-
-        /** A peer has versions that this node lacks. */
-        void versionsMissing(ActorId peer);
-
-        /** Held versions wait for versions of an actor that this peer probably has. */
-        void versionsAwaited(ActorId peer, ActorId actor);
-
-        /** A peer has announced a missing version that is too large to be pushed. */
-        void versionOffered(ActorId peer, VersionId version);
-    }
 
     private final NodeContext context;
     private final Subscriptions subscriptions;
@@ -48,7 +35,7 @@ public final class Replication {
 
     private final Acknowledgements acknowledgements;
     private final LocalWriter writer;
-    private @Nullable MissingVersionListener antiEntropy;
+    private @Nullable Consumer<SyncEvent> scheduler;
     private Runnable outdated = () -> {};
 
     /** Last local version before the latest snapshot, which may have left out some of their changes. */
@@ -84,9 +71,8 @@ public final class Replication {
                 context.loop(),
                 priority,
                 new UrgentChanges(context.ledger()::isAwaited, subscriptions::observes));
-        this.broadcaster = new Broadcaster(
-                context, members, bandwidth.pushed(), queue, guard, admitted, horizons, peer -> antiEntropy()
-                        .versionsMissing(peer));
+        this.broadcaster =
+                new Broadcaster(context, members, bandwidth.pushed(), queue, guard, admitted, horizons, this::report);
         this.acknowledgements = new Acknowledgements(context, members, this::applyGathered);
         this.writer = new LocalWriter(context, guard, priority, new WriterListener(), this::applyGathered);
     }
@@ -94,11 +80,12 @@ public final class Replication {
     /**
      * Must be called before the transport delivers the first message.
      *
+     * @param scheduler is told on the event loop what is missing or has arrived
      * @param outdated called on any thread if others have versions of this actor that the database lacks
      */
-    public void start(MissingVersionListener listener, Runnable outdated) {
+    public void start(Consumer<SyncEvent> scheduler, Runnable outdated) {
         this.outdated = outdated;
-        antiEntropy = listener;
+        this.scheduler = scheduler;
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // the result matters to reads only
@@ -114,8 +101,8 @@ public final class Replication {
         context.host().await(queue.applyGathered(), MAX_READ_DELAY);
     }
 
-    private MissingVersionListener antiEntropy() {
-        return Objects.requireNonNull(antiEntropy, "not started");
+    private void report(SyncEvent event) {
+        Objects.requireNonNull(scheduler, "not started").accept(event);
     }
 
     /**
@@ -180,18 +167,8 @@ public final class Replication {
         }
 
         @Override
-        public void versionsMissing(ActorId peer) {
-            antiEntropy().versionsMissing(peer);
-        }
-
-        @Override
-        public void versionsAwaited(ActorId peer, ActorId actor) {
-            antiEntropy().versionsAwaited(peer, actor);
-        }
-
-        @Override
-        public void versionOffered(ActorId peer, VersionId version) {
-            antiEntropy().versionOffered(peer, version);
+        public void versionsMissing(SyncEvent event) {
+            context.loop().execute(() -> report(event));
         }
 
         @Override

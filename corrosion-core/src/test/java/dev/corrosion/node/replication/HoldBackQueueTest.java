@@ -9,6 +9,7 @@ import dev.corrosion.ledger.Horizon;
 import dev.corrosion.ledger.RangeSet;
 import dev.corrosion.protocol.broadcast.Changes;
 import dev.corrosion.protocol.broadcast.VersionPart;
+import dev.corrosion.sync.SyncEvent;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -17,9 +18,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
-import java.util.Set;
 import java.util.UUID;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -130,21 +129,13 @@ class HoldBackQueueTest implements HoldBackQueue.Target {
     }
 
     @Test
-    void asksAgainWheneverTheWaitHasDoubled() throws SQLException {
+    void namesTheActorsThatHeldVersionsWaitFor() throws SQLException {
         push("a2");
-        List<Integer> asked = new ArrayList<>();
-        for (int millis = 100; millis <= 5000; millis += 100) {
-            pass(Duration.ofMillis(100));
-            Set<ActorId> peers = queue.requests(this).stream()
-                    .map(HoldBackQueue.Request::peer)
-                    .collect(Collectors.toSet());
-            if (!peers.isEmpty()) {
-                assertThat(peers).isEqualTo(millis < 2000 ? Set.of(PEER) : Set.of(PEER, actor("a")));
-                asked.add(millis);
-            }
-        }
+        fetch(1, "c1");
+        compared(1, true, "b1");
+        commit();
 
-        assertThat(asked).containsExactly(200, 300, 600, 1200, 2400, 4800);
+        assertThat(queue.awaited(this)).extracting(SyncEvent.Awaited::actor).containsExactly(actor("a"), actor("b"));
     }
 
     private static ActorId actor(String version) {

@@ -1,8 +1,7 @@
 package dev.corrosion.node.replication;
 
-import dev.corrosion.ActorId;
-import dev.corrosion.protocol.broadcast.VersionId;
 import dev.corrosion.subscription.Commit;
+import dev.corrosion.sync.SyncEvent;
 
 /** Listener of an {@link Applier} that only reports an outdated database. */
 public record OutdatedListener(Runnable onOutdated) implements Applier.Listener {
@@ -11,13 +10,7 @@ public record OutdatedListener(Runnable onOutdated) implements Applier.Listener 
     public void applied(Commit commit) {}
 
     @Override
-    public void versionsMissing(ActorId peer) {}
-
-    @Override
-    public void versionsAwaited(ActorId peer, ActorId actor) {}
-
-    @Override
-    public void versionOffered(ActorId peer, VersionId version) {}
+    public void versionsMissing(SyncEvent event) {}
 
     @Override
     public void databaseOutdated() {

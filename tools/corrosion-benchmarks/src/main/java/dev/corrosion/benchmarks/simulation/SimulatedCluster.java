@@ -7,12 +7,16 @@ import dev.corrosion.broadcast.BroadcastEvent;
 import dev.corrosion.broadcast.BroadcastOptions;
 import dev.corrosion.broadcast.BroadcastPeer;
 import dev.corrosion.broadcast.Region;
+import dev.corrosion.broadcast.Routes;
 import dev.corrosion.broadcast.Topology;
 import dev.corrosion.crdt.Change;
 import dev.corrosion.membership.RegionOptions;
 import dev.corrosion.protocol.broadcast.Changes;
 import dev.corrosion.protocol.broadcast.VersionPart;
 import dev.corrosion.protocol.message.Message;
+import dev.corrosion.sync.SyncEffect;
+import dev.corrosion.sync.SyncEvent;
+import dev.corrosion.sync.SyncScheduler;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -48,6 +52,7 @@ final class SimulatedCluster {
         private final BroadcastPeer place;
         private final int region;
         private Broadcast machine;
+        private SyncScheduler scheduler;
         private Topology view;
         private int[] noticed = new int[0];
         private int run;
@@ -58,6 +63,12 @@ final class SimulatedCluster {
             this.region = region;
             this.view = view;
             this.machine = machine();
+            this.scheduler = scheduler();
+        }
+
+        /** The scheduler is never started, so it only requests announced versions. */
+        private SyncScheduler scheduler() {
+            return new SyncScheduler(place.id(), Duration.ZERO, random, id -> machine.isKnown(id), peer -> false);
         }
 
         private Broadcast machine() {
@@ -193,6 +204,7 @@ final class SimulatedCluster {
         present = present.with(node.place, this::intern);
         node.view = present;
         node.machine = node.machine();
+        node.scheduler = node.scheduler();
         node.noticed = new int[nodes.size()];
         for (Node other : nodes) {
             node.noticed[other.index()] = other.run;
@@ -237,7 +249,28 @@ final class SimulatedCluster {
     }
 
     private void showView(Node node) {
-        handle(node, new BroadcastEvent.ViewChanged(node.view.routesOf(node.place.id())));
+        Routes routes = node.view.routesOf(node.place.id());
+        handle(node, new BroadcastEvent.ViewChanged(routes));
+        handle(node, new SyncEvent.RegionsChanged(routes::isFar));
+    }
+
+    private void handle(Node node, SyncEvent event) {
+        for (SyncEffect effect : node.scheduler.on(event, time.now())) {
+            if (effect instanceof SyncEffect.Request request) {
+                send(node, new BroadcastEffect.Send(request.versions(), List.of(request.address())));
+            } else if (effect instanceof SyncEffect.StartTimer timer) {
+                later(node, timer.delay(), () -> handle(node, timer.event()));
+            }
+        }
+    }
+
+    private void later(Node node, Duration delay, Runnable task) {
+        int run = node.run;
+        time.schedule(delay.toNanos(), () -> {
+            if (node.run == run) {
+                task.run();
+            }
+        });
     }
 
     private void handle(Node node, BroadcastEvent event) {
@@ -247,12 +280,9 @@ final class SimulatedCluster {
             } else if (effect instanceof BroadcastEffect.Deliver deliver) {
                 delivered(node, deliver);
             } else if (effect instanceof BroadcastEffect.StartTimer timer) {
-                int run = node.run;
-                time.schedule(timer.delay().toNanos(), () -> {
-                    if (node.run == run) {
-                        handle(node, new BroadcastEvent.Tick());
-                    }
-                });
+                later(node, timer.delay(), () -> handle(node, new BroadcastEvent.Tick()));
+            } else if (effect instanceof BroadcastEffect.Report report) {
+                handle(node, report.event());
             } else if (effect instanceof BroadcastEffect.FlushSoon) {
                 handle(node, new BroadcastEvent.Flush());
             }
