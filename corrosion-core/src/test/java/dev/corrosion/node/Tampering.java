@@ -22,6 +22,7 @@ final class Tampering {
             }
             Function.create(connection, "__corrosion_recording", new Zero(), 3, 0);
             Function.create(connection, "__corrosion_seq", new Zero(), 2, 0);
+            Function.create(connection, "__corrosion_moved", new Zero(), -1, 0);
             for (String sql : statements) {
                 statement.execute(sql);
             }

@@ -20,7 +20,8 @@ final class DeferredChanges {
     /** Columns have the same names as in a {@link ClockTables} where they correspond. */
     static final String TABLE = InternalTables.PREFIX + "parked";
 
-    private static final String COLUMNS = "tbl, pk, cid, val, cv, version, actor, cl, seq, ts";
+    static final String COLUMNS = "tbl, pk, cid, val, cv, version, actor, cl, seq, ts";
+
     private static final String SELECT = "SELECT " + COLUMNS
             + ", (SELECT a.actor FROM __corrosion_actor a WHERE a.id = p.actor) FROM " + TABLE + " p";
 

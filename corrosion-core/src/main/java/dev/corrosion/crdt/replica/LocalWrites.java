@@ -46,6 +46,7 @@ final class LocalWrites {
     private boolean active;
     private boolean merging;
     private boolean skipsTriggers;
+    private boolean hasMoved;
     private Timestamp ts = Timestamp.of(NO_TIMESTAMP);
     private long micros;
     private long lastTable = -1;
@@ -65,6 +66,7 @@ final class LocalWrites {
         Function.create(connection, Triggers.VERSION, function(f -> f.number(version)), 0, perStatement);
         Function.create(connection, Triggers.NOW, function(f -> f.number(micros)), 0, perStatement);
         Function.create(connection, Triggers.REPLACED, function(this::replaced), -1, 0);
+        Function.create(connection, Triggers.MOVED, function(this::moved), -1, Function.FLAG_DETERMINISTIC);
         Function.create(connection, BACKDATE, function(this::backdate), 0, 0);
         Function.create(connection, Triggers.TS, function(f -> f.timestamp(ts)), 0, perStatement);
         Function.create(connection, Triggers.SEQ, function(f -> f.number(nextSeq(f.argument(0), f.argument(1)))), 2, 0);
@@ -82,6 +84,7 @@ final class LocalWrites {
         limit(MAX_ROW_BYTES);
         this.active = true;
         this.skipsTriggers = false;
+        this.hasMoved = false;
         this.ts = Timestamp.of(ts);
         this.version = version;
         this.seq = 0;
@@ -138,6 +141,16 @@ final class LocalWrites {
 
     private void replaced(Call key) throws SQLException {
         hidden.changed();
+        key.blob(PackedKey.pack(key.values()));
+    }
+
+    /** Returns whether a key was changed, which is the only local write that adds {@link DeferredChanges}. */
+    boolean hasMoved() {
+        return hasMoved;
+    }
+
+    private void moved(Call key) throws SQLException {
+        hasMoved = true;
         key.blob(PackedKey.pack(key.values()));
     }
 

@@ -7,6 +7,7 @@ import dev.corrosion.crdt.PackedKey;
 import dev.corrosion.crdt.ReplicatedTable;
 import dev.corrosion.crdt.TouchedRow;
 import dev.corrosion.crdt.TouchedRow.Kind;
+import dev.corrosion.store.sqlite.PreparedStatements;
 import java.nio.ByteBuffer;
 import java.sql.SQLException;
 import java.time.Instant;
@@ -105,7 +106,9 @@ public final class Recorder {
             touched.add(Objects.requireNonNull(catalog.writable(writer.statements(), table))
                     .changes());
         }
-        try (VersionCursor cursor = new VersionCursor(touched, own.id(), own.number(), transaction.version(), 0)) {
+        PreparedStatements parked = local.hasMoved() ? writer.statements() : null;
+        try (VersionCursor cursor =
+                new VersionCursor(touched, parked, own.id(), own.number(), transaction.version(), 0)) {
             ChangePage page = ChangeReader.page(cursor, maxBytes, true);
             if (page.changes().isEmpty()) {
                 own.noteVersion();
@@ -129,7 +132,7 @@ public final class Recorder {
             Map<ByteBuffer, Written> rows = new LinkedHashMap<>();
             if (page.last()) {
                 for (Change change : page.changes()) {
-                    if (change.table().equals(name)) {
+                    if (change.table().equals(name) && table.knows(change)) {
                         add(rows, change, change.val());
                     }
                 }

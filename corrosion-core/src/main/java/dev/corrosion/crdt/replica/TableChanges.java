@@ -91,11 +91,12 @@ final class TableChanges {
         return statements.query(selectCells, actor, version, fromSeq);
     }
 
-    /** Returns an upper bound for the changes of a version, without reading them. */
+    /** Returns an upper bound for the changes of a version, without reading them. It includes the parked ones of all tables. */
     long maxChanges(long actor, long version) throws SQLException {
         String of = " WHERE actor = ?1 AND version = ?2)";
         String sql = "SELECT (SELECT total(iif(n = 0, 1, ?3 + (cl > 1))) FROM " + clock.rows() + of
-                + " + (SELECT count(*) FROM " + clock.cells() + of;
+                + " + (SELECT count(*) FROM " + clock.cells() + of + " + (SELECT count(*) FROM " + DeferredChanges.TABLE
+                + of;
         return Objects.requireNonNull(
                 statements.number(sql, actor, version, table.columns().size()));
     }

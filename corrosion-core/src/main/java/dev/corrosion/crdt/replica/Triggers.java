@@ -3,6 +3,7 @@ package dev.corrosion.crdt.replica;
 import static dev.corrosion.sql.SqlNames.literal;
 import static dev.corrosion.sql.SqlNames.quote;
 
+import dev.corrosion.crdt.Change;
 import dev.corrosion.crdt.ReplicatedTable;
 import dev.corrosion.crdt.Sql;
 import dev.corrosion.sql.SqlNames;
@@ -54,6 +55,9 @@ final class Triggers {
 
     /** SQL function that notes that a hidden row is replaced, and packs its key, which the arguments are. */
     static final String REPLACED = InternalTables.PREFIX + "replaced";
+
+    /** SQL function that notes that a row is moved, and packs its old or new key, which the arguments are. */
+    static final String MOVED = InternalTables.PREFIX + "moved";
 
     /** Number of columns up to which each has its own trigger. */
     static final int MAX_UPDATE_TRIGGERS = 32;
@@ -292,11 +296,28 @@ final class Triggers {
                         + ", r.version, r.seq - (r.n > 0) + 1 + c.col, r.ts FROM " + clock.cells() + " c CROSS JOIN "
                         + row + " r WHERE " + clock.sameKey("c.", "OLD.") + " AND c.col >= 0 AND " + isNew
                         + " ON CONFLICT DO UPDATE SET cv = excluded.cv," + STAMP + "; ");
+        body.append(moveParkedCells());
         body.append("UPDATE " + row + " SET cl = cl + 1, n = 0, cv = NULL, actor = " + self + ", version = " + VERSION
                 + "(), seq = (SELECT r.seq - 1 - (r.n > 0) FROM " + row + " r WHERE " + isNew + "), ts = " + TS
                 + "() WHERE " + isOld + "; ");
         body.append(deleteCells());
         return body.toString();
+    }
+
+    /**
+     * L10 for the columns that the table lacks here (A2). The cells of the old key stay behind its tombstone, as after a DELETE. An
+     * incomplete row (R6) may have a cell at the new key: in the same life the moved one counts on from it, and a later life stays.
+     */
+    private String moveParkedCells() {
+        String declared = "SELECT 1 FROM __corrosion_column d WHERE d.tbl = " + table.id() + " AND d.name = p.cid";
+        return "INSERT INTO " + DeferredChanges.TABLE + " (" + DeferredChanges.COLUMNS + ") SELECT p.tbl, "
+                + MOVED + "(" + clock.keys("r.") + "), p.cid, p.val, " + next("p.cv") + ", r.version, " + self
+                + ", r.cl, " + seq(1) + ", r.ts FROM " + clock.rows() + " o CROSS JOIN " + DeferredChanges.TABLE
+                + " p CROSS JOIN " + clock.rows() + " r WHERE " + clock.sameKey("o.", "OLD.") + " AND p.tbl = "
+                + literal(table.name()) + " AND p.pk = " + MOVED + "(" + clock.keys("o.") + ") AND p.cl = o.cl"
+                + " AND p.cid <> " + literal(Change.SENTINEL) + " AND NOT EXISTS (" + declared + ") AND "
+                + clock.sameKey("r.", "NEW.") + " ON CONFLICT DO UPDATE SET val = excluded.val, cl = excluded.cl,"
+                + " cv = max(excluded.cv, iif(cl = excluded.cl, cv + 1, 0))," + STAMP + " WHERE cl <= excluded.cl; ";
     }
 
     private String changedCells() {

@@ -1,5 +1,6 @@
 package dev.corrosion.crdt.replica;
 
+import dev.corrosion.ActorId;
 import dev.corrosion.crdt.Change;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -67,6 +68,22 @@ final class ModelDeferredChanges {
         return kept.values().stream()
                 .filter(change -> causalLength.applyAsLong(change) <= change.cl())
                 .toList();
+    }
+
+    void renumber(ActorId site, long version, Map<Long, Long> seqs) {
+        kept.replaceAll((record, c) -> c.site().equals(site) && c.dbVersion() == version
+                ? new Change(
+                        c.table(),
+                        c.pk(),
+                        c.cid(),
+                        c.val(),
+                        c.colVersion(),
+                        version,
+                        site,
+                        c.cl(),
+                        seqs.getOrDefault(c.seq(), c.seq()),
+                        c.ts())
+                : c);
     }
 
     Map<String, Change> snapshot() {

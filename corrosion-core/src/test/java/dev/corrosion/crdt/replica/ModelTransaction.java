@@ -12,6 +12,7 @@ import dev.corrosion.crdt.replica.ModelOp.Where;
 import dev.corrosion.crdt.replica.ModelTable.Column;
 import dev.corrosion.crdt.replica.ReferenceModel.RejectedException;
 import dev.corrosion.crdt.replica.ReferenceModel.Row;
+import dev.corrosion.crdt.replica.ReferenceModel.Saved;
 import dev.corrosion.crdt.replica.ReferenceModel.Stamp;
 import dev.corrosion.crdt.replica.ReferenceModel.TableState;
 import java.math.BigDecimal;
@@ -27,8 +28,8 @@ import org.jspecify.annotations.Nullable;
 final class ModelTransaction {
 
     private final ReferenceModel model;
-    private final Map<String, Map<String, Row>> start;
-    private @Nullable Map<String, Map<String, Row>> savepoint;
+    private final Saved start;
+    private @Nullable Saved savepoint;
     private boolean undone;
 
     ModelTransaction(ReferenceModel model, String ts) {
@@ -57,7 +58,7 @@ final class ModelTransaction {
             undone = true;
             return true;
         }
-        Map<String, Map<String, Row>> before = model.snapshot();
+        Saved before = model.snapshot();
         try {
             apply(op);
             return true;
@@ -193,6 +194,7 @@ final class ModelTransaction {
         to.values = from.values;
         to.rowid = from.rowid;
         from.values = null;
+        long life = from.cl();
         Stamp sentinel = from.records.get("-1");
         from.records.put("-1", model.stamp(sentinel == null ? 2 : sentinel.colVersion() + 1));
         raiseToOdd(to);
@@ -203,6 +205,7 @@ final class ModelTransaction {
                 to.records.put(column.name(), stamp);
             }
         }
+        model.moveDeferred(state.table.name(), from, life, to);
         recordChanged(state, to, old);
     }
 

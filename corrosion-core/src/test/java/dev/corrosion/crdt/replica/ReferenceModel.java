@@ -101,7 +101,6 @@ final class ReferenceModel {
         copy.version = version;
         tables.forEach((name, state) -> copy.tables.put(name, new TableState(state.table)));
         copy.restore(snapshot());
-        copy.deferred.restore(deferred.snapshot());
         return copy;
     }
 
@@ -189,26 +188,49 @@ final class ReferenceModel {
         row.records.put(column, stamp(old == null ? 1 : old.colVersion() + 1));
     }
 
+    /** Moves the deferred cells of a row's present life to another row (L10). */
+    void moveDeferred(String table, Row from, long life, Row to) {
+        for (Change c : deferred.snapshot().values()) {
+            if (c.table().equals(table) && Arrays.equals(c.pk(), from.key.packed()) && c.cl() == life) {
+                deferred.keep(new Change(
+                        table,
+                        to.key.packed(),
+                        c.cid(),
+                        c.val(),
+                        c.colVersion() + 1,
+                        version + 1,
+                        self,
+                        to.cl(),
+                        nextSeq(),
+                        ts));
+            }
+        }
+    }
+
+    record Saved(Map<String, Map<String, Row>> rows, Map<String, Change> deferred) {}
+
     /** Returns the state that a rollback restores, which is everything but the seqs (V5). */
-    Map<String, Map<String, Row>> snapshot() {
+    Saved snapshot() {
         Map<String, Map<String, Row>> copy = new HashMap<>();
         tables.forEach((name, state) -> {
             Map<String, Row> rows = new TreeMap<>();
             state.rows.forEach((key, row) -> rows.put(key, row.copy()));
             copy.put(name, rows);
         });
-        return copy;
+        return new Saved(copy, deferred.snapshot());
     }
 
-    void restore(Map<String, Map<String, Row>> snapshot) {
+    void restore(Saved snapshot) {
+        deferred.restore(snapshot.deferred());
         tables.forEach((name, state) -> {
             state.rows.clear();
-            snapshot.getOrDefault(name, Map.of()).forEach((key, row) -> state.rows.put(key, row.copy()));
+            snapshot.rows().getOrDefault(name, Map.of()).forEach((key, row) -> state.rows.put(key, row.copy()));
         });
     }
 
     /** Replaces the seqs in an own version by those of the store. */
     void renumber(long of, Map<Long, Long> seqs) {
+        deferred.renumber(self, of, seqs);
         tables.values().forEach(state -> state.rows
                 .values()
                 .forEach(row -> row.records.replaceAll(
@@ -225,8 +247,7 @@ final class ReferenceModel {
      * effect.
      */
     List<Boolean> merge(List<Change> changes) throws RejectedException {
-        Map<String, Map<String, Row>> before = snapshot();
-        Map<String, Change> deferredBefore = deferred.snapshot();
+        Saved before = snapshot();
         List<Boolean> impact = new ArrayList<>();
         try {
             for (Change change : changes) {
@@ -236,7 +257,6 @@ final class ReferenceModel {
             return impact;
         } catch (RejectedException e) {
             restore(before);
-            deferred.restore(deferredBefore);
             throw e;
         }
     }
