@@ -102,7 +102,7 @@ final class ActivityReport {
                         .toList());
         SyncState state = parts.antiEntropy().progress().state();
         List<String> sync =
-                new ArrayList<>(parts.tombstones().problem().stream().toList());
+                new ArrayList<>(parts.antiEntropy().choice().problem().stream().toList());
         if (state.stopsRollout()) {
             sync.add(state.reason());
         }

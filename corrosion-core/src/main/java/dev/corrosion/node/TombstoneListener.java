@@ -2,7 +2,7 @@ package dev.corrosion.node;
 
 import dev.corrosion.ActorId;
 import dev.corrosion.node.tombstones.TombstoneCollector;
-import java.util.concurrent.CompletableFuture;
+import dev.corrosion.sync.SnapshotEvent;
 
 /** Carries out the decisions of the tombstone collection. */
 record TombstoneListener(NodeParts parts) implements TombstoneCollector.Listener {
@@ -13,8 +13,8 @@ record TombstoneListener(NodeParts parts) implements TombstoneCollector.Listener
     }
 
     @Override
-    public CompletableFuture<Boolean> behind(ActorId peer) {
-        return parts.antiEntropy().replaceDatabase(peer);
+    public void report(SnapshotEvent event) {
+        parts.antiEntropy().choice().report(event);
     }
 
     @Override
@@ -30,16 +30,6 @@ record TombstoneListener(NodeParts parts) implements TombstoneCollector.Listener
     @Override
     public boolean isCopy() {
         return parts.identity().isGivenUp();
-    }
-
-    @Override
-    public void stuck(String reason) {
-        parts.replication().writer().refuse(reason);
-    }
-
-    @Override
-    public void recovered(String reason) {
-        parts.replication().writer().stopRefusing(reason);
     }
 
     @Override

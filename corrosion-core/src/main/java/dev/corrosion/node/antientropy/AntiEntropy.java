@@ -47,6 +47,7 @@ public final class AntiEntropy {
     private final SyncProgress progress;
     private final SyncServer server;
     private final SyncClient client;
+    private final SnapshotChoice choice;
     private final TableExchange tables;
 
     /** @param readers executes reads of the database */
@@ -80,8 +81,10 @@ public final class AntiEntropy {
                 holdBack,
                 progress);
         this.tables = new TableExchange(context, members, guard, subscriptions, replication.priority());
+        this.choice = new SnapshotChoice(
+                context, members, policy, replication.writer(), peer -> client().lacking(peer), this::replaceDatabase);
         SnapshotRecovery recovery =
-                new SnapshotRecovery(context, tombstones, replication, subscriptions, server, tables, leftOut);
+                new SnapshotRecovery(context, tombstones, replication, subscriptions, server, tables, leftOut, choice);
         replication.applier().saveReplacedRowsWith(recovery::save);
         this.client = new SyncClient(
                 context,
@@ -89,7 +92,7 @@ public final class AntiEntropy {
                 replication,
                 new RowConfirmation(context, replication.queue(), holdBack, readers),
                 tombstones,
-                policy,
+                choice,
                 new SnapshotClient(
                         context.loop(),
                         snapshotThread,
@@ -98,7 +101,8 @@ public final class AntiEntropy {
                         members::members,
                         context.database().file(),
                         this::mayCopyFrom,
-                        recovery::install),
+                        recovery::install,
+                        choice::report),
                 progress,
                 guard,
                 tables,
@@ -179,6 +183,10 @@ public final class AntiEntropy {
 
     public SyncClient client() {
         return client;
+    }
+
+    public SnapshotChoice choice() {
+        return choice;
     }
 
     public SyncServer server() {

@@ -32,6 +32,7 @@ final class SnapshotRecovery implements SnapshotInstall.Listener {
     private final SyncServer server;
     private final TableExchange tables;
     private final LeftOutFiles leftOut;
+    private final SnapshotChoice choice;
 
     SnapshotRecovery(
             NodeContext context,
@@ -40,7 +41,8 @@ final class SnapshotRecovery implements SnapshotInstall.Listener {
             Subscriptions subscriptions,
             SyncServer server,
             TableExchange tables,
-            LeftOutFiles leftOut) {
+            LeftOutFiles leftOut,
+            SnapshotChoice choice) {
         this.context = context;
         this.tombstones = tombstones;
         this.replication = replication;
@@ -48,6 +50,7 @@ final class SnapshotRecovery implements SnapshotInstall.Listener {
         this.server = server;
         this.tables = tables;
         this.leftOut = leftOut;
+        this.choice = choice;
     }
 
     CompletableFuture<LocalChangesTransfer.Result> install(Path snapshot) {
@@ -95,6 +98,11 @@ final class SnapshotRecovery implements SnapshotInstall.Listener {
             }
         }
         return false;
+    }
+
+    @Override
+    public boolean isCompleteCopyLost() {
+        return choice.isCompleteCopyLost();
     }
 
     @Override

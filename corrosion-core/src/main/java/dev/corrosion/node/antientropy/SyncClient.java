@@ -21,7 +21,6 @@ import dev.corrosion.node.runtime.Timers;
 import dev.corrosion.node.security.WriteGuard;
 import dev.corrosion.node.snapshot.DatabaseSize;
 import dev.corrosion.node.snapshot.SnapshotClient;
-import dev.corrosion.node.snapshot.SnapshotPolicy;
 import dev.corrosion.node.tombstones.TombstoneCollector;
 import dev.corrosion.protocol.Wire;
 import dev.corrosion.protocol.membership.MemberRecord;
@@ -99,7 +98,7 @@ public final class SyncClient {
             Replication replication,
             RowConfirmation rows,
             TombstoneCollector tombstones,
-            SnapshotPolicy policy,
+            SnapshotChoice choice,
             SnapshotClient snapshots,
             SyncProgress progress,
             WriteGuard guard,
@@ -116,7 +115,7 @@ public final class SyncClient {
         this.rows = rows;
         this.tombstones = tombstones;
         this.counters = context.counters();
-        this.choice = new SnapshotChoice(context, members, policy, snapshots, this::lacking);
+        this.choice = choice;
         this.snapshots = snapshots;
         this.progress = progress;
         this.tables = tables;

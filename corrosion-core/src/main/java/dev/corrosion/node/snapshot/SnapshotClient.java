@@ -8,6 +8,7 @@ import dev.corrosion.protocol.Wire;
 import dev.corrosion.protocol.membership.MemberRecord;
 import dev.corrosion.protocol.message.Message;
 import dev.corrosion.protocol.sync.SnapshotPending;
+import dev.corrosion.sync.SnapshotEvent;
 import dev.corrosion.transport.ExchangeHandler;
 import dev.corrosion.transport.Peer;
 import dev.corrosion.transport.Transport;
@@ -21,6 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -47,12 +49,6 @@ public final class SnapshotClient {
     /** How long peers may reply that the snapshot is still being created. */
     static final Duration LONGEST_PENDING = Duration.ofMinutes(10);
 
-    /** Consecutive failed transfers before {@link #COOL_DOWN}: the peer may just have restarted. */
-    static final int MAX_BROKEN_OFF = 3;
-
-    /** Pause after a transfer, whether it succeeded or not: a second snapshot would hardly be better. */
-    static final Duration COOL_DOWN = Duration.ofMinutes(10);
-
     private final EventLoop loop;
     private final Executor executor;
     private final Transport transport;
@@ -61,13 +57,8 @@ public final class SnapshotClient {
     private final SnapshotDownload incoming;
     private final Function<Path, CompletableFuture<LocalChangesTransfer.Result>> install;
     private final Predicate<Peer> trust;
+    private final Consumer<SnapshotEvent> events;
     private @Nullable CompletableFuture<Boolean> running;
-    private long quietUntil;
-    private boolean quiet;
-    private int brokenOff;
-
-    /** Size of the database whose snapshot was installed last; 0 if the last transfer failed. */
-    private long copiedBytes;
 
     /** The peer may not write to some of the tables. */
     private static final class UntrustedException extends CorrosionException {
@@ -93,6 +84,7 @@ public final class SnapshotClient {
      * @param members other peers that can be asked
      * @param trust whether a snapshot of this peer may be installed
      * @param install installs a snapshot file; runs on the executor
+     * @param events is told when a transfer begins and how it ends
      */
     public SnapshotClient(
             EventLoop loop,
@@ -102,7 +94,8 @@ public final class SnapshotClient {
             Supplier<List<MemberRecord>> members,
             Path database,
             Predicate<Peer> trust,
-            Function<Path, CompletableFuture<LocalChangesTransfer.Result>> install) {
+            Function<Path, CompletableFuture<LocalChangesTransfer.Result>> install,
+            Consumer<SnapshotEvent> events) {
         this.loop = loop;
         this.executor = executor;
         this.transport = transport;
@@ -111,6 +104,7 @@ public final class SnapshotClient {
         this.incoming = new SnapshotDownload(database);
         this.trust = trust;
         this.install = install;
+        this.events = events;
         discard();
     }
 
@@ -124,17 +118,6 @@ public final class SnapshotClient {
     }
 
     /**
-     * Returns whether the next transfer must wait because one ended recently. It need not wait if the last snapshot was
-     * much smaller than this one, since that came from a peer that had just joined itself.
-     *
-     * @param peerBytes size of the database that would be fetched
-     */
-    public boolean isCoolingDown(long peerBytes) {
-        boolean muchMore = copiedBytes > 0 && SnapshotPolicy.lacksMost(copiedBytes, peerBytes);
-        return quiet && loop.now() - quietUntil < 0 && !muchMore;
-    }
-
-    /**
      * Starts a transfer. Completes with whether it succeeded, on the event loop.
      *
      * @param peerBytes size of the peer's database; 0 if unknown
@@ -145,6 +128,7 @@ public final class SnapshotClient {
         }
         CompletableFuture<Boolean> result = new CompletableFuture<>();
         running = result;
+        events.accept(new SnapshotEvent.Begun());
         log.info("Fetching a snapshot of the database of {}, because much of it is missing here", peer.shortId());
         attempt(new Attempt(peer, address, peerBytes, 0, loop.now(), incoming.received()));
         return result;
@@ -213,9 +197,7 @@ public final class SnapshotClient {
         log.debug("Snapshot transfer interrupted after {} bytes: {}", incoming.received(), failure.toString());
         boolean untrusted = failure instanceof UntrustedException;
         if (fruitless >= ATTEMPTS) {
-            brokenOff++;
-            boolean again = brokenOff < MAX_BROKEN_OFF && !untrusted;
-            finish(failure, again ? Duration.ZERO : COOL_DOWN);
+            finish(failure, new SnapshotEvent.BrokenOff(untrusted));
             return;
         }
         ActorId peer = attempt.peer();
@@ -251,14 +233,11 @@ public final class SnapshotClient {
                         },
                         executor)
                 .thenComposeAsync(install, executor)
-                .whenComplete((done, failure) -> loop.execute(() -> {
-                    copiedBytes = failure == null ? bytes : 0;
-                    finish(failure, COOL_DOWN);
-                }));
+                .whenComplete((done, failure) ->
+                        loop.execute(() -> finish(failure, new SnapshotEvent.Ended(failure == null ? bytes : 0))));
     }
 
-    /** @param pause time before the next transfer may start */
-    private void finish(@Nullable Throwable failure, Duration pause) {
+    private void finish(@Nullable Throwable failure, SnapshotEvent end) {
         if (failure == null) {
             counters.snapshotsInstalled.increment();
         } else {
@@ -266,9 +245,7 @@ public final class SnapshotClient {
         }
         CompletableFuture<Boolean> result = running;
         running = null;
-        quiet = !pause.isZero();
-        quietUntil = loop.now() + pause.toNanos();
-        brokenOff = quiet ? 0 : brokenOff;
+        events.accept(end);
         discard();
         if (result != null) {
             result.complete(failure == null);

@@ -42,6 +42,9 @@ public final class SnapshotInstall implements WriteTask<LocalChangesTransfer.Res
 
     /** Updates everything in memory that depends on the content. */
     public interface Listener {
+        /** Returns whether an incomplete snapshot must do, because no better one is to be expected. */
+        boolean isCompleteCopyLost();
+
         /** Called before the content changes, and again when the change is complete or has failed. */
         void contentChanges();
 
@@ -164,7 +167,7 @@ public final class SnapshotInstall implements WriteTask<LocalChangesTransfer.Res
         if (ahead && !behind) {
             throw new CorrosionException("the snapshot may contain rows that this node knows to be deleted");
         }
-        if ((behind && there.isTooIncompleteFor(here) && !tombstones.isCompleteCopyLost())
+        if ((behind && there.isTooIncompleteFor(here) && !listener.isCompleteCopyLost())
                 || (ahead && !horizon.isHeldBy(here.holds()))) {
             throw new CorrosionException("one of the two nodes has not yet received the data of its cluster."
                     + " If no member has that data any more, start that node with an empty data directory");

@@ -13,37 +13,32 @@ import dev.corrosion.node.runtime.EventLoop;
 import dev.corrosion.node.runtime.MemberView;
 import dev.corrosion.node.runtime.NodeContext;
 import dev.corrosion.node.runtime.NodeCounters;
-import dev.corrosion.node.runtime.RateLimitedLog;
 import dev.corrosion.protocol.membership.MemberRecord;
 import dev.corrosion.protocol.sync.HorizonMismatch;
 import dev.corrosion.store.Database;
 import dev.corrosion.store.WriteTask;
 import dev.corrosion.store.sqlite.DatabaseClosedException;
 import dev.corrosion.store.sqlite.SqlErrors;
+import dev.corrosion.sync.SnapshotEvent;
 import dev.corrosion.transport.Peer;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * Collects tombstones that all members have received, aligns the horizon with those of peers, and detects that this
- * node was away for too long. {@link TombstoneRule} decides. Thread-safe.
+ * Collects tombstones that all members have received, and aligns the horizon with those of peers.
+ * {@link TombstoneRule} decides. Thread-safe.
  */
 public final class TombstoneCollector {
 
@@ -52,57 +47,23 @@ public final class TombstoneCollector {
     private static final Duration LONGEST_PAUSE = Duration.ofMinutes(1);
     private static final Duration SHORTEST_PAUSE = Duration.ofMillis(100);
 
-    /** How long a mismatch must last before it counts: the node may just be joining. */
-    private static final Duration LONGEST_GRACE = Duration.ofMinutes(1);
-
-    /** Snapshots that a node without a horizon requests before a mismatch lasts: there may be no way to get one. */
-    private static final int MAX_EARLY_COPIES = 3;
-
     /** Number of actors up to which none is forgotten: few clusters ever have more. */
     private static final int MAX_ACTORS = 1000;
-
-    /** Longest pause after a snapshot that has failed, in grace times. */
-    private static final int MAX_RETRY_PAUSE = 10;
-
-    /** How long peers wait for the snapshot of a node that lacks versions below its horizon, in grace times. */
-    private static final int MAX_INCOMPLETE = 5;
-
-    private static final String BEHIND =
-            "this node was away for longer than the cluster keeps tombstones, so it may contain rows that were deleted"
-                    + " meanwhile. It exchanges no changes with other nodes and refuses writes until it can install a"
-                    + " snapshot, which it keeps trying; the log says why that fails. If you cannot remove the cause,"
-                    + " run 'corrosion backup' on this node, since it may have rows that no other has."
-                    + " Start it with an empty data directory, and bring them back with 'corrosion restore --table'."
-                    + " For a named database, empty only its folder, and give both commands --database NAME";
-
-    private static final String PARTED =
-            "this node and member %s were separated for longer than tombstones are kept, and each may contain rows that"
-                    + " were deleted on the other. They exchange no changes until one has merged a snapshot of the"
-                    + " other, which they keep trying; if that fails, their logs say why. Do not empty the data"
-                    + " directories of either part without a backup of it";
 
     /** Carries out decisions that concern other components. */
     public interface Listener {
 
-        /**
-         * This node has missed deletions that the peer knows. Completes with whether a snapshot of the peer replaced
-         * the database.
-         */
-        CompletableFuture<Boolean> behind(ActorId peer);
+        /** Tells how the horizon of a peer relates to that of this node, which may call for a snapshot. */
+        void report(SnapshotEvent event);
 
         /** Returns whether this node is current, which a part of a divided cluster without the majority is not (G1). */
         boolean isCurrent();
+
         /** A peer has collected a tombstone of this actor that this database has never sent, so it is an older copy (V8). */
         void copyFound();
 
         /** Returns whether this node is known to be a copy. Its ledger then lists versions whose content it may lack. */
         boolean isCopy();
-
-        /** The database could not be replaced: writes must be refused from now on, with this reason. */
-        void stuck(String reason);
-
-        /** The database has been replaced after all, so this reason to refuse writes is gone. */
-        void recovered(String reason);
 
         /** Local rows were recorded again, as this version, which is committed and must now be published. */
         void recorded(long version);
@@ -119,33 +80,16 @@ public final class TombstoneCollector {
     private final EventLoop loop;
     private final Clock clock;
     private final Duration retention;
-    private final Duration grace;
     private final MemberView members;
     private @Nullable Listener listener;
     private final TombstoneRule rule;
-    private final RateLimitedLog partings;
-    private final HorizonMismatches lacks;
     private final CoordinatorReports reports;
-    private final AtomicLong returns = new AtomicLong();
-
-    /** Members that need a snapshot of this side. */
-    private final Set<ActorId> returning = ConcurrentHashMap.newKeySet();
-
+    private final SnapshotBasis basis;
     private final AtomicBoolean collecting = new AtomicBoolean();
-    private final AtomicBoolean catchingUp = new AtomicBoolean();
     private final AtomicBoolean servedStored = new AtomicBoolean();
     private final AtomicBoolean comparedStored = new AtomicBoolean();
-    private final AtomicInteger earlyCopies = new AtomicInteger();
-    private final AtomicInteger failedCopies = new AtomicInteger();
     private volatile boolean hasCompared;
-    private volatile long failedAt;
-
-    /** When this node started, or a peer that is ahead of it has last shown all versions below its horizon. */
-    private volatile long completePeerAt;
-
-    private @Nullable Long incompleteSince;
     private volatile HorizonFingerprint known;
-    private volatile @Nullable String behind;
 
     /** State in the database when it is opened. */
     public record State(Horizon horizon, Epoch epoch, boolean hasServed) {
@@ -174,12 +118,9 @@ public final class TombstoneCollector {
         this.loop = context.loop();
         this.clock = context.clock();
         this.retention = context.options().tombstoneRetention();
-        this.grace = retention.compareTo(LONGEST_GRACE) < 0 ? retention : LONGEST_GRACE;
-        this.lacks = new HorizonMismatches(grace);
         this.reports = new CoordinatorReports(retention);
-        this.completePeerAt = loop.now();
+        this.basis = new SnapshotBasis(context);
         this.members = members;
-        this.partings = new RateLimitedLog(log, RateLimitedLog.MAX_WARNINGS, loop::now);
         this.known = HorizonFingerprint.of(state.horizon());
         this.rule = new TombstoneRule(
                 replica.own().id(),
@@ -205,8 +146,7 @@ public final class TombstoneCollector {
 
     private void scheduleNext() {
         loop.schedule(pause(), () -> {
-            returning.removeIf(peer -> members.find(peer).isEmpty());
-            awaitsVersions(rule.horizon()); // so that the wait does not begin with the first request
+            basis.tick(rule.horizon(), members);
             keepFirstEpoch();
             report();
             beginGeneration();
@@ -278,7 +218,7 @@ public final class TombstoneCollector {
             }
             case SELF_BEHIND, PARTED -> {
                 if (theirs.isHeldBy(holds)) {
-                    completePeerAt = loop.now();
+                    listener().report(new SnapshotEvent.CompletePeerSeen());
                 }
                 return new HorizonMismatch(horizon, true);
             }
@@ -366,126 +306,30 @@ public final class TombstoneCollector {
                 || (rule.horizon().isNone() && listener().isCurrent());
     }
 
-    /** Returns the problem that an operator must solve, if there is one. */
-    public Optional<String> problem() {
-        String mine = behind;
-        if (mine != null) {
-            return Optional.of(mine);
-        }
-        return lacks.parted().map(peer -> String.format(Locale.ROOT, PARTED, peer));
-    }
-
     private MemberPresence members() {
         return MemberPresence.of(members.members(), listener().isCurrent());
     }
 
     private void note(ActorId peer, TombstoneRule.Relation relation, Horizon theirs) {
         boolean parted = relation == TombstoneRule.Relation.PARTED;
-        if (parted || relation == TombstoneRule.Relation.PEER_BEHIND) {
-            returning.add(peer);
-        } else if (returning.remove(peer)) {
-            returns.incrementAndGet();
-        }
-        if (!parted && relation != TombstoneRule.Relation.SELF_BEHIND) {
-            lacks.forget(peer);
-            return;
-        }
-        boolean lasts = lacks.note(peer, loop.now(), parted);
-        if (parted && lasts) {
-            partings.error("{}", String.format(Locale.ROOT, PARTED, peer));
-        }
-        boolean due = parted ? lacks.hasLasted(peer, turnToMerge(theirs)) : lasts || mayCopyEarly();
-        if (due && !isPausing() && catchingUp.compareAndSet(false, true)) {
-            earlyCopies.incrementAndGet();
-            catchUp(peer, lasts, parted);
+        basis.note(peer, parted || relation == TombstoneRule.Relation.PEER_BEHIND);
+        if (parted) {
+            List<ActorId> lower = members.neighbours().stream()
+                    .map(MemberRecord::id)
+                    .filter(id -> id.compareTo(context.self()) < 0)
+                    .toList();
+            listener().report(new SnapshotEvent.Parted(peer, rule.mergesFirst(theirs), lower));
+        } else if (relation == TombstoneRule.Relation.SELF_BEHIND) {
+            listener().report(new SnapshotEvent.Behind(peer, !rule.horizon().isNone()));
+        } else {
+            listener().report(new SnapshotEvent.Passed(peer));
         }
     }
 
-    /**
-     * Returns the number of grace times after which this node merges a snapshot of the other side of a parting. One node begins, and the
-     * others take over its result: a deletion can be lost between two that merge at once (G5). They get their turns in case it fails.
-     */
-    private int turnToMerge(Horizon theirs) {
-        if (!rule.mergesFirst(theirs)) {
-            return 3;
-        }
-        boolean isFirst = members.neighbours().stream()
-                .map(MemberRecord::id)
-                .allMatch(id -> id.compareTo(context.self()) > 0 || lacks.isParted(id));
-        return isFirst ? 1 : 2;
-    }
-
-    private boolean isPausing() {
-        int pause = Math.min(failedCopies.get(), MAX_RETRY_PAUSE);
-        return pause > 0 && loop.now() - failedAt < pause * grace.toNanos();
-    }
-
-    /**
-     * Returns a value that changes when earlier snapshots of this node would mislead a peer: the horizon has moved, or a
-     * node has returned from a long absence. Those that were away with it need the rows that it has brought (G5).
-     *
-     * @return null while this new node has a horizon but not the versions below it, so that its ledger does not tell what
-     *     the cluster has seen. That ends after a while, since their last holder may be gone. Also null while this node is known to
-     *     be a copy, whose ledger lists versions that it lacks
-     */
-    public synchronized @Nullable Object snapshotBasis() {
-        HorizonFingerprint horizon = known();
-        return awaitsVersions(horizon.horizon()) || listener().isCopy()
-                ? null
-                : List.of(horizon.fingerprint(), returns.get());
-    }
-
-    private synchronized boolean awaitsVersions(Horizon horizon) {
-        if (horizon.isHeldBy(context.committedVersions())) {
-            incompleteSince = null;
-        } else if (incompleteSince == null) {
-            incompleteSince = loop.now();
-        }
-        return incompleteSince != null && loop.now() - incompleteSince < MAX_INCOMPLETE * grace.toNanos();
-    }
-
-    /**
-     * Returns whether no complete snapshot is to be expected: this node has failed to get one, no member that is ahead has the
-     * versions below its horizon, and no member is down that might have them.
-     */
-    public boolean isCompleteCopyLost() {
-        MemberPresence known = members();
-        return failedCopies.get() > 0
-                && loop.now() - completePeerAt >= MAX_INCOMPLETE * grace.toNanos()
-                && known.present().equals(known.counted());
-    }
-
-    private boolean mayCopyEarly() {
-        return rule.horizon().isNone() && earlyCopies.get() < MAX_EARLY_COPIES;
-    }
-
-    /**
-     * Replaces the database with a snapshot of the peer's. A node without a horizon does so at once, because versions
-     * alone never bring it one. Usually it is a new node that has met other new ones first.
-     *
-     * @param lasts whether a failure delays the next attempt, and makes the node refuse writes until one succeeds
-     * @param parted whether the peer has missed deletions too; this node's side then keeps accepting writes
-     */
-    @SuppressWarnings("FutureReturnValueIgnored") // it does not fail
-    private void catchUp(ActorId peer, boolean lasts, boolean parted) {
-        if (lasts) {
-            log.warn(
-                    "This node was away for longer than the cluster keeps tombstones; fetching a snapshot of the"
-                            + " database of {}",
-                    peer);
-        }
-        listener().behind(peer).thenAccept(done -> {
-            if (!done && lasts) {
-                failedAt = loop.now();
-                failedCopies.incrementAndGet();
-                if (!parted) {
-                    behind = BEHIND;
-                    log.error(BEHIND);
-                    listener().stuck(BEHIND);
-                }
-            }
-            catchingUp.set(false);
-        });
+    /** See {@link SnapshotBasis#of}. Also null while this node is known to be a copy, whose ledger lists versions that it lacks. */
+    public @Nullable Object snapshotBasis() {
+        Object value = basis.of(known());
+        return listener().isCopy() ? null : value;
     }
 
     /** Reloads the state after the database was replaced. On the writer thread, after the commit. */
@@ -493,10 +337,7 @@ public final class TombstoneCollector {
         Tombstones tombstones = replica.tombstones(connection);
         Epoch epoch = tombstones.epoch();
         rule.replaced(tombstones.horizon(), new TombstoneEpoch(epoch.passed(), epoch.startedAt()));
-        lacks.clear();
-        failedCopies.set(0);
-        listener().recovered(BEHIND);
-        behind = null;
+        listener().report(new SnapshotEvent.Replaced());
     }
 
     /** Joins a peer's horizon if this node has missed nothing. Completes with whether the own horizon has moved. */

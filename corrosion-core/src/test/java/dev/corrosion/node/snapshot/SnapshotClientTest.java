@@ -18,6 +18,7 @@ import dev.corrosion.protocol.sync.SnapshotHeader;
 import dev.corrosion.protocol.sync.SnapshotRequest;
 import dev.corrosion.store.Database;
 import dev.corrosion.store.DatabaseOptions;
+import dev.corrosion.sync.SnapshotEvent;
 import dev.corrosion.transport.Credentials;
 import dev.corrosion.transport.ExchangeHandler;
 import dev.corrosion.transport.Peer;
@@ -69,6 +70,7 @@ class SnapshotClientTest {
 
     private volatile boolean damaged;
     private volatile boolean trusted = true;
+    private final List<SnapshotEvent> events = new CopyOnWriteArrayList<>();
 
     SnapshotClientTest(@TempDir Path directory) {
         this.directory = directory;
@@ -120,12 +122,6 @@ class SnapshotClientTest {
         return done.join();
     }
 
-    private boolean isCoolingDown(SnapshotClient client, long peerBytes) {
-        CompletableFuture<Boolean> cooling = new CompletableFuture<>();
-        loop.execute(() -> cooling.complete(client.isCoolingDown(peerBytes)));
-        return cooling.join();
-    }
-
     private SnapshotClient client() {
         return new SnapshotClient(
                 loop,
@@ -146,28 +142,21 @@ class SnapshotClientTest {
                         installed.completeExceptionally(e);
                     }
                     return CompletableFuture.completedFuture(new LocalChangesTransfer.Result(0, 0));
-                });
+                },
+                events::add);
     }
 
     @Test
-    void coolsDownAfterSnapshotUnlessPeerIsLarger() {
-        SnapshotClient client = client();
-        assertThat(fetch(client, 5_000_000)).isTrue();
-
-        assertThat(isCoolingDown(client, 9_000_000)).isTrue();
-        assertThat(isCoolingDown(client, 10_000_000)).isFalse();
+    void reportsSizeOfInstalledDatabase() {
+        assertThat(fetch(client(), 5_000_000)).isTrue();
+        assertThat(events).containsExactly(new SnapshotEvent.Begun(), new SnapshotEvent.Ended(5_000_000));
     }
 
     @Test
-    void coolsDownAfterSeveralBrokenFetches() {
+    void reportsTransferThatBreaksOff() {
         chunksPerLink = 0;
-        SnapshotClient client = client();
-        for (int i = 1; i < SnapshotClient.MAX_BROKEN_OFF; i++) {
-            assertThat(fetch(client, 0)).isFalse();
-            assertThat(isCoolingDown(client, 5_000_000)).isFalse();
-        }
-        assertThat(fetch(client, 0)).isFalse();
-        assertThat(isCoolingDown(client, 5_000_000)).isTrue();
+        assertThat(fetch(client(), 0)).isFalse();
+        assertThat(events).containsExactly(new SnapshotEvent.Begun(), new SnapshotEvent.BrokenOff(false));
     }
 
     @Test

@@ -1,4 +1,4 @@
-package dev.corrosion.node.tombstones;
+package dev.corrosion.sync;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package dev.corrosion.node.tombstones;
+package dev.corrosion.sync;
 
 import dev.corrosion.ActorId;
 import java.time.Duration;
@@ -8,7 +8,7 @@ import java.util.Optional;
 
 /**
  * Peers whose tombstone horizon does not match that of this node, with the time of the first mismatch. A mismatch
- * matters only if it lasts, because horizons take time to spread. Thread-safe.
+ * matters only if it lasts, because horizons take time to spread.
  */
 final class HorizonMismatches {
 
@@ -34,7 +34,7 @@ final class HorizonMismatches {
      * Records a mismatch and returns whether it lasts. If too many are recorded, those not seen for the grace time are
      * dropped; without any, new ones are ignored.
      */
-    synchronized boolean note(ActorId peer, long now, boolean parted) {
+    boolean note(ActorId peer, long now, boolean parted) {
         Lack known = lacks.get(peer);
         if (known == null && lacks.size() >= MAX_PEERS) {
             lacks.values().removeIf(lack -> now - lack.lastSeen() >= graceNanos);
@@ -48,28 +48,28 @@ final class HorizonMismatches {
     }
 
     /** Returns whether the mismatch with a peer has lasted so many grace times. */
-    synchronized boolean hasLasted(ActorId peer, int times) {
+    boolean hasLasted(ActorId peer, int times) {
         Lack lack = lacks.get(peer);
         return lack != null && lack.lastSeen() - lack.since() >= times * graceNanos;
     }
 
     /** Returns whether a peer is on the other side of a parting. */
-    synchronized boolean isParted(ActorId peer) {
+    boolean isParted(ActorId peer) {
         Lack lack = lacks.get(peer);
         return lack != null && lack.parted();
     }
 
     /** Removes the mismatch with a peer. */
-    synchronized void forget(ActorId peer) {
+    void forget(ActorId peer) {
         lacks.remove(peer);
     }
 
-    synchronized void clear() {
+    void clear() {
         lacks.clear();
     }
 
     /** Returns a peer that has lastingly parted from this node. */
-    synchronized Optional<ActorId> parted() {
+    Optional<ActorId> parted() {
         return lacks.entrySet().stream()
                 .filter(entry -> entry.getValue().parted() && isLasting(entry.getValue()))
                 .map(Map.Entry::getKey)
