@@ -1,5 +1,6 @@
 package dev.corrosion.crdt;
 
+import dev.corrosion.ledger.Horizon;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -67,6 +68,11 @@ public record RowState(
     /** Returns whether the row exists according to its records. */
     public boolean lives() {
         return cl % 2 == 1;
+    }
+
+    /** Returns whether this is a tombstone below the horizon. */
+    public boolean isCollected(String table, Horizon horizon) {
+        return !lives() && sentinel != null && horizon.covers(table, cl, sentinel.site(), sentinel.version());
     }
 
     public boolean isRecorded() {

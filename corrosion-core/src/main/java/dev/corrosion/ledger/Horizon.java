@@ -32,6 +32,15 @@ public record Horizon(Map<ActorId, Long> versions, Map<String, Long> floors) {
         return versions.isEmpty() && floors.isEmpty();
     }
 
+    public long floor(String table) {
+        return floors.getOrDefault(table, 0L);
+    }
+
+    /** Returns whether a tombstone lies below this horizon. It then counts as collected, even where it is still stored. */
+    public boolean covers(String table, long cl, ActorId actor, long version) {
+        return cl <= floor(table) && version <= versions.getOrDefault(actor, 0L);
+    }
+
     /** Returns a fingerprint that is independent of the order. Costs a hash per entry, so the result should be kept. */
     public Fingerprint fingerprint() {
         Fingerprint sum = Fingerprint.NONE;

@@ -6,7 +6,10 @@ import dev.corrosion.sql.SqlNames;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Who declares a table. A library names its tables in a line of its schema, such as {@code -- corrosion:priority a b}, which
@@ -23,6 +26,8 @@ public enum TableOrigin {
 
     private static final Pattern LINE = Pattern.compile("(?m)^-- corrosion:(library|priority) (.+)$");
 
+    private static final Pattern REWRITTEN = Pattern.compile("(?m)^-- corrosion:rewritten (.+)$");
+
     final String suffix;
 
     TableOrigin(String suffix) {
@@ -38,6 +43,15 @@ public enum TableOrigin {
             }
         });
         return origins;
+    }
+
+    /** Returns the tables whose rows their owners write again when they are missing, in lower case. */
+    public static Set<String> rewritten(List<SchemaSource> sources) {
+        return sources.stream()
+                .flatMap(source -> REWRITTEN.matcher(source.sql()).results())
+                .flatMap(line -> Stream.of(line.group(1).split(" ", -1)))
+                .map(SqlNames::lower)
+                .collect(Collectors.toSet());
     }
 
     static TableOrigin of(TableDeclaration declaration) {

@@ -2,7 +2,7 @@
  * Declared schema: read by SQLite itself, compared with the database, and applied without ever losing data.
  *
  * <p>The tables of Corrosion's libraries need special treatment, but the core knows none of them by name. A library
- * says what its tables need in one of three ways, which are not for applications:
+ * says what its tables need in one of four ways, which are not for applications:
  *
  * <ul>
  *   <li>The line {@code -- corrosion:library config} in its schema lets applications have different versions of the
@@ -11,12 +11,14 @@
  *       others at the writer and in the apply queue. Such changes also end an idle transaction that has an
  *       {@code urgentIdleTimeout}. An agent recognizes these writes of its clients by the table that they name.
  *       Discovery uses it.
+ *   <li>The line {@code -- corrosion:rewritten services checks} says that the owners of these rows write them again
+ *       when they are missing. A node with that line saves none that a snapshot leaves out. Discovery uses it.
  *   <li>A {@code ReservedTables} for {@code ServiceLoader} allows names that begin with {@code corrosion_}, keeps
  *       migrations from dropping the tables, and adds warnings to the status. Shared listeners use it.
  * </ul>
  *
- * <p>The lines stand outside of the statements, so they cause no migration. They must also hold on a node that only
- * keeps the table for others, so {@code TableOrigin} sends them to peers as a suffix of the application's name.
+ * <p>The lines stand outside of the statements, so they cause no migration. The first two must also hold on a node
+ * that only keeps the table for others, so {@code TableOrigin} sends them to peers as a suffix of the application's name.
  */
 @Internal
 @NullMarked

@@ -196,7 +196,7 @@ public final class SnapshotScheduler {
     }
 
     /**
-     * One node begins to merge, and the others take over its result: a deletion can be lost between two that merge at once (G5). They
+     * One node begins to merge, and the others take over its result: a second merge would only repeat the work. They
      * get their turns in case it fails.
      */
     private void parted(SnapshotEvent.Parted parted, long now, List<SnapshotEffect> effects) {

@@ -7,6 +7,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -193,9 +195,15 @@ class LongAbsenceTest {
         cluster.assertEverywhere("SELECT k, v, w FROM t", "[kept, 1, 1]", "[new, 1, 1]");
     }
 
-    /** The second copy lacks the row that the first node has raised, and has a higher floor. */
-    @Test
-    void writeBetweenTwoSnapshotsIsSaved() {
+    /** The second copy lacks the row that the first node has brought, and has a higher floor. */
+    @ParameterizedTest
+    @CsvSource({
+        "UPDATE t SET v = 1, false, 1",
+        "UPDATE t SET v = 1, true, 1",
+        "DELETE FROM t, false,",
+        "DELETE FROM t, true,"
+    })
+    void writeBetweenTwoSnapshotsStays(String write, boolean byFirst, @Nullable Long value) {
         World world = cluster.world;
         Machine first = cluster.b;
         cluster.start(ONE, cluster.a, first, away, world.add(), world.add());
@@ -217,23 +225,40 @@ class LongAbsenceTest {
                         Scenario.CONVERGENCE))
                 .isTrue();
         world.cutOff(first);
-        cluster.write(first, "UPDATE t SET v = 1");
+        cluster.write(byFirst ? first : away, write + " WHERE k = 'new'");
         cluster.passRetention();
         world.links.heal();
         world.cutOff(first);
-        assertThat(world.runUntil(
-                        () -> !cluster.a
-                                .process()
-                                .node()
-                                .query("SELECT 1 FROM t")
-                                .isEmpty(),
-                        Scenario.CONVERGENCE))
+        assertThat(world.runUntil(() -> snapshots(away) > 0, Scenario.CONVERGENCE))
                 .isTrue();
         cluster.healAndAgree();
 
-        cluster.assertEverywhere("SELECT k, v FROM t", "[new, 0]");
-        assertThat(first.process().node().status().counters()).containsEntry("corrosion.snapshots.rows.left.out", 1L);
-        assertThat(first.process().node().status().warnings()).anyMatch(warning -> warning.contains("--table t"));
+        cluster.assertEverywhere(
+                "SELECT v FROM t",
+                Stream.ofNullable(value).map(v -> "[" + v + "]").toArray(String[]::new));
+        assertNothingLeftOut();
+    }
+
+    private static long snapshots(Machine machine) {
+        return machine.process().node().status().counters().getOrDefault("corrosion.snapshots.installed", 0L);
+    }
+
+    private void assertNothingLeftOut() {
+        assertThat(cluster.world.running())
+                .flatMap(process -> process.node().status().warnings())
+                .noneMatch(warning -> warning.contains("left out"));
+    }
+
+    @Test
+    void rowsThatTheirOwnerWritesAgainAreNotSaved() {
+        startAll("-- corrosion:rewritten t\n" + ONE);
+        cutOffAndDelete();
+        cluster.write(away, "UPDATE t SET v = 1");
+
+        comeBack();
+
+        cluster.assertEverywhere("SELECT k, v FROM t", "[kept, 1]");
+        assertNothingLeftOut();
     }
 
     private void separate(List<Machine> part) {

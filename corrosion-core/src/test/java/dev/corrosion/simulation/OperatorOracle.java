@@ -42,7 +42,6 @@ final class OperatorOracle implements Invariant {
     static final long DELETED = Long.MAX_VALUE;
 
     private static final String[] TABLES = {"orders", "outbox", "leases"};
-    private static final long SNAPSHOT_WINDOW = Duration.ofSeconds(5).toNanos();
     private static final Pattern LOSS = Pattern.compile("was damaged|has lost the versions|was found in place of");
     private static final Pattern LEFT_OUT_FILE = Pattern.compile("corrosion\\.db-left-out-\\w+\\.db");
 
@@ -61,9 +60,7 @@ final class OperatorOracle implements Invariant {
         /** Only damaged volumes had the write, and a node has warned of the loss. */
         DAMAGED_AND_WARNED,
         /** Only a volume had the write that was set back as a whole, which nothing can tell. */
-        VOLUME_SET_BACK,
-        /** Two nodes took snapshots just after one of them had deleted a row, and the other has raised it. */
-        DELETED_BETWEEN_SNAPSHOTS
+        VOLUME_SET_BACK
     }
 
     record RowKey(String table, long id) implements Comparable<RowKey> {
@@ -126,9 +123,6 @@ final class OperatorOracle implements Invariant {
     private final Set<String> lossWarnings = new HashSet<>();
 
     private int earlierLossWarnings;
-
-    /** When each snapshot of each run was noticed. */
-    private final Map<NodeRun, List<Long>> snapshots = new HashMap<>();
 
     private final Map<Excuse, Set<RowKey>> excuses = new EnumMap<>(Excuse.class);
 
@@ -211,10 +205,6 @@ final class OperatorOracle implements Invariant {
                 .filter(LOSS.asPredicate())
                 .map(warning -> process.machine() + warning)
                 .forEach(lossWarnings::add);
-        List<Long> installed = snapshots.computeIfAbsent(process, none -> new ArrayList<>());
-        while (installed.size() < status.counters().getOrDefault("corrosion.snapshots.installed", 0L)) {
-            installed.add(world.time.now());
-        }
         if (status.counters().getOrDefault("corrosion.verify.rows.diverged", 0L) > 0) {
             findings.add(Check.NO_DIVERGENCE, process.machine() + ": " + status.warnings());
         }
@@ -424,9 +414,7 @@ final class OperatorOracle implements Invariant {
         Map<RowKey, Long> rows = rows(process);
         allOwed().forEach(write -> {
             if (write.value() == DELETED) {
-                if (rows.containsKey(write.key()) && isRaisedMeanwhile(process, write)) {
-                    excuse(Excuse.DELETED_BETWEEN_SNAPSHOTS, write.key());
-                } else if (rows.containsKey(write.key())) {
+                if (rows.containsKey(write.key())) {
                     findings.add(Check.STAYS_DELETED, process.machine() + " has the row of " + write);
                 }
             } else if (rows.containsKey(write.key())
@@ -445,22 +433,6 @@ final class OperatorOracle implements Invariant {
                 findings.add(Check.NOTHING_INVENTED, process.machine() + " has " + key + " = " + value);
             }
         });
-    }
-
-    private boolean isRaisedMeanwhile(NodeRun process, Write deletion) {
-        Set<Machine> copied = new HashSet<>();
-        snapshots.forEach((run, times) -> {
-            if (times.stream().anyMatch(time -> time >= deletion.at() && time - deletion.at() <= SNAPSHOT_WINDOW)) {
-                copied.add(run.machine());
-            }
-        });
-        return copied.size() > 1
-                && copied.contains(deletion.machine())
-                && !process.node()
-                        .query("SELECT 1 FROM corrosion_changes WHERE \"table\" = '"
-                                + deletion.key().table() + "' AND pk = '["
-                                + deletion.key().id() + "]' AND ts LIKE '%/%'")
-                        .isEmpty();
     }
 
     private Stream<Write> allOwed() {

@@ -59,6 +59,7 @@ public final class CatalogTables {
 
     private static final String TABLES = """
             -- corrosion:priority machines services checks traffic_rules
+            -- corrosion:rewritten machines services checks
             CREATE TABLE machines (
                 node_id TEXT NOT NULL PRIMARY KEY,
                 name TEXT NOT NULL DEFAULT '',

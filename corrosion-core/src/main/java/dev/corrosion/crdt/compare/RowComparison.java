@@ -1,9 +1,9 @@
 package dev.corrosion.crdt.compare;
 
 import dev.corrosion.ActorId;
+import dev.corrosion.crdt.ConflictOrder;
 import dev.corrosion.crdt.RowState;
 import dev.corrosion.crdt.SiteStamp;
-import dev.corrosion.crdt.ValueOrder;
 import dev.corrosion.ledger.ActorVersions;
 import dev.corrosion.ledger.Fingerprint;
 import dev.corrosion.ledger.RangeSet;
@@ -170,10 +170,7 @@ public final class RowComparison {
     private static int compare(RowState.Cell a, RowState.Cell b) {
         long written = a.stamp() == null ? -1 : a.stamp().colVersion();
         long other = b.stamp() == null ? -1 : b.stamp().colVersion();
-        if (written != other) {
-            return Long.compare(written, other);
-        }
-        int order = ValueOrder.compare(a.value(), b.value());
+        int order = ConflictOrder.compare(written, a.value(), other, b.value());
         return order != 0 ? order : compareOrigins(a.stamp(), b.stamp());
     }
 

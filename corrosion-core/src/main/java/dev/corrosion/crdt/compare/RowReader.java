@@ -99,10 +99,7 @@ public final class RowReader {
         if (row.lives()) {
             return !table.isPartial() || row.isRecorded();
         }
-        SiteStamp tombstone = row.sentinel();
-        return tombstone == null
-                || tombstone.version() > horizon.versions().getOrDefault(tombstone.site(), 0L)
-                || row.cl() > horizon.floors().getOrDefault(table.name(), 0L);
+        return !row.isCollected(table.name(), horizon);
     }
 
     private record Bound(String operator, List<ScanPosition.Part> key) {}

@@ -2,7 +2,7 @@ package dev.corrosion.crdt.replica;
 
 import dev.corrosion.ActorId;
 import dev.corrosion.crdt.Change;
-import dev.corrosion.crdt.ValueOrder;
+import dev.corrosion.crdt.ConflictOrder;
 import dev.corrosion.sql.SqlValues;
 import dev.corrosion.store.sqlite.PreparedStatements;
 import java.sql.PreparedStatement;
@@ -60,7 +60,7 @@ final class DeferredChanges {
         put.setString(10, change.ts());
         put.executeUpdate();
         if (change.isSentinel()) {
-            bury(statements, change);
+            dropRow(statements, change.table(), change.pk(), change.cl() - 1);
         }
         return true;
     }
@@ -72,20 +72,15 @@ final class DeferredChanges {
         return statements.exists(select, change.table(), change.pk(), change.cl());
     }
 
-    private static void bury(PreparedStatements statements, Change sentinel) throws SQLException {
-        String delete = "DELETE FROM " + TABLE + " WHERE tbl = ? AND pk = ? AND cl < ?";
-        statements.update(delete, sentinel.table(), sentinel.pk(), sentinel.cl());
+    /** Deletes what is stored of a row, up to a causal length. */
+    static void dropRow(PreparedStatements statements, String table, byte[] pk, long cl) throws SQLException {
+        statements.update("DELETE FROM " + TABLE + " WHERE tbl = ? AND pk = ? AND cl <= ?", table, pk, cl);
     }
 
     private static boolean wins(Change change, Change kept) {
-        if (change.cl() != kept.cl()) {
-            return change.cl() > kept.cl();
-        }
-        if (change.colVersion() != kept.colVersion()) {
-            return change.colVersion() > kept.colVersion();
-        }
-        int order = ValueOrder.compare(change.val(), kept.val());
-        return order > 0 || (order == 0 && change.site().compareTo(kept.site()) > 0);
+        return change.cl() == kept.cl()
+                ? ConflictOrder.beats(change, kept.colVersion(), kept.val(), kept.site())
+                : change.cl() > kept.cl();
     }
 
     /** Selects the stored changes of one version in the order of their seqs; see {@link #read}. */

@@ -266,7 +266,7 @@ public final class IncompleteRows {
         return rows.values();
     }
 
-    private void remove(String table, byte[] key, List<Change> stored) throws SQLException {
+    void remove(String table, byte[] key, List<Change> stored) throws SQLException {
         for (Change change : stored) {
             DeferredChanges.remove(statements, change);
         }

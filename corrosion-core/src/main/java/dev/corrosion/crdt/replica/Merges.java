@@ -3,6 +3,7 @@ package dev.corrosion.crdt.replica;
 import dev.corrosion.crdt.Change;
 import dev.corrosion.crdt.MergeException;
 import dev.corrosion.crdt.MergeResult;
+import dev.corrosion.crdt.PackedKey;
 import dev.corrosion.crdt.RowState;
 import dev.corrosion.store.sqlite.PreparedStatements;
 import java.sql.Connection;
@@ -52,7 +53,10 @@ public final class Merges {
 
     /** Merges whole rows like {@link #applyVersions}, but none if a change is rejected; the transaction may then continue. */
     public MergeResult mergeRows(Connection connection, List<Change> changes) throws SQLException {
-        return atomically(writer.statements(connection), changes, all -> applyVersions(connection, all));
+        return atomically(
+                writer.statements(connection),
+                changes,
+                all -> applyVersions(connection, collectedTombstones(connection).remove(all)));
     }
 
     /** Merges versions read from another database. Rows that are incomplete there stay so (rule R6). */
@@ -61,7 +65,11 @@ public final class Merges {
         return atomically(
                 writer.statements(connection),
                 changes,
-                all -> applyVersions(connection, incompleteRows(connection).admitFrom(source, all)));
+                all -> applyVersions(
+                        connection,
+                        incompleteRows(connection)
+                                .admitFrom(
+                                        source, collectedTombstones(connection).remove(all))));
     }
 
     /**
@@ -117,6 +125,33 @@ public final class Merges {
     /** Returns the rows that are not whole yet, for one transaction of the writer thread. */
     public IncompleteRows incompleteRows(Connection connection) throws SQLException {
         return new IncompleteRows(writer.statements(connection), catalog, writer.actors());
+    }
+
+    /** Returns the tombstones that must take part in no merge, for one transaction of the writer thread. */
+    public CollectedTombstones collectedTombstones(Connection connection) {
+        return new CollectedTombstones(writer.statements(connection), catalog, own);
+    }
+
+    /** Removes a row with all its records, as if it had been deleted and its tombstone collected. */
+    public void forget(Connection connection, String table, byte[] pk, long cl) throws SQLException {
+        PreparedStatements prepared = writer.statements(connection);
+        UserTable writable = catalog.writable(prepared, table);
+        RowClock clock = writable == null || writable.changes().hasOtherKey(pk)
+                ? null
+                : IncompleteRows.clock(prepared, writable.clock(), pk);
+        if (writable != null && clock != null) {
+            local.merging(true);
+            try {
+                prepared.bound(writable.delete(), PackedKey.unpack(pk)).executeUpdate();
+            } finally {
+                local.merging(false);
+            }
+            clock.delete();
+        }
+        DeferredChanges.dropRow(prepared, table, pk, cl);
+        hidden.remove(table, pk);
+        incompleteRows(connection).remove(table, pk, List.of());
+        own.noteVersion();
     }
 
     ParkedRows parked() {

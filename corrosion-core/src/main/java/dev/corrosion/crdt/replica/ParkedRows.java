@@ -96,7 +96,7 @@ public final class ParkedRows {
         try {
             merge.apply(row);
             if (first.isSentinel()) {
-                new ParkedTombstones(statements, actors).dropRow(first.table(), first.pk(), first.cl() - 1);
+                DeferredChanges.dropRow(statements, first.table(), first.pk(), first.cl() - 1);
             }
         } catch (MergeException e) {
             // Nobody checks the keys of an unknown table (M15), and their versions are in the ledger.

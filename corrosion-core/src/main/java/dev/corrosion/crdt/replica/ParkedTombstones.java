@@ -51,18 +51,12 @@ final class ParkedTombstones {
         TombstoneBatch<List<Tombstone>> batch = scan(covered.versions(), from, records);
         int dropped = 0;
         for (Tombstone tombstone : batch.found()) {
-            if (tombstone.cl() <= covered.floors().getOrDefault(tombstone.table(), 0L)) {
-                dropRow(tombstone.table(), tombstone.pk(), tombstone.cl());
+            if (tombstone.cl() <= covered.floor(tombstone.table())) {
+                DeferredChanges.dropRow(statements, tombstone.table(), tombstone.pk(), tombstone.cl());
                 dropped++;
             }
         }
         return new TombstoneBatch<>(dropped, batch.next());
-    }
-
-    /** Deletes what is parked of a row, up to a causal length. */
-    void dropRow(String table, byte[] pk, long cl) throws SQLException {
-        statements.update(
-                "DELETE FROM " + DeferredChanges.TABLE + " WHERE tbl = ? AND pk = ? AND cl <= ?", table, pk, cl);
     }
 
     private TombstoneBatch<List<Tombstone>> scan(Map<ActorId, Long> upTo, ScanPosition from, int records)

@@ -2,11 +2,11 @@ package dev.corrosion.crdt.replica;
 
 import dev.corrosion.Row;
 import dev.corrosion.crdt.Change;
+import dev.corrosion.crdt.ConflictOrder;
 import dev.corrosion.crdt.PackedKey;
 import dev.corrosion.crdt.ReplicatedTable;
 import dev.corrosion.crdt.Sql;
 import dev.corrosion.crdt.TableReader;
-import dev.corrosion.crdt.ValueOrder;
 import dev.corrosion.sql.PlainSql;
 import dev.corrosion.sql.SqlNames;
 import dev.corrosion.sql.SqlValues;
@@ -80,11 +80,8 @@ public final class ParkedValues {
     /** The part of a change that all these files have. */
     private record Cell(String column, @Nullable Object value, long colVersion, long cl) {
 
-        /** M1 to M4. */
         boolean beats(Stamp shown, @Nullable Object shownValue) {
-            return colVersion != shown.colVersion()
-                    ? colVersion > shown.colVersion()
-                    : ValueOrder.compare(value, shownValue) > 0;
+            return ConflictOrder.compare(colVersion, value, shown.colVersion(), shownValue) > 0;
         }
     }
 

@@ -13,8 +13,8 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * A row that loses a value to a row that another node has raised (G5). That node has not seen it, since its snapshot was made before
- * this row had reached the peer.
+ * A row that loses a value to a copy of the same life, which another node has raised without having seen that value (G2). Nodes
+ * of earlier releases also raise rows when they install a snapshot.
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared
 public record ReplacedRow(String table, byte[] pk, Found row) {
@@ -33,7 +33,7 @@ public record ReplacedRow(String table, byte[] pk, Found row) {
                 if (row != null
                         && row.lives()
                         && row.cl() < sentinel.cl()
-                        && !isLaterLife(sentinel, row)
+                        && firstLength(sentinel) <= row.history().firstLength()
                         && losesValue(row, sentinel, changes.subList(i + 1, changes.size()))) {
                     replaced.add(new ReplacedRow(sentinel.table(), sentinel.pk(), row));
                 }
@@ -44,20 +44,13 @@ public record ReplacedRow(String table, byte[] pk, Found row) {
         return replaced;
     }
 
-    /** Only the timestamp of a raised row has several parts. */
     private static boolean raises(Change change) {
-        return change.isSentinel() && change.cl() % 2 == 1 && change.ts().indexOf('/') >= 0;
+        return change.isSentinel() && change.cl() % 2 == 1 && firstLength(change) < change.cl();
     }
 
-    /** Returns whether the other node had deleted the row and inserted it again, before either was raised. */
-    private static boolean isLaterLife(Change sentinel, Found row) {
-        String own = row.creation() == null ? "" : row.creation().ts();
-        return firstLength(sentinel.ts(), sentinel.cl()) > firstLength(own, row.cl());
-    }
-
-    private static long firstLength(String ts, long cl) {
-        String[] parts = ts.split("/", -1);
-        return parts.length > 1 && parts[1].matches("[0-9]{1,18}") ? Long.parseLong(parts[1]) : cl;
+    private static long firstLength(Change sentinel) {
+        RowHistory history = RowHistory.parse(sentinel.ts());
+        return history == null ? sentinel.cl() : history.firstLength();
     }
 
     private static boolean losesValue(Found row, Change sentinel, List<Change> following) {

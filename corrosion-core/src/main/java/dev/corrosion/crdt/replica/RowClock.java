@@ -170,6 +170,14 @@ final class RowClock {
         changed = false;
     }
 
+    /** Deletes all records of the row, which ends the use of this object. */
+    void delete() throws SQLException {
+        statements
+                .bound("DELETE FROM " + clock.rows() + " WHERE " + clock.isKey(""), key)
+                .executeUpdate();
+        deleteApart();
+    }
+
     @Nullable Stamp sentinel() {
         return sentinel;
     }

@@ -2,6 +2,7 @@ package dev.corrosion.crdt.replica;
 
 import dev.corrosion.ActorId;
 import dev.corrosion.crdt.Change;
+import dev.corrosion.crdt.ConflictOrder;
 import dev.corrosion.crdt.PackedKey;
 import dev.corrosion.crdt.ReplicatedTable;
 import dev.corrosion.crdt.Sql;
@@ -40,6 +41,11 @@ public final class RowLookup implements AutoCloseable {
     /** Cell that has been written. */
     public record Cell(@Nullable Object value, long colVersion, Origin origin, long seq) {
 
+        /** Returns whether this cell changes the value or the column version of another. */
+        public boolean beats(@Nullable Cell other) {
+            return other == null || ConflictOrder.compare(colVersion, value, other.colVersion, other.value) > 0;
+        }
+
         private boolean precedes(Cell other) {
             return origin.actor().equals(other.origin.actor())
                     && (origin.version() == other.origin.version()
@@ -58,8 +64,22 @@ public final class RowLookup implements AutoCloseable {
      */
     public record Found(long cl, @Nullable Origin creation, Set<Origin> writers, Map<String, Cell> cells) {
 
+        /** A row of which a database has no record. */
+        public static final Found NONE = new Found(0, null, Set.of(), Map.of());
+
         public boolean lives() {
             return cl % 2 == 1;
+        }
+
+        /** Returns the identity of this life, which stays the same when the row is recorded again. */
+        public RowHistory history() {
+            RowHistory earlier = creation == null || !lives() ? null : RowHistory.parse(creation.ts());
+            return earlier == null ? new RowHistory(cl, creation) : earlier;
+        }
+
+        /** Returns whether the row was recorded again with a higher causal length. */
+        public boolean isRaised() {
+            return history().firstLength() < cl;
         }
     }
 
@@ -221,7 +241,7 @@ public final class RowLookup implements AutoCloseable {
                     life.cells.merge(
                             row.getString(4),
                             new Cell(SqlValues.read(row, 6), row.getLong(5), origin(row), row.getLong(8)),
-                            (shown, parked) -> parked.colVersion() < shown.colVersion() ? shown : parked);
+                            (shown, parked) -> parked.beats(shown) ? parked : shown);
                 }
             }
         }

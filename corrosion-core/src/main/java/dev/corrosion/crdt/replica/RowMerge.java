@@ -2,10 +2,10 @@ package dev.corrosion.crdt.replica;
 
 import dev.corrosion.ActorId;
 import dev.corrosion.crdt.Change;
+import dev.corrosion.crdt.ConflictOrder;
 import dev.corrosion.crdt.MergeException;
 import dev.corrosion.crdt.TouchedRow;
 import dev.corrosion.crdt.TouchedRow.Kind;
-import dev.corrosion.crdt.ValueOrder;
 import dev.corrosion.sql.SqlValues;
 import dev.corrosion.store.sqlite.PreparedStatements;
 import dev.corrosion.store.sqlite.SqlErrors;
@@ -180,16 +180,13 @@ final class RowMerge {
         if (mine == null) {
             return true;
         }
-        if (change.colVersion() != mine.colVersion()) {
-            return change.colVersion() > mine.colVersion();
-        }
         ActorId writer = actors.actor(mine.actor());
-        boolean sameWriter = change.site().equals(writer);
-        if (sameWriter && change.dbVersion() == mine.version() && change.seq() == mine.seq()) {
+        boolean tie = change.colVersion() == mine.colVersion();
+        if (tie && change.site().equals(writer) && change.dbVersion() == mine.version() && change.seq() == mine.seq()) {
             return false; // the same change again
         }
-        int order = ValueOrder.compare(change.val(), stored(change.cid()));
-        return order > 0 || (order == 0 && !sameWriter && change.site().compareTo(writer) > 0);
+        // Only a tie needs the stored value, which takes a query.
+        return ConflictOrder.beats(change, mine.colVersion(), tie ? stored(change.cid()) : null, writer);
     }
 
     /** Returns the value in the table. The affinity of the column may have converted the written one. */

@@ -69,7 +69,7 @@ final class TombstoneScan {
         // Through the index of changes, so that no key has to leave SQLite.
         String delete = "DELETE FROM " + range.rows() + " INDEXED BY " + range.rows()
                 + "_version WHERE actor = ? AND version = ? AND seq = ? AND cl <= ? AND " + ClockTables.IS_TOMBSTONE;
-        long floor = floor(covered, range.table());
+        long floor = covered.floor(range.table().name());
         int dropped = 0;
         for (Found tombstone : found) {
             dropped += statements.update(delete, tombstone.actor(), tombstone.version(), tombstone.seq(), floor);
@@ -102,7 +102,6 @@ final class TombstoneScan {
 
     private List<Found> covered(Horizon horizon, ClockRange range) throws SQLException {
         ReplicatedTable table = range.table();
-        long floor = floor(horizon, table);
         boolean parked = DeferredChanges.exist(statements, table.name());
         List<Found> found = new ArrayList<>();
         try (ResultSet row = range.tombstones(
@@ -111,7 +110,7 @@ final class TombstoneScan {
                 long actor = row.getLong(1);
                 long version = row.getLong(2);
                 long cl = row.getLong(3);
-                if (version <= horizon.versions().getOrDefault(actors.actor(actor), 0L) && cl <= floor) {
+                if (horizon.covers(table.name(), cl, actors.actor(actor), version)) {
                     found.add(new Found(actor, version, row.getLong(4)));
                     if (parked) {
                         dropParked(table, SqlValues.readAll(row, 5, table.key().size()), cl);
@@ -120,10 +119,6 @@ final class TombstoneScan {
             }
         }
         return found;
-    }
-
-    private static long floor(Horizon horizon, ReplicatedTable table) {
-        return horizon.floors().getOrDefault(table.name(), 0L);
     }
 
     /** Returns the next records of the first wanted table from this position on, or null if there is none. */
@@ -138,6 +133,6 @@ final class TombstoneScan {
 
     /** Deletes stored cells of unknown columns of a deleted row: without its tombstone they would bring it back. */
     private void dropParked(ReplicatedTable table, List<@Nullable Object> key, long cl) throws SQLException {
-        parkedTombstones.dropRow(table.name(), PackedKey.pack(key), cl);
+        DeferredChanges.dropRow(statements, table.name(), PackedKey.pack(key), cl);
     }
 }

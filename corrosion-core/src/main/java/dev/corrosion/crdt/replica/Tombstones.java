@@ -249,26 +249,38 @@ public final class Tombstones {
     /**
      * Raises the causal length of existing rows above the floor, as changes of this actor, inside a recording. For a
      * database that was written before it met other nodes: it did not know the floors, and its rows must count as
-     * inserted now.
+     * inserted now. The cells keep their column versions (W4), and the rows their {@link RowHistory}, since a copy of the
+     * file may still bring changes to them.
      */
     public void liftOwnRows() throws SQLException {
         for (ReplicatedTable table : catalog.current()) {
             ClockTables clock = new ClockTables(table);
-            int cells = clock.width();
-            int ahead = cells > 0 ? 1 : 0;
             long birth = birth(connection, table.name());
-            String below = " WHERE cl % 2 = 1 AND cl < " + birth + " AND NOT (" + clock.isHidden() + ")";
-            // W4: the row keeps the time of its last write.
-            String time =
-                    "(SELECT coalesce(max(cv), 1) FROM (SELECT r.cv AS cv UNION ALL SELECT c.cv FROM " + clock.cells()
-                            + " c WHERE " + clock.sameKeys("c.", "r.") + ") WHERE cv >= " + Stamp.MIN_TIME + ")";
-            statements.update("UPDATE " + clock.rows() + " AS r SET cv = " + time + below);
-            statements.update("DELETE FROM " + clock.cells() + " WHERE (" + clock.keys() + ") IN (SELECT "
-                    + clock.keys() + " FROM " + clock.rows() + " r" + below + ")");
-            statements.update("UPDATE " + clock.rows() + " AS r SET cl = " + birth + ", n = " + cells + ", cv = "
-                    + (cells == 0 ? "NULL" : "cv") + ", actor = " + self + ", version = " + Triggers.VERSION
-                    + "(), seq = " + Triggers.SEQ + "(" + table.id() + ", " + (Math.max(cells, 1) + ahead)
-                    + ") + " + ahead + ", ts = " + Triggers.TS + "()" + below);
+            String stamp = "actor = " + self + ", version = " + Triggers.VERSION + "(), ts = ";
+            String below = "r.cl % 2 = 1 AND r.cl < " + birth + " AND NOT (" + clock.isHidden() + ")";
+            String lifted =
+                    "r.cl = " + birth + " AND r.actor = " + self + " AND r.version = " + Triggers.VERSION + "()";
+            String seqs = Triggers.SEQ + "(" + table.id() + ", ";
+            String history = RowHistory.sql(Triggers.TS + "()", "r.cl", actors.actor(self), "coalesce(r.version, 0)");
+            if (statements.update("UPDATE " + clock.rows() + " AS r SET cl = " + birth + ", " + stamp + history
+                            + ", seq = " + seqs + (1 + clock.width()) + ") + (n > 0) WHERE " + below)
+                    == 0) {
+                continue;
+            }
+            statements.update("DELETE FROM " + clock.cells() + " AS c WHERE col = " + ClockTables.SENTINEL
+                    + " AND EXISTS (SELECT 1 FROM " + clock.rows() + " r WHERE " + clock.sameKeys("r.", "c.") + " AND "
+                    + lifted + ")");
+            statements.update(
+                    "UPDATE " + clock.cells() + " AS c SET " + stamp + "r.ts, seq = r.seq - (r.n > 0) + 1 + c.col FROM "
+                            + clock.rows() + " r WHERE " + clock.sameKeys("r.", "c.") + " AND " + lifted);
+            // The cells of columns that the table lacks (A2), if they are of the life that the history names.
+            statements.update(
+                    "UPDATE " + DeferredChanges.TABLE + " AS p SET cl = r.cl, " + stamp + "r.ts, seq = " + seqs
+                            + "1) FROM "
+                            + clock.rows() + " r WHERE p.tbl = ? AND p.pk = " + Triggers.MOVED + "(" + clock.keys("r.")
+                            + ") AND "
+                            + lifted + " AND instr(r.ts, '/' || p.cl || '/')",
+                    table.name());
         }
     }
 }

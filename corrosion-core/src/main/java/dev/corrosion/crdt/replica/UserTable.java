@@ -25,6 +25,7 @@ final class UserTable {
     private final ClockTables clock;
     private final String select;
     private final String delete;
+    private final String selectCollected;
     private final TableChanges changes;
     private final Map<List<String>, String> upserts = BoundedMap.fifo(MAX_UPSERTS);
     private @Nullable String guard;
@@ -35,6 +36,7 @@ final class UserTable {
         this.clock = new ClockTables(table);
         this.select = select(table);
         this.delete = "DELETE" + fromRow(table);
+        this.selectCollected = CollectedTombstones.select(clock);
         this.changes = new TableChanges(statements, table);
     }
 
@@ -80,6 +82,10 @@ final class UserTable {
     /** Returns the SQL that selects all columns of a row. */
     String select() {
         return select;
+    }
+
+    String selectCollected() {
+        return selectCollected;
     }
 
     String delete() {

@@ -68,7 +68,7 @@ public final class AntiEntropy {
         this.guard = guard;
         this.snapshotThread = context.host().newExecutor("snapshot", 1, MAX_SNAPSHOT_TASKS);
         this.snapshots = new SnapshotFiles(context.database(), context.loop(), snapshotThread);
-        this.leftOut = new LeftOutFiles(context.database().file());
+        this.leftOut = new LeftOutFiles(context.database().file(), context.schema()::get);
         HoldBackStatus holdBack = replication.applier().holdBack();
         this.progress = progress;
         this.server = new SyncServer(

@@ -75,8 +75,9 @@ final class SnapshotRecovery implements SnapshotInstall.Listener {
     /** Saves rows that the snapshot of another node has left out. A failure must not stop the changes of all other rows. */
     void save(Connection connection, List<ReplacedRow> rows) {
         try {
-            leftOut.save(connection, context.replica().tables(), rows);
-            context.counters().rowsLeftOut.add(rows.size());
+            context.counters()
+                    .rowsLeftOut
+                    .add(leftOut.save(connection, context.replica().tables(), rows));
         } catch (SQLException | CorrosionException e) {
             context.host()
                     .incidents()

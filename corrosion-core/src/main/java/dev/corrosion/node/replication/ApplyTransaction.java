@@ -4,6 +4,7 @@ import dev.corrosion.ActorId;
 import dev.corrosion.Timing;
 import dev.corrosion.crdt.Change;
 import dev.corrosion.crdt.MergeException;
+import dev.corrosion.crdt.replica.CollectedTombstones;
 import dev.corrosion.crdt.replica.IncompleteRow;
 import dev.corrosion.crdt.replica.IncompleteRows;
 import dev.corrosion.crdt.replica.IncompleteRows.Evidence;
@@ -57,6 +58,7 @@ final class ApplyTransaction implements HoldBackQueue.Target {
 
     private final Connection connection;
     private final Merges merges;
+    private final CollectedTombstones collected;
     private final PreparedStatements statements;
     private final Ledger ledger;
     private final RejectedVersions rejections;
@@ -78,6 +80,7 @@ final class ApplyTransaction implements HoldBackQueue.Target {
         this.ledger = ledger;
         this.update = ledger.update();
         this.incomplete = merges.incompleteRows(connection);
+        this.collected = merges.collectedTombstones(connection);
         this.rejections = rejections;
         this.savepoints = savepoints;
     }
@@ -160,7 +163,7 @@ final class ApplyTransaction implements HoldBackQueue.Target {
     }
 
     private void mergePart(VersionPart part, Evidence evidence) throws SQLException {
-        mergeChanges(incomplete.admit(part.changes(), evidence));
+        mergeChanges(incomplete.admit(collected.remove(part.changes()), evidence));
         changes += part.changes().size();
     }
 

@@ -125,7 +125,7 @@ public final class CarryOver implements WriteTask<CarryOver.Result> {
                     new TransferSide(damaged, rows.tables(), holds == null ? there.holds() : holds, rows.horizon());
             this.behind = holds == null || !there.horizon().isPassedBy(holds, here.horizon());
             this.rule = new RowTransferRule(
-                    context.self(), here, there, context.options().tombstoneRetention(), false);
+                    context.self(), here, there, context.options().tombstoneRetention());
         }
 
         void carry(String table, byte[] pk) throws SQLException {
@@ -138,7 +138,7 @@ public final class CarryOver implements WriteTask<CarryOver.Result> {
                 unreadable.add(key);
                 return;
             }
-            Found theirs = present.find(table, pk);
+            Found theirs = rule.withoutCollected(table, present.find(table, pk));
             long decision = behind ? rule.decide(table, mine, theirs) : RowTransferRule.UNCHANGED;
             long cl = decision == RowTransferRule.UNCHANGED ? mine.cl() : decision;
             if (decision != RowTransferRule.DROPPED && cl >= theirs.cl()) {

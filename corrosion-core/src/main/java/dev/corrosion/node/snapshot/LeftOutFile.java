@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
  * <p>Its tables have no constraints, so they accept any row, and two rows with one key if both databases lose values.
  * If the key columns of a table are unknown, its rows are stored as parked changes.
  */
-final class LeftOutFile implements AutoCloseable {
+final class LeftOutFile implements LeftOutRows, AutoCloseable {
 
     private static final Logger log = LoggerFactory.getLogger(LeftOutFile.class);
 
@@ -45,6 +45,7 @@ final class LeftOutFile implements AutoCloseable {
     private final Path file;
     private final Connection source;
     private final List<ReplicatedTable> tables;
+    private final Set<String> rewritten;
 
     /** Columns of the tables created so far. */
     private final Map<String, Set<String>> columns = new HashMap<>();
@@ -60,18 +61,27 @@ final class LeftOutFile implements AutoCloseable {
      */
     record Content(List<String> tables, @Nullable String database) {}
 
-    /** @param source database that has these tables */
-    LeftOutFile(Path file, Connection source, List<ReplicatedTable> tables) {
+    /**
+     * @param source database that has these tables
+     * @param rewritten tables whose rows need no saving, in lower case
+     */
+    LeftOutFile(Path file, Connection source, List<ReplicatedTable> tables, Set<String> rewritten) {
+        this.rewritten = rewritten;
         this.file = file;
         this.source = source;
         this.tables = tables;
     }
 
-    long rows() {
+    @Override
+    public long rows() {
         return rows;
     }
 
-    void add(String table, byte[] pk, Found row) throws SQLException {
+    @Override
+    public void add(String table, byte[] pk, Found row) throws SQLException {
+        if (rewritten.contains(SqlNames.lower(table))) {
+            return;
+        }
         try {
             List<@Nullable Object> key = PackedKey.unpack(pk);
             ReplicatedTable known = ReplicatedTable.find(tables, table).orElse(null);

@@ -1,10 +1,12 @@
 package dev.corrosion.node.snapshot;
 
 import dev.corrosion.CorrosionException;
+import dev.corrosion.CorrosionOptions.SchemaSource;
 import dev.corrosion.crdt.ReplicatedTable;
 import dev.corrosion.crdt.replica.ReplacedRow;
 import dev.corrosion.internal.BackupChecksum;
 import dev.corrosion.internal.Directories;
+import dev.corrosion.schema.TableOrigin;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,8 +17,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -36,13 +40,15 @@ public final class LeftOutFiles {
     private static final String SUFFIX = ".db";
 
     private final Path directory;
+    private final Supplier<@Nullable List<SchemaSource>> schema;
     private final String prefix;
 
     /** The warning about each file. */
     private final Map<Path, String> files = new ConcurrentSkipListMap<>();
 
     /** Finds the files of earlier runs. */
-    public LeftOutFiles(Path database) {
+    public LeftOutFiles(Path database, Supplier<@Nullable List<SchemaSource>> schema) {
+        this.schema = schema;
         this.directory = Objects.requireNonNull(database.toAbsolutePath().getParent());
         this.prefix = database.getFileName() + "-left-out-";
         try (Stream<Path> all = Files.list(directory)) {
@@ -60,7 +66,11 @@ public final class LeftOutFiles {
 
     /** Begins a file. One at a time. */
     LeftOutFile begin(Connection source, List<ReplicatedTable> tables) {
-        return new LeftOutFile(directory.resolve(prefix + "partial"), source, tables);
+        return new LeftOutFile(
+                directory.resolve(prefix + "partial"),
+                source,
+                tables,
+                TableOrigin.rewritten(Objects.requireNonNullElse(schema.get(), List.of())));
     }
 
     /**
@@ -89,13 +99,14 @@ public final class LeftOutFiles {
         }
     }
 
-    /** Saves rows in a file of their own. On the writer thread. */
-    public void save(Connection source, List<ReplicatedTable> tables, List<ReplacedRow> rows) throws SQLException {
+    /** Saves rows in a file of their own, and returns how many. On the writer thread. */
+    public long save(Connection source, List<ReplicatedTable> tables, List<ReplacedRow> rows) throws SQLException {
         try (LeftOutFile file = begin(source, tables)) {
             for (ReplacedRow row : rows) {
                 file.add(row.table(), row.pk(), row.row());
             }
             keep(file);
+            return file.rows();
         }
     }
 

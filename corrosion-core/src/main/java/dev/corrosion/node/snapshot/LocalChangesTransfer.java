@@ -8,6 +8,7 @@ import dev.corrosion.crdt.Change;
 import dev.corrosion.crdt.ChangePage;
 import dev.corrosion.crdt.MergeException;
 import dev.corrosion.crdt.replica.ChangeReader;
+import dev.corrosion.crdt.replica.Replica;
 import dev.corrosion.crdt.replica.RowLookup;
 import dev.corrosion.crdt.replica.RowLookup.Found;
 import dev.corrosion.crdt.replica.RowLookup.Origin;
@@ -23,6 +24,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,7 +34,7 @@ import org.slf4j.LoggerFactory;
  * inside a transaction of the snapshot.
  *
  * <p>A node that has missed no deletion copies them unchanged. Otherwise {@link RowTransferRule} decides about each
- * row. Rows that need a higher causal length are recorded in one new version of this node, and discarded rows go to a
+ * row. Rows that the other side may have taken for deleted are recorded again in one new version of this node, and discarded rows go to a
  * {@link LeftOutFile}.
  */
 public final class LocalChangesTransfer implements AutoCloseable {
@@ -46,14 +48,21 @@ public final class LocalChangesTransfer implements AutoCloseable {
 
     private static final String SELECT = "SELECT tbl, pk, cl, decision, at_risk FROM " + ROWS;
 
-    private final SnapshotDatabase copy;
+    private final Replica replica;
+    private final Ledger ledger;
     private final TransferSide here;
     private final TransferSide there;
     private final RowTransferRule rule;
-    private final LeftOutFile leftOut;
+    private final RowTransferRule reversed;
+    private final LeftOutRows leftOut;
     private final RowLookup mine;
     private final RowLookup theirs;
     private final PreparedStatements statements;
+
+    // The version in which rows are recorded again, once there is one.
+    private Instant now = Instant.EPOCH;
+    private long recorded;
+    private long seq;
 
     /**
      * @param cl causal length on this node
@@ -71,12 +80,20 @@ public final class LocalChangesTransfer implements AutoCloseable {
      */
     public record Result(long leftOut, long recorded) {}
 
+    /** The replica and the ledger are those of the snapshot. */
     LocalChangesTransfer(
-            SnapshotDatabase copy, TransferSide here, TransferSide there, RowTransferRule rule, LeftOutFile leftOut) {
-        this.copy = copy;
+            Replica replica,
+            Ledger ledger,
+            TransferSide here,
+            TransferSide there,
+            RowTransferRule rule,
+            LeftOutRows leftOut) {
+        this.replica = replica;
+        this.ledger = ledger;
         this.here = here;
         this.there = there;
         this.rule = rule;
+        this.reversed = rule.reversed();
         this.leftOut = leftOut;
         this.mine = new RowLookup(here.connection(), here.tables());
         this.theirs = new RowLookup(there.connection(), there.tables());
@@ -91,27 +108,24 @@ public final class LocalChangesTransfer implements AutoCloseable {
         PlainSql.execute(
                 there.connection(),
                 "CREATE TABLE " + ROWS + " (tbl, pk, cl, decision, at_risk, PRIMARY KEY (tbl, pk)) WITHOUT ROWID");
-        if (ahead && rule.mayHaveDeletedRowsOfSnapshot()) {
-            findRowsDeletedHere();
+        this.now = now;
+        if (ahead) {
+            decideRowsOfSnapshot();
         }
         transferVersions(behind);
-        long recorded = recordRows(now);
         keepCreations();
         saveLostRows();
         PlainSql.execute(there.connection(), "DROP TABLE " + ROWS);
         return new Result(leftOut.rows(), recorded);
     }
 
-    /**
-     * Finds the rows of the snapshot that this node has deleted. Their tombstones have been collected, so the deletions
-     * must be recorded again.
-     */
-    private void findRowsDeletedHere() throws SQLException {
+    /** Removes the rows of the snapshot whose tombstones this node's cluster has collected. */
+    private void decideRowsOfSnapshot() throws SQLException {
         try (ChangeReader reader = ChangeReader.of(there.connection(), there.tables())) {
             for (Map.Entry<ActorId, ActorVersions> actor : there.holds().entrySet()) {
                 eachVersion(reader, actor.getKey(), actor.getValue().applied(), changes -> {
                     for (List<Change> row : byRow(changes)) {
-                        checkDeletedHere(row.get(0));
+                        decideRowOfSnapshot(row.get(0));
                     }
                     return true;
                 });
@@ -119,22 +133,26 @@ public final class LocalChangesTransfer implements AutoCloseable {
         }
     }
 
-    private void checkDeletedHere(Change change) throws SQLException {
-        if (!rule.mayBeDeletedHere(change) || listed(change) != null) {
+    private void decideRowOfSnapshot(Change change) throws SQLException {
+        if (change.cl() % 2 == 0 || !reversed.mayBeDeleted(change)) {
             return;
         }
-        Found own = mine.find(change.table(), change.pk());
-        Found other = theirs.find(change.table(), change.pk());
-        if (rule.isDeletedHere(change.table(), own, other)) {
-            list(new Row(change.table(), change.pk(), own.cl(), other.cl() + 1, false));
+        String table = change.table();
+        Found other = theirs.find(table, change.pk());
+        long decision = other.lives() ? reversed.decide(table, other, mine.find(table, change.pk())) : UNCHANGED;
+        if (decision == DROPPED) {
+            replica.merges().forget(there.connection(), table, change.pk(), other.cl());
             if (!other.writers().stream().allMatch(here::holds)) {
-                leftOut.add(change.table(), change.pk(), other);
+                leftOut.add(table, change.pk(), other);
             }
+        } else if (decision == other.cl() && decision != UNCHANGED) {
+            replica.merges().forget(there.connection(), table, change.pk(), other.cl());
+            record(table, change.pk(), decision, other, Found.NONE);
         }
     }
 
     private void transferVersions(boolean behind) throws SQLException {
-        Ledger.Update update = copy.ledger().update();
+        Ledger.Update update = ledger.update();
         try (ChangeReader reader = ChangeReader.of(here.connection(), here.tables())) {
             for (Map.Entry<ActorId, ActorVersions> held : here.holds().entrySet()) {
                 ActorId actor = held.getKey();
@@ -146,7 +164,7 @@ public final class LocalChangesTransfer implements AutoCloseable {
                         actor,
                         held.getValue().missingAt(there.of(actor)),
                         changes -> merge(behind ? admissible(changes) : listUpdated(changes)));
-                if (!actor.equals(copy.replica().own().id())) {
+                if (!actor.equals(replica.own().id())) {
                     brought.ranges().forEach(done -> update.applied(actor, done.first(), done.last()));
                 }
             }
@@ -229,15 +247,27 @@ public final class LocalChangesTransfer implements AutoCloseable {
 
     private Row decide(String table, byte[] pk) throws SQLException {
         Found own = mine.find(table, pk);
-        Found other = theirs.find(table, pk);
-        long decision = rule.decide(table, own, other);
-        Row row = new Row(
-                table, pk, own.cl(), decision, decision == DROPPED || (other.cl() > 0 && decision <= other.cl()));
-        if (row.decision() == UNCHANGED && rule.overwritesUnseen(own, other)) {
+        Found other = rule.withoutCollected(table, theirs.find(table, pk));
+        long continued = isUnseen(other) ? reversed.continuedLength(table, other, own) : UNCHANGED;
+        if (continued != UNCHANGED) {
+            record(table, pk, continued, other, Found.NONE);
+        }
+        long decision = continued == UNCHANGED ? rule.decide(table, own, other) : UNCHANGED;
+        if (decision > 0) {
+            record(table, pk, decision, own, other);
+        } else if (decision == UNCHANGED && continued == UNCHANGED && rule.overwritesUnseen(own, other)) {
             leftOut.add(table, pk, other);
         }
+        Row row = new Row(
+                table, pk, own.cl(), decision, decision == DROPPED || (other.cl() > 0 && decision <= other.cl()));
         list(row);
         return row;
+    }
+
+    /** Returns whether a row of the snapshot has a write that this node lacks. */
+    private boolean isUnseen(Found row) {
+        return Stream.concat(Stream.ofNullable(row.creation()), row.writers().stream())
+                .anyMatch(write -> !here.holds(write));
     }
 
     /**
@@ -258,7 +288,7 @@ public final class LocalChangesTransfer implements AutoCloseable {
             return true;
         }
         try {
-            copy.replica().merges().mergeVersions(there.connection(), here.connection(), changes);
+            replica.merges().mergeVersions(there.connection(), here.connection(), changes);
             return true;
         } catch (MergeException e) {
             log.warn("A version does not fit the snapshot of a peer, so its rows are left out: {}", e.toString());
@@ -269,31 +299,15 @@ public final class LocalChangesTransfer implements AutoCloseable {
         }
     }
 
-    /** Records rows anew. Returns the new version; 0 if there is none. */
-    private long recordRows(Instant now) throws SQLException {
-        long version = copy.replica().own().version() + 1;
-        long seq = 0;
-        long bytes = 0;
-        List<Change> page = new ArrayList<>();
-        String recorded = "decision > 0";
-        for (Row row = next(recorded, null); row != null; row = next(recorded, row)) {
-            Found own = mine.find(row.table(), row.pk());
-            Found other = theirs.find(row.table(), row.pk());
-            for (Change change : rule.record(row.table(), row.pk(), row.decision(), own, other, version, seq, now)) {
-                if (seq++ == 0) {
-                    copy.replica().own().advanceTo(there.connection(), version);
-                }
-                page.add(change);
-                bytes += change.estimatedBytes();
-            }
-            if (bytes >= PAGE_BYTES) {
-                merge(page);
-                page.clear();
-                bytes = 0;
-            }
+    /** Records a row in the new version of this node, over what the snapshot has of it. */
+    private void record(String table, byte[] pk, long cl, Found row, Found stored) throws SQLException {
+        long version = recorded == 0 ? replica.own().version() + 1 : recorded;
+        List<Change> changes = rule.record(table, pk, cl, row, stored, version, seq, now);
+        if (recorded == 0 && !changes.isEmpty()) {
+            recorded = replica.recorder().takeVersion();
         }
-        merge(page);
-        return seq == 0 ? 0 : version;
+        seq += changes.size();
+        merge(changes);
     }
 
     /**
@@ -305,7 +319,7 @@ public final class LocalChangesTransfer implements AutoCloseable {
         for (Row row = next(withoutSentinel, null); row != null; row = next(withoutSentinel, row)) {
             Found own = mine.find(row.table(), row.pk());
             Origin creation = own.creation();
-            if (creation != null && rule.isNewToSnapshot(own)) {
+            if (creation != null && rule.isNew(own)) {
                 theirs.restoreCreation(row.table(), row.pk(), creation);
             }
         }

@@ -172,15 +172,15 @@ public final class SnapshotInstall implements WriteTask<LocalChangesTransfer.Res
             throw new CorrosionException("one of the two nodes has not yet received the data of its cluster."
                     + " If no member has that data any more, start that node with an empty data directory");
         }
-        boolean shared = !onlyWriter || replica.tombstones(connection).hasServed();
-        RowTransferRule rule = new RowTransferRule(
-                context.self(), here, there, context.options().tombstoneRetention(), shared);
-        LocalChangesTransfer.Result result;
-        try (LocalChangesTransfer transfer = new LocalChangesTransfer(copy, here, there, rule, rows)) {
-            result = transfer.run(behind, ahead, clock.instant());
-        }
         Tombstones collected = copy.replica().tombstones(offline);
         collected.extend(horizon);
+        RowTransferRule rule = new RowTransferRule(
+                context.self(), here, there, context.options().tombstoneRetention());
+        LocalChangesTransfer.Result result;
+        try (LocalChangesTransfer transfer =
+                new LocalChangesTransfer(copy.replica(), copy.ledger(), here, there, rule, rows)) {
+            result = transfer.run(behind, ahead, clock.instant());
+        }
         keepEpoch(collected);
         return result;
     }

@@ -28,16 +28,15 @@ record TransferSide(
     }
 
     long floor(String table) {
-        return horizon.floors().getOrDefault(table, 0L);
+        return horizon.floor(table);
     }
 
-    /** Returns whether the row is a tombstone that other nodes with this horizon may have dropped already. */
-    boolean isCollectable(String table, Found row) {
+    /** Returns whether the row is a tombstone that counts as collected on this side. */
+    boolean isCollected(String table, Found row) {
         Origin deletion = row.creation();
         return !row.lives()
                 && deletion != null
-                && row.cl() <= floor(table)
-                && deletion.version() <= horizon.versions().getOrDefault(deletion.actor(), 0L);
+                && horizon.covers(table, row.cl(), deletion.actor(), deletion.version());
     }
 
     /** Returns whether no version is held by both sides. */

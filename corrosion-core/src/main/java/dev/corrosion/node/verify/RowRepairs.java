@@ -93,7 +93,7 @@ final class RowRepairs implements WriteTask<RowRepairs.Result> {
         ComparedTable table = VerifyScopes.require(connection, scope);
         RowReader reader = new RowReader(connection, table);
         Map<ActorId, ActorVersions> holds = committedVersions.get();
-        long floor = expected.horizon().floors().getOrDefault(scope.table(), 0L);
+        long floor = expected.horizon().floor(scope.table());
         List<RowState> rows = new ArrayList<>();
         List<RowKey> diverged = new ArrayList<>();
         int repaired = 0;
@@ -107,7 +107,10 @@ final class RowRepairs implements WriteTask<RowRepairs.Result> {
             RowView here = new RowView(reader.row(theirs.key()), holds);
             if (differ(here, there)) {
                 diverged.add(theirs.key());
-                RowState wanted = RowComparison.merged(here, there, floor);
+                // An earlier release lets a collected tombstone delete a new row with its key.
+                RowState wanted = theirs.isCollected(scope.table(), expected.horizon())
+                        ? here.row()
+                        : RowComparison.merged(here, there, floor);
                 if (admitted && !wanted.equals(here.row()) && repair(connection, here.row(), wanted)) {
                     touched = true;
                     here = new RowView(reader.row(theirs.key()), holds);
