@@ -234,6 +234,21 @@ class ReturningClusterTest {
     }
 
     @Test
+    void newRowSurvivesThatItsLastHolderHasFetchedAfterAllItsCellsWereOverwritten() throws Exception {
+        awayTogether();
+        cluster.stop(c);
+        cluster.write(b, "INSERT INTO t VALUES ('new', 1)", "UPDATE t SET v = 2");
+        cluster.start(SCHEMA, c);
+        assertThat(world.runUntil(() -> has(c, "new"), Scenario.CONVERGENCE)).isTrue();
+        cluster.stop(b);
+        b.wipe();
+        cluster.start(SCHEMA, b);
+
+        assertSettlesWith("[old, 2]", "[new, 2]");
+        assertThat(saved()).containsOnly("gone=2");
+    }
+
+    @Test
     void rowsOfFormerIdentitySurvive() throws IOException {
         awayTogether();
         cluster.stop(b);

@@ -23,6 +23,7 @@ public final class ChangeReader implements AutoCloseable {
     private final List<TableChanges> tables = new ArrayList<>();
     private final UnknownTableRecords unexplained;
     private final boolean parked;
+    private boolean namesInserts;
 
     /** An actor has no record in a clock from one version until before another. */
     private record Skip(long actor, long from, long next) {}
@@ -52,6 +53,11 @@ public final class ChangeReader implements AutoCloseable {
         return new ChangeReader(connection, tables);
     }
 
+    /** Makes this reader read a sentinel for each insert whose cells are all overwritten (R8). */
+    public void nameInserts() {
+        namesInserts = true;
+    }
+
     /**
      * Reads the changes of one version in the order of their seqs, including those stored for tables and columns that
      * this database does not have. Holds one page in memory.
@@ -76,6 +82,9 @@ public final class ChangeReader implements AutoCloseable {
         }
         try (VersionCursor cursor = new VersionCursor(
                 stored ? tables : touched, stored ? statements : null, site, actor, version, fromSeq)) {
+            if (namesInserts) {
+                cursor.nameInserts();
+            }
             return page(cursor, maxBytes, complete);
         }
     }
@@ -87,11 +96,11 @@ public final class ChangeReader implements AutoCloseable {
         for (Change change = cursor.next(); change != null; change = cursor.next()) {
             bytes += change.estimatedBytes();
             if (bytes > maxBytes && !changes.isEmpty() && !sameSeq(changes, change)) {
-                return new ChangePage(changes, false, complete, cursor.fillsCells());
+                return new ChangePage(changes, false, complete, cursor.fillsCells(), cursor.hasNamedInsert());
             }
             changes.add(change);
         }
-        return new ChangePage(changes, true, complete, cursor.fillsCells());
+        return new ChangePage(changes, true, complete, cursor.fillsCells(), cursor.hasNamedInsert());
     }
 
     /**

@@ -61,7 +61,7 @@ final class Merger {
         }
         // An insert has no sentinel (L1), and its row exists even if this table has none of its columns.
         for (Change change : ofUnknownColumns) {
-            rowOf(change, table -> null).apply(change.asSentinel());
+            rowOf(change, table -> null).imply(change);
         }
         writeRow();
         return new MergeResult(impact, touched);

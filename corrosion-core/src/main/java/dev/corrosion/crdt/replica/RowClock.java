@@ -151,6 +151,11 @@ final class RowClock {
         return 0;
     }
 
+    /** Returns whether a row in its first life has neither a sentinel nor a cell that its insert has written. */
+    boolean hasLostInsert() {
+        return sentinel == null && Arrays.stream(cells).noneMatch(cell -> cell != null && cell.colVersion() == 1);
+    }
+
     /** Returns whether the row is one of the {@link HiddenRows}: it exists, but has no records here. */
     boolean isHidden() {
         return stored != null && stored.stamp() == null && stored.cl() % 2 == 1 && causalLength() == 0;

@@ -12,7 +12,6 @@ import dev.corrosion.store.sqlite.PreparedStatements;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashMap;
@@ -20,7 +19,6 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -122,43 +120,6 @@ public final class RowLookup implements AutoCloseable {
                 .map(Cell::origin)
                 .findFirst()
                 .orElse(null);
-    }
-
-    /**
-     * Makes the stamp of a row in its first life name its insert again, if a merge has brought only what overwrote that. The
-     * cells get records of their own, as after local updates, so the changes that are read stay the same.
-     */
-    public void restoreCreation(String table, byte[] pk, Origin creation) throws SQLException {
-        List<@Nullable Object> key = PackedKey.unpack(pk);
-        Optional<ReplicatedTable> known = ReplicatedTable.find(tables, table);
-        if (known.isEmpty() || known.get().key().size() != key.size()) {
-            return;
-        }
-        if (Actors.find(statements, creation.actor()) == null) {
-            return;
-        }
-        ClockTables clock = new ClockTables(known.get());
-        String where = " WHERE " + clock.isKey("r.") + " AND r.cl = 1 AND r.n > 0 AND r.cv > 1";
-        statements
-                .bound(
-                        "INSERT OR IGNORE INTO " + clock.cells() + " (" + clock.keys() + ", " + ClockTables.CELL_COLUMNS
-                                + ") SELECT " + clock.keys("r.")
-                                + ", c.id, r.cv, r.actor, r.version, r.seq + c.id, r.ts FROM " + clock.rows()
-                                + " r JOIN __corrosion_column c ON c.tbl = "
-                                + known.get().id()
-                                + " AND c.id < r.n AND c.name IS NOT NULL" + where,
-                        key)
-                .executeUpdate();
-        List<@Nullable Object> parameters = new ArrayList<>();
-        parameters.add(creation.version());
-        parameters.add(creation.actor().bytes());
-        parameters.addAll(key);
-        statements
-                .bound(
-                        "UPDATE " + clock.rows() + " AS r SET cv = 1, version = ?,"
-                                + " actor = (SELECT a.id FROM __corrosion_actor a WHERE a.actor = ?)" + where,
-                        parameters)
-                .executeUpdate();
     }
 
     /** Returns the records of the cells by their numbers, without values. */

@@ -111,6 +111,9 @@ final class RowMerge {
         }
         if (change.isSentinel()) {
             if (change.cl() == local) {
+                if (whole && row.hasLostInsert()) {
+                    row.sentinel(stamp(change, change.colVersion())); // R8
+                }
                 return false;
             }
             revive(stamp(change, change.colVersion()));
@@ -118,7 +121,7 @@ final class RowMerge {
         }
         Integer id = clock.id(change.cid());
         if (id == null && whole) {
-            apply(change.asSentinel());
+            imply(change);
             lifeWithOtherKey = change.cl();
             return DeferredChanges.keep(statements, actors, change);
         }
@@ -137,6 +140,13 @@ final class RowMerge {
         values.put(change.cid(), change.val());
         row.cell(id, stamp(change, change.colVersion()));
         return true;
+    }
+
+    /** Makes the row of a cell exist, although the table cannot take the cell. That cell need not be of the insert. */
+    void imply(Change cell) throws SQLException {
+        if (superseded || cell.cl() != row.causalLength()) {
+            apply(cell.asSentinel());
+        }
     }
 
     private boolean applyTombstone(Change change, long local) throws SQLException {

@@ -134,6 +134,24 @@ final class TableChanges {
         return changes;
     }
 
+    /** Returns a sentinel in place of an insert of which {@link #ofRow} has found nothing left (R8); null if the stamp names no insert. */
+    @Nullable Change ofInsert(ResultSet row, ActorId site, long version) throws SQLException {
+        boolean isInsert = row.getLong(keyParts + 1) == 1 && row.getLong(keyParts + 3) == 1;
+        return isInsert && !numbers(row.getString(keyParts + 6)).contains(ClockTables.SENTINEL)
+                ? new Change(
+                        table.name(),
+                        key(row),
+                        Change.SENTINEL,
+                        null,
+                        1,
+                        version,
+                        site,
+                        1,
+                        rowSeq(row),
+                        row.getString(keyParts + 5))
+                : null;
+    }
+
     /** Returns the change of a cell record, or null if the column was dropped. */
     @Nullable Change ofCell(ResultSet row, ActorId site, long version) throws SQLException {
         int id = row.getInt(keyParts + 1);

@@ -23,6 +23,8 @@ final class VersionCursor implements AutoCloseable {
     private final PriorityQueue<Source> sources = new PriorityQueue<>(Comparator.comparingLong(Source::lowest));
     private final PriorityQueue<Change> pending = new PriorityQueue<>(Comparator.comparingLong(Change::seq));
     private boolean fillsCells;
+    private boolean namesInserts;
+    private boolean hasNamedInsert;
 
     VersionCursor(Collection<TableChanges> tables, ActorId site, long actor, long version, long fromSeq)
             throws SQLException {
@@ -63,7 +65,10 @@ final class VersionCursor implements AutoCloseable {
 
                 @Override
                 List<Change> changes() throws SQLException {
-                    return table.ofRow(rows, site, version);
+                    List<Change> changes = table.ofRow(rows, site, version);
+                    Change insert = namesInserts && changes.isEmpty() ? table.ofInsert(rows, site, version) : null;
+                    hasNamedInsert |= insert != null;
+                    return insert == null ? changes : List.of(insert);
                 }
             });
             add(new Source(table.cells(actor, version, fromSeq)) {
@@ -114,6 +119,15 @@ final class VersionCursor implements AutoCloseable {
         if (source.advance()) {
             sources.add(source);
         }
+    }
+
+    /** Makes the cursor read a sentinel for each insert whose cells are all overwritten (R8). */
+    void nameInserts() {
+        namesInserts = true;
+    }
+
+    boolean hasNamedInsert() {
+        return hasNamedInsert;
     }
 
     /** Returns whether a cell read so far was written for the first time, and not together with its row. */

@@ -42,6 +42,7 @@ final class VersionReader {
     private final List<ReplicatedTable> tables;
     private final Replica replica;
     private final int frameBytes;
+    private final boolean namesInserts;
     private final Deque<Wanted> ranges = new ArrayDeque<>();
 
     /** Requested versions that this node has not had so far. */
@@ -59,12 +60,17 @@ final class VersionReader {
 
     private boolean fillsCells;
 
+    /** Whether a sentinel stands for overwritten cells of that version, so that its count says nothing. */
+    private boolean overwritten;
+
     /**
      * Creates a reader.
      *
      * @param frameBytes bytes of changes in one frame
+     * @param namesInserts see {@link ChangeReader#nameInserts}
      */
-    VersionReader(Replica replica, List<SyncFetch.Wanted> wanted, int frameBytes) {
+    VersionReader(Replica replica, List<SyncFetch.Wanted> wanted, int frameBytes, boolean namesInserts) {
+        this.namesInserts = namesInserts;
         this.frameBytes = frameBytes;
         this.replica = replica;
         this.tables = replica.tables();
@@ -117,6 +123,9 @@ final class VersionReader {
         List<List<Message>> frames = new ArrayList<>();
         long before = allBytes;
         try (ChangeReader reader = ChangeReader.of(connection, tables)) {
+            if (namesInserts) {
+                reader.nameInserts();
+            }
             do {
                 frames.add(read(reader));
             } while (!isDone() && allBytes - before < maxBytes);
@@ -166,7 +175,9 @@ final class VersionReader {
         long toSeq = changes.isEmpty() ? seq : changes.get(changes.size() - 1).seq();
         count = (seq == 0 ? 0 : count) + changes.size();
         fillsCells = (seq > 0 && fillsCells) || page.fillsCells();
+        overwritten = (seq > 0 && overwritten) || page.namesInsert();
         boolean intact = page.last()
+                && !overwritten
                 && actor.equals(replica.own().id())
                 && replica.recorder().sizes().isIntact(version, count);
         return new VersionPart(actor, version, seq, toSeq, page.last(), changes, intact && fillsCells, intact);

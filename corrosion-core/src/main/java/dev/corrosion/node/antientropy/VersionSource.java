@@ -1,6 +1,7 @@
 package dev.corrosion.node.antientropy;
 
 import dev.corrosion.ActorId;
+import dev.corrosion.feature.Feature;
 import dev.corrosion.feature.Software;
 import dev.corrosion.ledger.ActorVersions;
 import dev.corrosion.ledger.Ledger;
@@ -65,7 +66,8 @@ final class VersionSource implements StreamedResponse.Source {
         this.holdBack = holdBack;
         this.receiver = receiver;
         this.request = request;
-        this.reader = new VersionReader(context.replica(), request.wanted(), frameBytes);
+        this.reader = new VersionReader(
+                context.replica(), request.wanted(), frameBytes, receiver.understands(Feature.FETCH_LEDGER));
         this.requireUnchanged = requireUnchanged;
     }
 

@@ -11,7 +11,6 @@ import dev.corrosion.crdt.replica.ChangeReader;
 import dev.corrosion.crdt.replica.Replica;
 import dev.corrosion.crdt.replica.RowLookup;
 import dev.corrosion.crdt.replica.RowLookup.Found;
-import dev.corrosion.crdt.replica.RowLookup.Origin;
 import dev.corrosion.ledger.ActorVersions;
 import dev.corrosion.ledger.Ledger;
 import dev.corrosion.ledger.RangeSet;
@@ -113,7 +112,6 @@ public final class LocalChangesTransfer implements AutoCloseable {
             decideRowsOfSnapshot();
         }
         transferVersions(behind);
-        keepCreations();
         saveLostRows();
         PlainSql.execute(there.connection(), "DROP TABLE " + ROWS);
         return new Result(leftOut.rows(), recorded);
@@ -154,6 +152,7 @@ public final class LocalChangesTransfer implements AutoCloseable {
     private void transferVersions(boolean behind) throws SQLException {
         Ledger.Update update = ledger.update();
         try (ChangeReader reader = ChangeReader.of(here.connection(), here.tables())) {
+            reader.nameInserts();
             for (Map.Entry<ActorId, ActorVersions> held : here.holds().entrySet()) {
                 ActorId actor = held.getKey();
                 if (behind && isForgotten(reader, actor)) {
@@ -163,7 +162,7 @@ public final class LocalChangesTransfer implements AutoCloseable {
                         reader,
                         actor,
                         held.getValue().missingAt(there.of(actor)),
-                        changes -> merge(behind ? admissible(changes) : listUpdated(changes)));
+                        changes -> merge(behind ? admissible(changes) : changes));
                 if (!actor.equals(replica.own().id())) {
                     brought.ranges().forEach(done -> update.applied(actor, done.first(), done.last()));
                 }
@@ -270,19 +269,6 @@ public final class LocalChangesTransfer implements AutoCloseable {
                 .anyMatch(write -> !here.holds(write));
     }
 
-    /**
-     * Lists the updated rows that have no sentinel, the record of a row's creation. Updates may overwrite every trace
-     * of their insert, which {@link #keepCreations} must preserve. Returns all changes.
-     */
-    private List<Change> listUpdated(List<Change> changes) throws SQLException {
-        for (Change change : changes) {
-            if (change.cl() == 1 && change.colVersion() > 1) {
-                list(new Row(change.table(), change.pk(), 1, UNCHANGED, false));
-            }
-        }
-        return changes;
-    }
-
     private boolean merge(List<Change> changes) throws SQLException {
         if (changes.isEmpty()) {
             return true;
@@ -310,23 +296,8 @@ public final class LocalChangesTransfer implements AutoCloseable {
         merge(changes);
     }
 
-    /**
-     * Preserves which version has inserted each row. If this node installs another snapshot before a peer has these
-     * rows, that version shows that they are new, and not deleted by the cluster.
-     */
-    private void keepCreations() throws SQLException {
-        String withoutSentinel = "cl = 1 AND decision = " + UNCHANGED;
-        for (Row row = next(withoutSentinel, null); row != null; row = next(withoutSentinel, row)) {
-            Found own = mine.find(row.table(), row.pk());
-            Origin creation = own.creation();
-            if (creation != null && rule.isNew(own)) {
-                theirs.restoreCreation(row.table(), row.pk(), creation);
-            }
-        }
-    }
-
     private void saveLostRows() throws SQLException {
-        for (Row row = next("at_risk", null); row != null; row = next("at_risk", row)) {
+        for (Row row = nextAtRisk(null); row != null; row = nextAtRisk(row)) {
             Found own = mine.find(row.table(), row.pk());
             if (rule.isLost(own, theirs.find(row.table(), row.pk()))) {
                 leftOut.add(row.table(), row.pk(), own);
@@ -350,10 +321,10 @@ public final class LocalChangesTransfer implements AutoCloseable {
         return first(" WHERE tbl = ? AND pk = ?", change.table(), change.pk());
     }
 
-    /** @param after null for the first row that meets the condition */
-    private @Nullable Row next(String condition, @Nullable Row after) throws SQLException {
+    /** @param after null for the first row  */
+    private @Nullable Row nextAtRisk(@Nullable Row after) throws SQLException {
         return first(
-                " WHERE (tbl, pk) > (?, ?) AND " + condition + " ORDER BY tbl, pk LIMIT 1",
+                " WHERE (tbl, pk) > (?, ?) AND at_risk ORDER BY tbl, pk LIMIT 1",
                 after == null ? "" : after.table(),
                 after == null ? new byte[0] : after.pk());
     }

@@ -113,7 +113,7 @@ final class RowTransferRule {
     }
 
     /** Returns whether the other side has never seen the row, and so cannot have deleted it. */
-    boolean isNew(Found row) {
+    private boolean isNew(Found row) {
         Origin creation = row.creation();
         return (creation == null ? strangers : !mayHaveSeen(creation))
                 && !hasSeenInsert(row)

@@ -135,11 +135,19 @@ final class ReferenceModel {
     /** A cell of an unknown column says that its row exists (A2). */
     private void createRows(List<Change> changes) throws RejectedException {
         for (Change c : changes) {
-            if (tables.containsKey(c.table()) && !isKnown(c)) {
+            if (tables.containsKey(c.table())
+                    && !isKnown(c)
+                    && state(c.table()).row(key(c)).cl() != c.cl()) {
                 merge(new Change(
                         c.table(), c.pk(), SENTINEL, null, c.cl(), c.dbVersion(), c.site(), c.cl(), c.seq(), c.ts()));
             }
         }
+    }
+
+    private static RowKey key(Change c) {
+        List<Object> key = new ArrayList<>();
+        PackedKey.unpack(c.pk()).forEach(value -> key.add(Objects.requireNonNull(value)));
+        return new RowKey(key);
     }
 
     private boolean isKnown(Change c) {
@@ -269,9 +277,7 @@ final class ReferenceModel {
         if (state == null) {
             throw new RejectedException("no table " + c.table());
         }
-        List<Object> key = new ArrayList<>();
-        PackedKey.unpack(c.pk()).forEach(value -> key.add(Objects.requireNonNull(value)));
-        Row row = state.row(new RowKey(key));
+        Row row = state.row(key(c));
         long local = row.cl();
         Stamp delivered = new Stamp(c.colVersion(), c.dbVersion(), c.site(), c.seq(), c.ts());
         if (c.cl() < local) {
@@ -282,6 +288,11 @@ final class ReferenceModel {
         }
         if (c.cid().equals(SENTINEL)) {
             if (c.cl() == local) {
+                if (wholeVersions
+                        && !row.records.containsKey(SENTINEL)
+                        && row.records.values().stream().noneMatch(cell -> cell.colVersion() == 1)) {
+                    row.records.put(SENTINEL, delivered); // R8
+                }
                 return false; // M13
             }
             recreate(state, row);

@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -38,9 +39,9 @@ class AllHistoriesTest {
 
     /**
      * @param winner the write that wins if no tombstone is collected
-     * @param deleted the inserts that a node had received when it deleted the row
+     * @param deletions for each deletion, the inserts that its node had received
      */
-    private record Model(Write winner, Set<Long> inserts, Set<Long> deleted) {}
+    private record Model(Write winner, Set<Write> inserts, Set<Set<Write>> deletions) {}
 
     /** @param snapshots the snapshot that each node is fetching, if any */
     private record Cluster(List<State> nodes, List<@Nullable State> snapshots, Model model) {
@@ -124,7 +125,10 @@ class AllHistoriesTest {
             State state = cluster.nodes().get(node);
             long value = 10 * (state.heads().get(node) + 1) + node;
             if (state.hasRow()) {
-                steps.put(node + " updates", write(cluster, node, value, "UPDATE t SET updated = " + value));
+                // An update overwrites all cells, so that only the records of the row can name its insert.
+                steps.put(
+                        node + " updates",
+                        write(cluster, node, value, "UPDATE t SET other = " + value + ", updated = " + value));
                 steps.put(node + " deletes", write(cluster, node, value, "DELETE FROM t"));
             } else {
                 steps.put(
@@ -151,18 +155,18 @@ class AllHistoriesTest {
         Cell cell = find(after).cells().get("updated");
         Write write = new Write(after.cl(), cell == null ? 0 : cell.colVersion(), cell == null ? 0 : value);
         Model model = cluster.model();
-        Set<Long> inserts = new HashSet<>(model.inserts());
-        Set<Long> deleted = new HashSet<>(model.deleted());
+        Set<Write> inserts = new HashSet<>(model.inserts());
+        Set<Set<Write>> deletions = new HashSet<>(model.deletions());
         if (!before.hasRow()) {
-            inserts.add(value);
+            inserts.add(write);
         } else if (!after.hasRow()) {
-            inserts.stream()
-                    .filter(insert -> before.heads().get((int) (insert % 10)) >= insert / 10)
-                    .forEach(deleted::add);
+            deletions.add(inserts.stream()
+                    .filter(insert -> before.heads().get((int) (insert.value() % 10)) >= insert.value() / 10)
+                    .collect(Collectors.toSet()));
         }
         Write winner = Collections.max(List.of(model.winner(), write), Write.ORDER);
         return new Cluster(
-                replaced(cluster.nodes(), node, after), cluster.snapshots(), new Model(winner, inserts, deleted));
+                replaced(cluster.nodes(), node, after), cluster.snapshots(), new Model(winner, inserts, deletions));
     }
 
     /** The node begins a snapshot if it is behind the peer. Otherwise it takes over the horizon, and fetches if it may (G3). */
@@ -223,9 +227,12 @@ class AllHistoriesTest {
         if (winner.cl() % 2 == 1) {
             return result.hasRow() && Objects.equals(row.get(0).get(2), winner.value()) ? null : "a write is lost";
         }
-        // A tombstone that is collected no longer deletes a row that its author had never seen.
-        return result.hasRow()
-                        && cluster.model().deleted().contains((Long) row.get(0).get(1))
+        // Inserts with one causal length are one row. A collected tombstone no longer deletes it if its author had
+        // missed one of them.
+        List<Write> inserts = cluster.model().inserts().stream()
+                .filter(insert -> insert.cl() == result.cl())
+                .toList();
+        return result.hasRow() && cluster.model().deletions().stream().anyMatch(seen -> seen.containsAll(inserts))
                 ? "a deleted row is back"
                 : null;
     }

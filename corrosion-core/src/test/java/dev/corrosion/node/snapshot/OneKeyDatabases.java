@@ -135,6 +135,7 @@ final class OneKeyDatabases implements AutoCloseable {
         try (Open database = load(node, state, false);
                 Open peer = load(0, source, true);
                 ChangeReader reader = ChangeReader.of(peer.connection, peer.replica.tables())) {
+            reader.nameInserts();
             for (int author = 0; author < NODES; author++) {
                 for (long version = state.heads().get(author) + 1;
                         version <= source.heads().get(author);
@@ -228,7 +229,7 @@ final class OneKeyDatabases implements AutoCloseable {
             statements.update("BEGIN");
             Ledger.createTables(connection);
             replica.recorder().begin("1");
-            PlainSql.execute(connection, "CREATE TABLE t (k INTEGER PRIMARY KEY, inserted, updated)");
+            PlainSql.execute(connection, "CREATE TABLE t (k INTEGER PRIMARY KEY, other, updated)");
             replica.schema().adopt(connection, TABLE);
             replica.recorder().finish();
             replica.own().advanceTo(connection, shape.version());
