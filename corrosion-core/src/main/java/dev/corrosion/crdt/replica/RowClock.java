@@ -151,9 +151,17 @@ final class RowClock {
         return 0;
     }
 
-    /** Returns whether a row in its first life has neither a sentinel nor a cell that its insert has written. */
+    /** Returns whether no record of the row is of its insert. A sentinel that was made from an update (M11) is not. */
     boolean hasLostInsert() {
-        return sentinel == null && Arrays.stream(cells).noneMatch(cell -> cell != null && cell.colVersion() == 1);
+        Stamp birth = sentinel;
+        boolean ofUpdate = birth == null;
+        for (Stamp cell : cells) {
+            if (cell != null && cell.colVersion() == 1) {
+                return false;
+            }
+            ofUpdate |= cell != null && birth != null && birth.equals(cell.withColVersion(birth.colVersion()));
+        }
+        return ofUpdate;
     }
 
     /** Returns whether the row is one of the {@link HiddenRows}: it exists, but has no records here. */

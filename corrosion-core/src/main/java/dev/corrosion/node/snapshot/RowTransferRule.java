@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * merged by the conflict rules. Free of SQLite; docs/internals/sync.md explains the reasons.
  *
  * <p>No row gets another causal length, so the result does not depend on the order in which nodes bring their copies of it.
+ * Earlier releases raise new rows instead, and a node that returns with one of them must do the same.
  */
 final class RowTransferRule {
 
@@ -33,8 +34,11 @@ final class RowTransferRule {
     private final TransferSide there;
     private final Duration retention;
     private final boolean strangers;
+    private final boolean raises;
 
-    RowTransferRule(ActorId self, TransferSide here, TransferSide there, Duration retention) {
+    /** @param raises whether to raise new rows, because a node of an earlier release may raise its copies of them */
+    RowTransferRule(ActorId self, TransferSide here, TransferSide there, Duration retention, boolean raises) {
+        this.raises = raises;
         this.self = self;
         this.here = here;
         this.there = there;
@@ -44,7 +48,7 @@ final class RowTransferRule {
 
     /** Returns the same rule for the rows of the other side. */
     RowTransferRule reversed() {
-        return new RowTransferRule(self, there, here, retention);
+        return new RowTransferRule(self, there, here, retention, false);
     }
 
     /**
@@ -60,6 +64,11 @@ final class RowTransferRule {
         long continued = continuedLength(table, mine, theirs);
         if (continued != UNCHANGED || !mine.lives()) {
             return continued;
+        }
+        if (raises && !stored.lives() && isNew(mine)) {
+            // The causal length that the other node chooses, or its copy would replace what is written here meanwhile.
+            long shifted = mine.cl() + Math.max(0, there.floor(table) - here.floor(table));
+            return Math.max(shifted, Math.max(there.floor(table), stored.cl())) | 1;
         }
         // Where the insert was seen before the row was raised, a deletion has followed the first causal length.
         long length =

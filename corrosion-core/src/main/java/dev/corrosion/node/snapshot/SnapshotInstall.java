@@ -175,7 +175,11 @@ public final class SnapshotInstall implements WriteTask<LocalChangesTransfer.Res
         Tombstones collected = copy.replica().tombstones(offline);
         collected.extend(horizon);
         RowTransferRule rule = new RowTransferRule(
-                context.self(), here, there, context.options().tombstoneRetention());
+                context.self(),
+                here,
+                there,
+                context.options().tombstoneRetention(),
+                tombstones.isBesideEarlierRelease());
         LocalChangesTransfer.Result result;
         try (LocalChangesTransfer transfer =
                 new LocalChangesTransfer(copy.replica(), copy.ledger(), here, there, rule, rows)) {

@@ -38,6 +38,7 @@ final class TombstoneRule {
     private final Set<ActorId> admitted = new HashSet<>();
     private final Set<ActorId> behind = new HashSet<>();
     private final Set<ActorId> forgetting = new HashSet<>();
+    private final Set<ActorId> raising = new HashSet<>();
 
     /** Peers that have asked under the present horizon. */
     private final Set<ActorId> aligned = new HashSet<>();
@@ -176,6 +177,8 @@ final class TombstoneRule {
             MemberPresence known, Map<ActorId, ActorVersions> here, long nowMillis) {
         admitted.retainAll(known.counted());
         behind.retainAll(known.counted());
+        raising.retainAll(known.counted());
+        aligned.retainAll(known.counted());
         boolean over = known.current()
                 && epoch.isPassed(known, behind, here)
                 && nowMillis - epoch.startedAt() >= retentionMillis;
@@ -203,6 +206,21 @@ final class TombstoneRule {
         } else {
             forgetting.remove(peer);
         }
+    }
+
+    /** Records whether a peer raises the new rows that it brings to a snapshot, as earlier releases do. */
+    synchronized void metRaising(ActorId peer, boolean raises) {
+        if (raises) {
+            raising.add(peer);
+        } else {
+            raising.remove(peer);
+        }
+    }
+
+    /** Returns whether such a member has had the horizon of this node, and so may bring the same rows. */
+    synchronized boolean isAlignedWithRaising(MemberPresence known) {
+        return raising.stream()
+                .anyMatch(peer -> aligned.contains(peer) && known.counted().contains(peer));
     }
 
     /**

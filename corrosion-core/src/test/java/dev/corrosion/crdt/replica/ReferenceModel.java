@@ -288,9 +288,7 @@ final class ReferenceModel {
         }
         if (c.cid().equals(SENTINEL)) {
             if (c.cl() == local) {
-                if (wholeVersions
-                        && !row.records.containsKey(SENTINEL)
-                        && row.records.values().stream().noneMatch(cell -> cell.colVersion() == 1)) {
+                if (wholeVersions && hasLostInsert(row)) {
                     row.records.put(SENTINEL, delivered); // R8
                 }
                 return false; // M13
@@ -318,6 +316,16 @@ final class ReferenceModel {
         values(row).put(c.cid(), c.val());
         row.records.put(c.cid(), delivered);
         return true;
+    }
+
+    private static boolean hasLostInsert(Row row) {
+        Map<String, Stamp> cells = new TreeMap<>(row.records);
+        Stamp sentinel = cells.remove(SENTINEL);
+        return cells.values().stream().noneMatch(cell -> cell.colVersion() == 1)
+                && (sentinel == null
+                        || cells.values().stream()
+                                .anyMatch(cell -> sentinel.equals(new Stamp(
+                                        sentinel.colVersion(), cell.version(), cell.site(), cell.seq(), cell.ts()))));
     }
 
     /** Merges a deletion (M6 to M9). */

@@ -89,10 +89,34 @@ class AllHistoriesTest {
         enumerate(Integer.getInteger("histories.nodes", 3), Integer.getInteger("histories.length", 6));
     }
 
+    /** The third node fetches the update before the insert. */
+    @Test
+    void aLaterLifeThatIsOverwrittenAndDeletedStaysDeleted() throws SQLException {
+        Cluster cluster = empty(3);
+        for (String step :
+                List.of("2 inserts", "2 deletes", "2 inserts", "1 asks 2", "1 updates", "2 deletes", "2 collects")) {
+            cluster = Objects.requireNonNull(steps(cluster).get(step));
+        }
+
+        assertThat(check(cluster)).isNull();
+    }
+
+    @Test
+    void aNewRowIsRaisedOnlyBesideAnEarlierRelease() throws SQLException {
+        State returning = databases.write(0, State.EMPTY, "INSERT INTO t VALUES (1, 1, 1)");
+        State snapshot = OneKeyDatabases.collectAnother(1, State.EMPTY);
+
+        assertThat(databases.install(0, returning, snapshot, false).cl()).isEqualTo(1);
+        assertThat(databases.install(0, returning, snapshot, true).cl()).isEqualTo(3);
+    }
+
+    private static Cluster empty(int nodes) {
+        Model model = new Model(new Write(0, 0, 0), Set.of(), Set.of());
+        return new Cluster(Collections.nCopies(nodes, State.EMPTY), Collections.nCopies(nodes, null), model);
+    }
+
     private void enumerate(int nodes, int length) throws SQLException {
-        Model empty = new Model(new Write(0, 0, 0), Set.of(), Set.of());
-        Cluster start = new Cluster(Collections.nCopies(nodes, State.EMPTY), Collections.nCopies(nodes, null), empty);
-        Map<Cluster, Reached> level = Map.of(start, new Reached("", 1));
+        Map<Cluster, Reached> level = Map.of(empty(nodes), new Reached("", 1));
         for (int steps = 1; steps <= length; steps++) {
             Map<Cluster, Reached> next = new LinkedHashMap<>();
             for (Map.Entry<Cluster, Reached> before : level.entrySet()) {
@@ -194,7 +218,9 @@ class AllHistoriesTest {
             return cluster.withSnapshot(node, null);
         }
         return cluster.withSnapshot(node, null)
-                .with(node, once("install", node, mine, snapshot, () -> databases.install(node, mine, snapshot)));
+                .with(
+                        node,
+                        once("install", node, mine, snapshot, () -> databases.install(node, mine, snapshot, false)));
     }
 
     private Cluster settle(Cluster cluster) throws SQLException {
