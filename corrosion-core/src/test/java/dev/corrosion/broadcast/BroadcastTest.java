@@ -461,14 +461,6 @@ class BroadcastTest {
                 && targets.stream().noneMatch(peer -> peer.id().equals(actor(origin)));
     }
 
-    private static int sameRegion(int which) {
-        return IntStream.range(1, LARGE)
-                .filter(i -> region(i).equals(region(SELF)))
-                .skip(which)
-                .findFirst()
-                .orElseThrow();
-    }
-
     private static BroadcastOptions slow(
             long bytesPerSecond, long peerBytesPerSecond, long burstBytes, long queuedBytes) {
         BroadcastOptions defaults = BroadcastOptions.DEFAULT;

@@ -178,7 +178,7 @@ final class TombstoneRule {
         admitted.retainAll(known.counted());
         behind.retainAll(known.counted());
         raising.retainAll(known.counted());
-        aligned.retainAll(known.counted());
+        aligned.retainAll(known.present()); // an absent member may move its horizon
         boolean over = known.current()
                 && epoch.isPassed(known, behind, here)
                 && nowMillis - epoch.startedAt() >= retentionMillis;
