@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param site actor that made the change
  * @param cl causal length of the row when the change was read: odd if the row exists, even if it is deleted
  * @param seq position within the version
- * @param ts time of the change by the actor's clock; no decision depends on it
+ * @param ts time of the change by the actor's clock; it may also hold the history of the row (T1)
  */
 @SuppressWarnings("ArrayRecordComponent") // compared by content; not wrapped, since there are millions
 public record Change(
@@ -40,6 +40,10 @@ public record Change(
 
     public boolean isSentinel() {
         return cid.equals(SENTINEL);
+    }
+
+    public SiteStamp stamp() {
+        return new SiteStamp(colVersion, site, dbVersion, seq, ts);
     }
 
     /** Returns the sentinel that this change of a cell implies. */

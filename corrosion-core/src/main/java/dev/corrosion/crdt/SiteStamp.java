@@ -9,7 +9,7 @@ import dev.corrosion.ActorId;
  * @param site actor of the last write
  * @param version version of that actor
  * @param seq position in that version
- * @param ts time by the actor's clock; no decision depends on it
+ * @param ts time by the actor's clock; it may also hold the history of the row (T1)
  */
 public record SiteStamp(long colVersion, ActorId site, long version, long seq, String ts) {
 

@@ -1,9 +1,9 @@
 package dev.corrosion.crdt.compare;
 
 import dev.corrosion.ActorId;
-import dev.corrosion.crdt.ConflictOrder;
 import dev.corrosion.crdt.RowState;
 import dev.corrosion.crdt.SiteStamp;
+import dev.corrosion.crdt.replica.ConflictOrder;
 import dev.corrosion.ledger.ActorVersions;
 import dev.corrosion.ledger.Fingerprint;
 import dev.corrosion.ledger.RangeSet;
@@ -163,10 +163,7 @@ public final class RowComparison {
         return new RowState(here.key(), here.cl(), true, here.regular(), here.sentinel(), cells);
     }
 
-    /**
-     * Order of merging, extended to a total order: the version decides if the same actor wrote the same value equally
-     * often.
-     */
+    /** Order of merging, extended to a total order: the version decides if the same actor wrote the same value equally often. */
     private static int compare(RowState.Cell a, RowState.Cell b) {
         long written = a.stamp() == null ? -1 : a.stamp().colVersion();
         long other = b.stamp() == null ? -1 : b.stamp().colVersion();
@@ -178,8 +175,9 @@ public final class RowComparison {
         if (a == null || b == null) {
             return Boolean.compare(a != null, b != null);
         }
-        int order = a.site().compareTo(b.site());
-        order = order != 0 ? order : Long.compare(a.version(), b.version());
-        return order != 0 ? order : Long.compare(a.seq(), b.seq());
+        return ConflictOrder.RECORDS
+                .thenComparingLong(SiteStamp::version)
+                .thenComparingLong(SiteStamp::seq)
+                .compare(a, b);
     }
 }

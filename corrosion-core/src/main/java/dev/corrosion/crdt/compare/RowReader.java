@@ -223,9 +223,7 @@ public final class RowReader {
     }
 
     private static @Nullable SiteStamp stamp(@Nullable Change change) {
-        return change == null
-                ? null
-                : new SiteStamp(change.colVersion(), change.site(), change.dbVersion(), change.seq(), change.ts());
+        return change == null ? null : change.stamp();
     }
 
     /** Returns the record of the sentinel that a row's stamp implies, see {@link ClockTables}. */

@@ -2,7 +2,6 @@ package dev.corrosion.crdt.replica;
 
 import dev.corrosion.ActorId;
 import dev.corrosion.crdt.Change;
-import dev.corrosion.crdt.ConflictOrder;
 import dev.corrosion.sql.SqlValues;
 import dev.corrosion.store.sqlite.PreparedStatements;
 import java.sql.PreparedStatement;
@@ -79,7 +78,7 @@ final class DeferredChanges {
 
     private static boolean wins(Change change, Change kept) {
         return change.cl() == kept.cl()
-                ? ConflictOrder.beats(change, kept.colVersion(), kept.val(), kept.site())
+                ? ConflictOrder.beats(change.stamp(), change.val(), kept.stamp(), kept.val())
                 : change.cl() > kept.cl();
     }
 

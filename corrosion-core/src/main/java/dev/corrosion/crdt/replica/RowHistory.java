@@ -15,13 +15,14 @@ import org.jspecify.annotations.Nullable;
  */
 public record RowHistory(long firstLength, @Nullable Origin insert) {
 
-    private static final Pattern TEXT = Pattern.compile(
-            "(-?[0-9]+)/([0-9]{1,18})(?:/([0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12})/([0-9]{1,18}))?");
+    private static final Pattern TEXT =
+            Pattern.compile("(-?[0-9]+)/([0-9]{1,18})(?:/([0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12})/([0-9]{1,18}))?"
+                    + "(?:/r([0-9]{1,9}))?");
 
     /** Returns null if the timestamp holds no history. A timestamp may be any text (T1). */
     public static @Nullable RowHistory parse(String ts) {
-        Matcher parts = ts.indexOf('/') < 0 ? null : TEXT.matcher(ts);
-        if (parts == null || !parts.matches()) {
+        Matcher parts = match(ts);
+        if (parts == null) {
             return null;
         }
         Origin insert = parts.group(3) == null
@@ -36,8 +37,21 @@ public record RowHistory(long firstLength, @Nullable Origin insert) {
         return time.matches("[0-9]{1,18}") ? Long.parseLong(time) : 0;
     }
 
-    public String timestamp(long millis) {
-        return millis + "/" + firstLength + (insert == null ? "" : "/" + insert.actor() + "/" + insert.version());
+    /** Returns how often a record with this timestamp has replaced one with the same causal length. */
+    public static int repetitions(String ts) {
+        Matcher parts = match(ts);
+        return parts == null || parts.group(5) == null ? 0 : Integer.parseInt(parts.group(5));
+    }
+
+    private static @Nullable Matcher match(String ts) {
+        Matcher parts = ts.indexOf('/') < 0 ? null : TEXT.matcher(ts);
+        return parts != null && parts.matches() ? parts : null;
+    }
+
+    /** @param repetitions see {@link #repetitions} */
+    public String timestamp(long millis, int repetitions) {
+        return millis + "/" + firstLength + (insert == null ? "" : "/" + insert.actor() + "/" + insert.version())
+                + (repetitions == 0 ? "" : "/r" + repetitions);
     }
 
     /** Returns the SQL for {@link #timestamp}, from SQL for the parts. */

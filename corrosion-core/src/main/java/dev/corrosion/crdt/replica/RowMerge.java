@@ -2,8 +2,8 @@ package dev.corrosion.crdt.replica;
 
 import dev.corrosion.ActorId;
 import dev.corrosion.crdt.Change;
-import dev.corrosion.crdt.ConflictOrder;
 import dev.corrosion.crdt.MergeException;
+import dev.corrosion.crdt.SiteStamp;
 import dev.corrosion.crdt.TouchedRow;
 import dev.corrosion.crdt.TouchedRow.Kind;
 import dev.corrosion.sql.SqlValues;
@@ -196,7 +196,9 @@ final class RowMerge {
             return false; // the same change again
         }
         // Only a tie needs the stored value, which takes a query.
-        return ConflictOrder.beats(change, mine.colVersion(), tie ? stored(change.cid()) : null, writer);
+        SiteStamp record = new SiteStamp(
+                mine.colVersion(), writer, mine.version(), mine.seq(), mine.ts().text());
+        return ConflictOrder.beats(change.stamp(), change.val(), record, tie ? stored(change.cid()) : null);
     }
 
     /** Returns the value in the table. The affinity of the column may have converted the written one. */

@@ -11,7 +11,7 @@ import java.sql.SQLException;
  * @param actor number of the actor of the last write
  * @param version version of that actor
  * @param seq position in that version
- * @param ts time of the write; no conflict depends on it
+ * @param ts time of the write; no value depends on it
  */
 record Stamp(long colVersion, long actor, long version, long seq, Timestamp ts) {
 

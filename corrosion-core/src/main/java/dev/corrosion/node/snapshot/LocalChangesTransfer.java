@@ -145,7 +145,7 @@ public final class LocalChangesTransfer implements AutoCloseable {
             }
         } else if (decision == other.cl() && decision != UNCHANGED) {
             replica.merges().forget(there.connection(), table, change.pk(), other.cl());
-            record(table, change.pk(), decision, other, Found.NONE);
+            record(reversed, table, change.pk(), decision, other, Found.NONE);
         }
     }
 
@@ -249,11 +249,11 @@ public final class LocalChangesTransfer implements AutoCloseable {
         Found other = rule.withoutCollected(table, theirs.find(table, pk));
         long continued = isUnseen(other) ? reversed.continuedLength(table, other, own) : UNCHANGED;
         if (continued != UNCHANGED) {
-            record(table, pk, continued, other, Found.NONE);
+            record(reversed, table, pk, continued, other, Found.NONE);
         }
         long decision = continued == UNCHANGED ? rule.decide(table, own, other) : UNCHANGED;
         if (decision > 0) {
-            record(table, pk, decision, own, other);
+            record(rule, table, pk, decision, own, other);
         } else if (decision == UNCHANGED && continued == UNCHANGED && rule.overwritesUnseen(own, other)) {
             leftOut.add(table, pk, other);
         }
@@ -286,9 +286,10 @@ public final class LocalChangesTransfer implements AutoCloseable {
     }
 
     /** Records a row in the new version of this node, over what the snapshot has of it. */
-    private void record(String table, byte[] pk, long cl, Found row, Found stored) throws SQLException {
+    private void record(RowTransferRule by, String table, byte[] pk, long cl, Found row, Found stored)
+            throws SQLException {
         long version = recorded == 0 ? replica.own().version() + 1 : recorded;
-        List<Change> changes = rule.record(table, pk, cl, row, stored, version, seq, now);
+        List<Change> changes = by.record(table, pk, cl, row, stored, version, seq, now);
         if (recorded == 0 && !changes.isEmpty()) {
             recorded = replica.recorder().takeVersion();
         }

@@ -68,7 +68,8 @@ final class RowTransferRule {
         if (raises && !stored.lives() && isNew(mine)) {
             // The causal length that the other node chooses, or its copy would replace what is written here meanwhile.
             long shifted = mine.cl() + Math.max(0, there.floor(table) - here.floor(table));
-            return Math.max(shifted, Math.max(there.floor(table), stored.cl())) | 1;
+            long raised = Math.max(shifted, Math.max(there.floor(table), stored.cl())) | 1;
+            return raised == mine.cl() ? UNCHANGED : raised;
         }
         // Where the insert was seen before the row was raised, a deletion has followed the first causal length.
         long length =
@@ -181,7 +182,16 @@ final class RowTransferRule {
     List<Change> record(
             String table, byte[] pk, long cl, Found mine, Found theirs, long version, long firstSeq, Instant now) {
         boolean lives = cl % 2 == 1;
-        String ts = lives ? mine.history().timestamp(now.toEpochMilli()) : Long.toString(now.toEpochMilli());
+        // Other nodes may have the earlier records, which must lose to these there too.
+        int repetitions = cl == mine.cl() && cl > theirs.cl() && cl <= there.floor(table)
+                ? 1
+                        + mine.writers().stream()
+                                .mapToInt(writer -> RowHistory.repetitions(writer.ts()))
+                                .max()
+                                .orElse(0)
+                : 0;
+        String ts =
+                lives ? mine.history().timestamp(now.toEpochMilli(), repetitions) : Long.toString(now.toEpochMilli());
         List<Change> changes = new ArrayList<>();
         if (cl > theirs.cl()) {
             changes.add(new Change(table, pk, Change.SENTINEL, null, cl, version, self, cl, firstSeq, ts));

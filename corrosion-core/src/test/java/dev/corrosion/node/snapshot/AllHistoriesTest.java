@@ -249,6 +249,16 @@ class AllHistoriesTest {
                         other -> !other.records().row().equals(row) || (other.hasRow() && other.cl() != result.cl()))) {
             return "the nodes differ";
         }
+        for (State other : nodes) {
+            if (!find(other).cells().values().stream()
+                    .map(Cell::origin)
+                    .toList()
+                    .equals(find(result).cells().values().stream()
+                            .map(Cell::origin)
+                            .toList())) {
+                return "the records differ";
+            }
+        }
         Write winner = cluster.model().winner();
         if (winner.cl() % 2 == 1) {
             return result.hasRow() && Objects.equals(row.get(0).get(2), winner.value()) ? null : "a write is lost";
