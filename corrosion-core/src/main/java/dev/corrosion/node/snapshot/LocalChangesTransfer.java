@@ -249,7 +249,7 @@ public final class LocalChangesTransfer implements AutoCloseable {
         Found other = rule.withoutCollected(table, theirs.find(table, pk));
         long continued = isUnseen(other) ? reversed.continuedLength(table, other, own) : UNCHANGED;
         if (continued != UNCHANGED) {
-            record(reversed, table, pk, continued, other, Found.NONE);
+            record(reversed, table, pk, continued, other, own);
         }
         long decision = continued == UNCHANGED ? rule.decide(table, own, other) : UNCHANGED;
         if (decision > 0) {
@@ -285,7 +285,7 @@ public final class LocalChangesTransfer implements AutoCloseable {
         }
     }
 
-    /** Records a row in the new version of this node, over what the snapshot has of it. */
+    /** Records in the new version of this node what a row adds to the one that it meets. */
     private void record(RowTransferRule by, String table, byte[] pk, long cl, Found row, Found stored)
             throws SQLException {
         long version = recorded == 0 ? replica.own().version() + 1 : recorded;
