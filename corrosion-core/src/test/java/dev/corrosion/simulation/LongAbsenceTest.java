@@ -2,6 +2,8 @@ package dev.corrosion.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -237,6 +239,49 @@ class LongAbsenceTest {
                 "SELECT v FROM t",
                 Stream.ofNullable(value).map(v -> "[" + v + "]").toArray(String[]::new));
         assertNothingLeftOut();
+    }
+
+    /** The parts merge in either direction, depending on which has the smaller horizon. */
+    @ParameterizedTest
+    @CsvSource({"1, 4", "4, 1"})
+    void changesToACopyOfANodeThatJoinedLaterSurvive(int clusterRounds, int copyRounds) throws IOException {
+        World world = cluster.world;
+        Machine a = cluster.a;
+        Machine b = cluster.b;
+        Machine c = cluster.c;
+        world.machines.forEach(machine -> machine.seeds = List.of());
+        cluster.start(ONE, a);
+        cluster.write(a, "INSERT INTO t VALUES ('updated', 1), ('deleted', 1), ('kept', 1)");
+        cluster.stop(a);
+        Files.createDirectories(c.file().getParent());
+        Files.copy(a.file(), c.file());
+        cluster.start(ONE, b);
+        collect(b, clusterRounds);
+        a.seeds = List.of("127.0.0.1:" + b.address.getPort());
+        cluster.start(ONE, a);
+        assertThat(world.runUntil(
+                        () -> !b.process().node().query("SELECT 1 FROM t").isEmpty(), Scenario.CONVERGENCE))
+                .isTrue();
+        cluster.stop(a);
+        cluster.stop(b);
+        cluster.start(ONE, c);
+        cluster.write(c, "UPDATE t SET v = 2 WHERE k = 'updated'", "DELETE FROM t WHERE k = 'deleted'");
+        collect(c, copyRounds);
+        collect(c, copyRounds);
+
+        b.seeds = List.of("127.0.0.1:" + c.address.getPort());
+        cluster.start(ONE, b, a);
+
+        cluster.healAndAgree();
+        cluster.assertEverywhere("SELECT k, v FROM t", "[updated, 2]", "[kept, 1]");
+        new SameClocks().check(world);
+    }
+
+    private void collect(Machine machine, int deletions) {
+        for (int i = 0; i < deletions; i++) {
+            cluster.world.write(machine, "INSERT INTO t VALUES ('brief" + i + "', 0)", "DELETE FROM t WHERE v = 0");
+        }
+        cluster.passRetention();
     }
 
     private static long snapshots(Machine machine) {

@@ -99,34 +99,6 @@ class ReturningClusterTest {
         assertSettlesWith("[kept, 1]");
     }
 
-    /** The parts merge in either direction, depending on which has the smaller horizon. */
-    @ParameterizedTest
-    @CsvSource({"1, 4", "4, 1"})
-    void changesToACopyOfANodeThatJoinedLaterSurvive(int clusterRounds, int copyRounds) throws IOException {
-        world.machines.forEach(machine -> machine.seeds = List.of());
-        cluster.start(SCHEMA, a);
-        cluster.write(a, "INSERT INTO t VALUES ('updated', 1), ('deleted', 1), ('kept', 1)");
-        cluster.stop(a);
-        Files.createDirectories(c.file().getParent());
-        Files.copy(a.file(), c.file());
-        cluster.start(SCHEMA, b);
-        collect(b, clusterRounds);
-        a.seeds = List.of(address(b));
-        cluster.start(SCHEMA, a);
-        assertThat(world.runUntil(() -> has(b, "kept"), Scenario.CONVERGENCE)).isTrue();
-        cluster.stop(a);
-        cluster.stop(b);
-        cluster.start(SCHEMA, c);
-        cluster.write(c, "UPDATE t SET v = 2 WHERE k = 'updated'", "DELETE FROM t WHERE k = 'deleted'");
-        collect(c, copyRounds);
-        collect(c, copyRounds);
-
-        b.seeds = List.of(address(c));
-        cluster.start(SCHEMA, b, a);
-
-        assertSettlesWith("[updated, 2]", "[kept, 1]");
-    }
-
     private void collect(Machine machine, int deletions) {
         for (int i = 0; i < deletions; i++) {
             world.write(machine, "INSERT INTO t VALUES ('brief" + i + "', 0)", "DELETE FROM t WHERE v = 0");

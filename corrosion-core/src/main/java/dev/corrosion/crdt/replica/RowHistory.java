@@ -48,7 +48,7 @@ public record RowHistory(long firstLength, @Nullable Origin insert) {
         return parts != null && parts.matches() ? parts : null;
     }
 
-    /** @param repetitions see {@link #repetitions} */
+    /** Returns the timestamp that holds this history, and the number of {@link #repetitions}. */
     public String timestamp(long millis, int repetitions) {
         return millis + "/" + firstLength + (insert == null ? "" : "/" + insert.actor() + "/" + insert.version())
                 + (repetitions == 0 ? "" : "/r" + repetitions);
