@@ -56,7 +56,7 @@ class ClockReadAheadTest {
     @Test
     void rowsThatRepeatOrHaveSeveralFormsOfTheirKeyEndTheSame() {
         Random random = new Random(1);
-        for (int version = 1; version <= 10; version++) {
+        for (long version = 1; version <= 10; version++) {
             List<Change> changes = new ArrayList<>();
             for (int seq = 0; seq < 400; seq++) {
                 long cl = version + random.nextInt(2);
