@@ -50,7 +50,9 @@ class AllHistoriesTest {
         }
 
         Cluster withSnapshot(int node, @Nullable State snapshot) {
-            return new Cluster(nodes, replaced(snapshots, node, snapshot), model);
+            List<@Nullable State> next = new ArrayList<>(snapshots);
+            next.set(node, snapshot);
+            return new Cluster(nodes, next, model);
         }
     }
 
@@ -293,8 +295,8 @@ class AllHistoriesTest {
         return row;
     }
 
-    private static <T extends @Nullable Object> List<T> replaced(List<T> list, int index, T element) {
-        List<T> copy = new ArrayList<>(list);
+    private static List<State> replaced(List<State> list, int index, State element) {
+        List<State> copy = new ArrayList<>(list);
         copy.set(index, element);
         return copy;
     }
