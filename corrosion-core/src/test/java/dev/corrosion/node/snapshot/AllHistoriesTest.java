@@ -265,7 +265,7 @@ class AllHistoriesTest {
         if (winner.cl() % 2 == 1) {
             return result.hasRow() && Objects.equals(row.get(0).get(2), winner.value()) ? null : "a write is lost";
         }
-        // Inserts with one causal length are one row. A collected tombstone no longer deletes it if its author had
+        // Inserts with one causal length are one row. A collected tombstone leaves it alive if its author had
         // missed one of them.
         List<Write> inserts = cluster.model().inserts().stream()
                 .filter(insert -> insert.cl() == result.cl())
