@@ -36,6 +36,11 @@ public record RowState(
             @Nullable SiteStamp stamp,
             @Nullable Object value) {
 
+        /** Returns the column version; -1 if the cell has no record. */
+        public long colVersion() {
+            return stamp == null ? -1 : stamp.colVersion();
+        }
+
         @Override
         public boolean equals(@Nullable Object other) {
             return other instanceof Cell cell

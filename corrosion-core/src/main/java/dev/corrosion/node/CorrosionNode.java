@@ -50,6 +50,7 @@ import dev.corrosion.node.snapshot.Backups;
 import dev.corrosion.node.snapshot.SnapshotPolicy;
 import dev.corrosion.node.time.ClockSkew;
 import dev.corrosion.node.time.RowExpiry;
+import dev.corrosion.node.tombstones.HorizonAlignment;
 import dev.corrosion.node.tombstones.TombstoneCollector;
 import dev.corrosion.node.verify.Verifier;
 import dev.corrosion.sql.MemberQueries;
@@ -131,27 +132,27 @@ final class CorrosionNode implements Corrosion, NodeInternals, SpooledRows.Sourc
         WriteGuard guard = new WriteGuard(context);
         this.membership = new Membership(
                 context, seeds, state.runs(), state.joining(), () -> subscriptions.changed(Set.of(MemberStore.TABLE)));
-        TombstoneCollector tombstones = new TombstoneCollector(context, membership, state.tombstones());
+        HorizonAlignment horizons = new HorizonAlignment(context, membership, state.tombstones());
         this.replication = new Replication(
                 context,
                 membership,
                 subscriptions,
                 guard,
                 bandwidth,
-                received -> tombstones.admits(received.from(), received.horizon()),
-                tombstones::horizon);
+                received -> horizons.admits(received.from(), received.horizon()),
+                horizons::horizon);
         this.antiEntropy = new AntiEntropy(
                 context,
                 membership,
                 subscriptions,
-                tombstones,
+                horizons,
                 replication,
                 guard,
                 bandwidth,
                 policy,
                 state.progress(context, membership, replication.applier()),
                 readers);
-        this.verifier = new Verifier(context, readers, membership, tombstones, subscriptions, guard);
+        this.verifier = new Verifier(context, readers, membership, horizons, subscriptions, guard);
         this.security = new NodeSecurity(context, membership::ban);
         this.stalls = new StallDetector(
                 context.host(),
@@ -174,7 +175,8 @@ final class CorrosionNode implements Corrosion, NodeInternals, SpooledRows.Sourc
                 context,
                 membership,
                 replication,
-                tombstones,
+                horizons,
+                new TombstoneCollector(context, membership, horizons),
                 antiEntropy,
                 subscriptions,
                 verifier,
@@ -185,11 +187,11 @@ final class CorrosionNode implements Corrosion, NodeInternals, SpooledRows.Sourc
                 new RowExpiry(context, clocks, antiEntropy, replication.writer(), readers),
                 new IdentityRenewal(context, replication.writer(), membership),
                 new DamageWatch(context, membership, antiEntropy),
-                new Healing(context, antiEntropy, tombstones, this::carriedOver),
+                new Healing(context, antiEntropy, horizons, this::carriedOver),
                 new HandOver(context, membership, seeds, antiEntropy.client(), replication.writer()));
         this.operations = new NodeOperations(
                 parts,
-                new TableStatistics(context, tombstones::horizon, readers),
+                new TableStatistics(context, horizons::horizon, readers),
                 seeds,
                 policy.isNever() ? null : antiEntropy::replaceDatabase);
     }
@@ -205,7 +207,8 @@ final class CorrosionNode implements Corrosion, NodeInternals, SpooledRows.Sourc
         parts.healing().start(state.healing());
         replication.start(antiEntropy.client()::report, parts.identity()::giveUp);
         membership.reportCopiesTo(parts.identity());
-        parts.tombstones().start(new TombstoneListener(parts));
+        parts.horizons().start(new TombstoneListener(parts));
+        parts.tombstones().start();
         context.transport().start(new PeerMessageRouter(parts));
         security.start();
         membership.start(state.members());

@@ -11,6 +11,7 @@ import dev.corrosion.node.security.NodeSecurity;
 import dev.corrosion.node.snapshot.Backups;
 import dev.corrosion.node.time.ClockSkew;
 import dev.corrosion.node.time.RowExpiry;
+import dev.corrosion.node.tombstones.HorizonAlignment;
 import dev.corrosion.node.tombstones.TombstoneCollector;
 import dev.corrosion.node.verify.Verifier;
 import dev.corrosion.subscription.Subscriptions;
@@ -20,6 +21,7 @@ record NodeParts(
         NodeContext context,
         Membership membership,
         Replication replication,
+        HorizonAlignment horizons,
         TombstoneCollector tombstones,
         AntiEntropy antiEntropy,
         Subscriptions subscriptions,

@@ -16,7 +16,7 @@ import dev.corrosion.node.members.MemberStore;
 import dev.corrosion.node.replication.Applier;
 import dev.corrosion.node.runtime.MemberView;
 import dev.corrosion.node.runtime.NodeContext;
-import dev.corrosion.node.tombstones.TombstoneCollector;
+import dev.corrosion.node.tombstones.HorizonAlignment;
 import dev.corrosion.protocol.membership.MemberRecord;
 import dev.corrosion.schema.SchemaMigration;
 import dev.corrosion.sql.InsertStatement;
@@ -47,7 +47,7 @@ record StartupState(
         List<MemberRecord> members,
         List<MemberRecord> runs,
         @Nullable PreviousIdentity unfinished,
-        TombstoneCollector.State tombstones,
+        HorizonAlignment.State tombstones,
         boolean joining,
         SyncStateMachine.Memory memory,
         boolean healing,
@@ -128,7 +128,7 @@ record StartupState(
                 members,
                 runs,
                 previous,
-                TombstoneCollector.State.load(connection, replica, ledger, clock),
+                HorizonAlignment.State.load(connection, replica, ledger, clock),
                 SyncMarks.isJoining(connection),
                 SyncMarks.load(connection, others, replica.own().isCopy()),
                 healing,

@@ -1,11 +1,11 @@
 package dev.corrosion.node;
 
 import dev.corrosion.ActorId;
-import dev.corrosion.node.tombstones.TombstoneCollector;
+import dev.corrosion.node.tombstones.HorizonAlignment;
 import dev.corrosion.sync.SnapshotEvent;
 
 /** Carries out the decisions of the tombstone collection. */
-record TombstoneListener(NodeParts parts) implements TombstoneCollector.Listener {
+record TombstoneListener(NodeParts parts) implements HorizonAlignment.Listener {
 
     @Override
     public void compareWith(ActorId member) {

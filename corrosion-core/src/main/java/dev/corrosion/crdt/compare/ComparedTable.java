@@ -1,6 +1,6 @@
 package dev.corrosion.crdt.compare;
 
-import dev.corrosion.crdt.Change;
+import dev.corrosion.crdt.RowState.Cell;
 import dev.corrosion.crdt.TableReader;
 import dev.corrosion.ledger.Fingerprint;
 import dev.corrosion.sql.PlainSql;
@@ -139,8 +139,8 @@ public final class ComparedTable {
         return columns.stream().map(Column::name).toList();
     }
 
-    /** Returns what a column would hold after a change, converted by its affinity; without a change, its default. */
-    @Nullable Object value(Connection connection, int index, @Nullable Change change) throws SQLException {
+    /** Returns a cell as its column would hold it, converted by its affinity; without a written one, its default. */
+    Cell converted(Connection connection, int index, @Nullable Cell written) throws SQLException {
         TableReader.Column column = columns.get(index).definition();
         // In a comparison with a CAST, SQLite converts the other side only if that loses nothing.
         String converted =
@@ -155,15 +155,15 @@ public final class ComparedTable {
         String declared = String.valueOf(column.declared().defaultValue());
         // SQLite takes a name after DEFAULT as a text.
         boolean isName = declared.matches("(?i)(?!(null|true|false|current_\\w+)$)[a-z_]\\w*");
-        String value = change != null ? "?" : isName ? SqlNames.literal(declared) : "(" + declared + ")";
+        String value = written != null ? "?" : isName ? SqlNames.literal(declared) : "(" + declared + ")";
         try (PreparedStatement select =
                 connection.prepareStatement("SELECT " + converted + " FROM (SELECT " + value + " AS v)")) {
-            if (change != null) {
-                SqlValues.bind(select, 1, change.val());
+            if (written != null) {
+                SqlValues.bind(select, 1, written.value());
             }
             try (ResultSet row = select.executeQuery()) {
                 row.next();
-                return SqlValues.read(row, 1);
+                return new Cell(column.name(), written == null ? null : written.stamp(), SqlValues.read(row, 1));
             }
         }
     }

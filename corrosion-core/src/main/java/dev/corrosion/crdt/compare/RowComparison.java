@@ -165,9 +165,7 @@ public final class RowComparison {
 
     /** Order of merging, extended to a total order: the version decides if the same actor wrote the same value equally often. */
     private static int compare(RowState.Cell a, RowState.Cell b) {
-        long written = a.stamp() == null ? -1 : a.stamp().colVersion();
-        long other = b.stamp() == null ? -1 : b.stamp().colVersion();
-        int order = ConflictOrder.compare(written, a.value(), other, b.value());
+        int order = ConflictOrder.compare(a, b);
         return order != 0 ? order : compareOrigins(a.stamp(), b.stamp());
     }
 

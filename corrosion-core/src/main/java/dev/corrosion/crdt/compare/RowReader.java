@@ -1,33 +1,24 @@
 package dev.corrosion.crdt.compare;
 
-import dev.corrosion.ActorId;
-import dev.corrosion.crdt.Change;
 import dev.corrosion.crdt.PackedKey;
 import dev.corrosion.crdt.RowKey;
 import dev.corrosion.crdt.RowState;
 import dev.corrosion.crdt.ScanPosition;
-import dev.corrosion.crdt.SiteStamp;
 import dev.corrosion.crdt.Sql;
 import dev.corrosion.crdt.replica.ClockTables;
-import dev.corrosion.crdt.replica.HiddenRows;
+import dev.corrosion.crdt.replica.RowAssembler;
+import dev.corrosion.crdt.replica.StoredRow;
 import dev.corrosion.ledger.Horizon;
-import dev.corrosion.sql.PlainSql;
 import dev.corrosion.sql.SqlNames;
 import dev.corrosion.sql.SqlValues;
-import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.HexFormat;
 import java.util.List;
-import java.util.Map;
-import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Reads the rows of a table with their records in key order: rows that have a record, whether they exist or not, and
@@ -35,20 +26,15 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RowReader {
 
-    /** Used for an actor that a record names but that is unknown: no node has versions of it. */
-    private static final ActorId NOBODY = new ActorId(new UUID(0, 0));
-
-    /** Columns between those of the key and the user's. */
-    private static final int FIXED = 9;
-
     private final Connection connection;
     private final ComparedTable table;
     private final RowHash hash;
-    private final Map<Long, ActorId> actors = new HashMap<>();
+    private final RowAssembler assembler;
 
     public RowReader(Connection connection, ComparedTable table) {
         this.connection = connection;
         this.table = table;
+        this.assembler = new RowAssembler(connection);
         this.hash = new RowHash(table.name());
     }
 
@@ -135,16 +121,11 @@ public final class RowReader {
                 .mapToObj(i -> "r." + ClockTables.key(i) + " = t."
                         + SqlNames.quote(table.key().get(i)))
                 .collect(Collectors.joining(" AND "));
-        String sameCell = IntStream.range(0, keys)
-                .mapToObj(i -> "c." + ClockTables.key(i) + " = r." + ClockTables.key(i))
-                .collect(Collectors.joining(" AND "));
         String values = table.columns().stream()
                 .map(column -> ", t." + SqlNames.quote(column))
                 .collect(Collectors.joining());
         String user = SqlNames.quote(table.name());
-        String sql = "SELECT " + clockKeys + ", r.cl, r.n, r.cv, r.actor, r.version, r.seq, hex(r.ts), "
-                + "(SELECT group_concat(printf('%d %d %d %d %d %s', c.col, c.cv, c.actor, c.version, c.seq, hex(c.ts)))"
-                + " FROM " + ClockTables.cells(table.id()) + " c WHERE " + sameCell + "), t."
+        String sql = "SELECT " + clockKeys + ", " + RowAssembler.columns(table.id(), keys) + ", t."
                 + SqlNames.quote(table.key().get(0)) + " IS NOT NULL" + values + " FROM " + ClockTables.rows(table.id())
                 + " r LEFT JOIN " + user + " t ON " + same + " WHERE 1" + where(bounds, clockKeys)
                 + " UNION ALL SELECT " + userKeys + ", 0, 0, NULL, NULL, NULL, NULL, NULL, NULL, 1" + values + " FROM "
@@ -176,71 +157,28 @@ public final class RowReader {
     private RowState read(ResultSet row) throws SQLException {
         int keys = table.key().size();
         RowKey key = key(row, keys);
-        long cl = row.getLong(keys + 1);
-        int n = row.getInt(keys + 2);
-        SiteStamp base = null;
-        if (row.getObject(keys + 4) != null) {
-            long cv = n == 0 ? cl : row.getLong(keys + 3);
-            base = new SiteStamp(
-                    cv,
-                    actor(row.getLong(keys + 4)),
-                    row.getLong(keys + 5),
-                    row.getLong(keys + 6),
-                    text(row.getString(keys + 7)));
+        RowAssembler.Records records = assembler.read(row, keys);
+        int presence = keys + RowAssembler.COLUMNS + 1;
+        boolean present = row.getBoolean(presence);
+        if (!present && records.isHidden()) {
+            return hidden(key, records.cl());
         }
-        Map<Integer, SiteStamp> apart = apart(row.getString(keys + 8));
-        boolean present = row.getBoolean(keys + FIXED);
-        if (!present && cl % 2 == 1 && base == null && apart.isEmpty()) {
-            return hidden(key, cl);
-        }
-        SiteStamp sentinel = apart.getOrDefault(ClockTables.SENTINEL, sentinel(base, cl, n));
         List<RowState.Cell> cells = new ArrayList<>();
         for (int i = 0; i < table.columns().size(); i++) {
-            int id = table.columnId(i);
-            SiteStamp derived = base != null && id < n ? base.plus(id) : null;
-            cells.add(new RowState.Cell(
-                    table.columns().get(i),
-                    apart.getOrDefault(id, derived),
-                    SqlValues.read(row, keys + FIXED + 1 + i)));
+            cells.add(records.cell(table.columns().get(i), table.columnId(i), SqlValues.read(row, presence + 1 + i)));
         }
-        return new RowState(key, cl, present, isRegular(cl, n, base, apart), sentinel, cells);
+        return new RowState(key, records.cl(), present, records.isRegular(), records.sentinel(), cells);
     }
 
     /** Returns a hidden row as the table would show it, so that it equals the copies of nodes that do. */
     private RowState hidden(RowKey key, long cl) throws SQLException {
-        Map<String, Change> stored = new HashMap<>();
-        for (Change change : HiddenRows.changes(connection, table.name(), key.packed())) {
-            if (change.cl() == cl) {
-                stored.put(change.cid(), change);
-            }
-        }
+        StoredRow row = assembler.hidden(table.name(), key.packed(), cl);
         List<RowState.Cell> cells = new ArrayList<>();
         for (int i = 0; i < table.columns().size(); i++) {
-            Change change = stored.get(table.columns().get(i));
-            cells.add(new RowState.Cell(table.columns().get(i), stamp(change), table.value(connection, i, change)));
+            cells.add(table.converted(
+                    connection, i, row.cells().get(table.columns().get(i))));
         }
-        return new RowState(key, cl, !stored.isEmpty(), !stored.isEmpty(), stamp(stored.get(Change.SENTINEL)), cells);
-    }
-
-    private static @Nullable SiteStamp stamp(@Nullable Change change) {
-        return change == null ? null : change.stamp();
-    }
-
-    /** Returns the record of the sentinel that a row's stamp implies, see {@link ClockTables}. */
-    private static @Nullable SiteStamp sentinel(@Nullable SiteStamp base, long cl, int n) {
-        if (base == null || (n > 0 && cl == 1)) {
-            return null;
-        }
-        return n == 0 ? base : base.plus(-1).withColVersion(cl);
-    }
-
-    private static boolean isRegular(long cl, int n, @Nullable SiteStamp base, Map<Integer, SiteStamp> apart) {
-        SiteStamp own = apart.get(ClockTables.SENTINEL);
-        if (own != null && own.colVersion() != cl) {
-            return false;
-        }
-        boolean buried = n == 0 && base != null && apart.isEmpty();
-        return cl % 2 == 1 ? base != null || !apart.isEmpty() : cl == 0 || buried;
+        return new RowState(key, cl, row.lives(), row.lives(), row.creation(), cells);
     }
 
     private static RowKey key(ResultSet row, int keys) throws SQLException {
@@ -251,39 +189,5 @@ public final class RowReader {
             parts.add(new ScanPosition.Part(isText || value == null ? row.getBytes(i) : value, isText));
         }
         return new RowKey(PackedKey.packParts(parts));
-    }
-
-    private Map<Integer, SiteStamp> apart(@Nullable String list) throws SQLException {
-        if (list == null) {
-            return Map.of();
-        }
-        Map<Integer, SiteStamp> stamps = new HashMap<>();
-        for (String cell : list.split(",", -1)) {
-            String[] fields = cell.split(" ", -1);
-            stamps.put(
-                    Integer.valueOf(fields[0]),
-                    new SiteStamp(
-                            Long.parseLong(fields[1]),
-                            actor(Long.parseLong(fields[2])),
-                            Long.parseLong(fields[3]),
-                            Long.parseLong(fields[4]),
-                            text(fields[5])));
-        }
-        return stamps;
-    }
-
-    private static String text(@Nullable String hex) {
-        return hex == null ? "" : new String(HexFormat.of().parseHex(hex), StandardCharsets.UTF_8);
-    }
-
-    private ActorId actor(long number) throws SQLException {
-        ActorId known = actors.get(number);
-        if (known == null) {
-            String select = "SELECT actor FROM __corrosion_actor WHERE id = ?";
-            List<byte[]> found = PlainSql.list(connection, select, row -> row.getBytes(1), number);
-            known = found.isEmpty() ? NOBODY : ActorId.of(found.get(0));
-            actors.put(number, known);
-        }
-        return known;
     }
 }

@@ -1,5 +1,6 @@
 package dev.corrosion.crdt.replica;
 
+import dev.corrosion.crdt.RowState.Cell;
 import dev.corrosion.crdt.SiteStamp;
 import dev.corrosion.crdt.ValueOrder;
 import java.util.Comparator;
@@ -16,8 +17,17 @@ public final class ConflictOrder {
     private ConflictOrder() {}
 
     /** Compares the column versions, and then the values. Between writes that are equal so far, either leaves the same row. */
-    public static int compare(long colVersion, @Nullable Object value, long otherVersion, @Nullable Object other) {
+    public static int compare(Cell cell, Cell other) {
+        return compare(cell.colVersion(), cell.value(), other.colVersion(), other.value());
+    }
+
+    private static int compare(long colVersion, @Nullable Object value, long otherVersion, @Nullable Object other) {
         return colVersion != otherVersion ? Long.compare(colVersion, otherVersion) : ValueOrder.compare(value, other);
+    }
+
+    /** Returns whether a cell changes the value or the column version of another. */
+    public static boolean beats(Cell cell, @Nullable Cell other) {
+        return other == null || compare(cell, other) > 0;
     }
 
     static boolean beats(SiteStamp stamp, @Nullable Object value, SiteStamp otherStamp, @Nullable Object other) {

@@ -3,10 +3,9 @@ package dev.corrosion.crdt.replica;
 import dev.corrosion.ActorId;
 import dev.corrosion.crdt.PackedKey;
 import dev.corrosion.crdt.ReplicatedTable;
+import dev.corrosion.crdt.RowState.Cell;
+import dev.corrosion.crdt.SiteStamp;
 import dev.corrosion.crdt.Sql;
-import dev.corrosion.crdt.replica.RowLookup.Cell;
-import dev.corrosion.crdt.replica.RowLookup.Found;
-import dev.corrosion.crdt.replica.RowLookup.Origin;
 import dev.corrosion.ledger.ActorVersions;
 import dev.corrosion.ledger.Horizon;
 import dev.corrosion.ledger.Ledger;
@@ -25,7 +24,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -34,6 +32,8 @@ import org.jspecify.annotations.Nullable;
  * other end, and from both ends of their index. Errors of the disk and the memory are passed on. One thread at a time.
  */
 public final class DamagedRows implements AutoCloseable {
+
+    private static final SiteStamp UNKNOWN = new SiteStamp(1, RowAssembler.NOBODY, 0, 0, "");
 
     private final Connection connection;
     private final PreparedStatements statements;
@@ -195,9 +195,9 @@ public final class DamagedRows implements AutoCloseable {
     }
 
     /** Returns a row; null if any part of it is unreadable or has never arrived. */
-    public @Nullable Found find(String table, byte[] pk) throws SQLException {
+    public @Nullable StoredRow find(String table, byte[] pk) throws SQLException {
         return tolerate(() -> {
-            Found row = lookup.find(table, pk);
+            StoredRow row = lookup.find(table, pk);
             boolean hasColumns = ReplicatedTable.find(tables, table)
                     .filter(known -> !known.columns().isEmpty())
                     .isPresent();
@@ -205,17 +205,19 @@ public final class DamagedRows implements AutoCloseable {
                     && row.lives()
                     && row.cells().isEmpty()
                     && !row.writers().isEmpty();
-            return row.cl() <= 0 || lacksValues || IncompleteRows.contains(statements, table, pk) ? null : row;
+            boolean lacksAuthor =
+                    row.writers().stream().anyMatch(writer -> writer.site().equals(RowAssembler.NOBODY));
+            return row.cl() <= 0 || lacksValues || lacksAuthor || IncompleteRows.contains(statements, table, pk)
+                    ? null
+                    : row;
         });
     }
 
     /**
      * Returns a row whose values are readable although its clocks are not; otherwise null. It gets the lowest clocks, so that the real
      * ones of another node win. A row whose clocks are merely absent does not count, since its key may be what is damaged.
-     *
-     * @param origin stands for the unknown transactions
      */
-    public @Nullable Found withoutClocks(String table, byte[] pk, Origin origin) throws SQLException {
+    public @Nullable StoredRow withoutClocks(String table, byte[] pk) throws SQLException {
         ReplicatedTable known = ReplicatedTable.find(tables, table).orElse(null);
         if (known == null || tolerate(() -> lookup.find(table, pk)) != null) {
             return null;
@@ -228,9 +230,9 @@ public final class DamagedRows implements AutoCloseable {
                 }
                 Map<String, Cell> cells = new LinkedHashMap<>();
                 for (String column : known.columns()) {
-                    cells.put(column, new Cell(SqlValues.read(row, cells.size() + 1), 1, origin, 0));
+                    cells.put(column, new Cell(column, UNKNOWN, SqlValues.read(row, cells.size() + 1)));
                 }
-                return new Found(1, null, Set.of(), cells);
+                return new StoredRow(1, null, List.of(), cells);
             }
         });
     }

@@ -63,13 +63,6 @@ public final class HiddenRows {
         return committed;
     }
 
-    /** Returns the stored changes of a row; on any connection. */
-    public static List<Change> changes(Connection connection, String table, byte[] pk) throws SQLException {
-        try (PreparedStatements statements = new PreparedStatements(connection)) {
-            return DeferredChanges.ofRow(statements, table, pk);
-        }
-    }
-
     static boolean exist(Connection connection, String table) throws SQLException {
         return PlainSql.numberOrNull(connection, "SELECT 1 FROM " + TABLE + " WHERE tbl = ? LIMIT 1", table) != null;
     }

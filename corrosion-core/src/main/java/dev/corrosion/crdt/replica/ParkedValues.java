@@ -30,7 +30,7 @@ public final class ParkedValues {
          * Receives a row.
          *
          * @param values the latest value of each column that has one, by its name in any case
-         * @param isInTable whether the table has a row with this key, which this one replaces
+         * @param isInTable whether the table may have a row with this key, which this one replaces
          */
         void accept(List<@Nullable Object> key, Map<String, @Nullable Object> values, boolean isInTable)
                 throws SQLException;
@@ -76,65 +76,43 @@ public final class ParkedValues {
         return PlainSql.list(connection, select, row -> row.getString(1), name, Change.SENTINEL);
     }
 
-    /** The part of a change that all these files have. */
-    private record Cell(String column, @Nullable Object value, long colVersion, long cl) {
-
-        boolean beats(Stamp shown, @Nullable Object shownValue) {
-            return ConflictOrder.compare(colVersion, value, shown.colVersion(), shownValue) > 0;
-        }
-    }
-
     public void forEachRow(Visitor visitor) throws SQLException {
         String ofTable = " FROM " + DeferredChanges.TABLE + " WHERE tbl = ?";
         try (PreparedStatements statements = new PreparedStatements(connection);
+                RowLookup lookup = new RowLookup(connection, table == null ? List.of() : List.of(table));
                 ResultSet keys = statements.query("SELECT DISTINCT pk" + ofTable + " ORDER BY pk", name)) {
-            TableChanges changes = table == null ? null : new TableChanges(statements, table);
             while (keys.next()) {
-                byte[] key = keys.getBytes(1);
-                List<Cell> cells = statements.list(
+                byte[] pk = keys.getBytes(1);
+                // A file of left-out rows has no authors, and the values do not depend on them.
+                List<Change> parked = statements.list(
                         "SELECT cid, val, cv, cl" + ofTable + " AND pk = ?",
-                        row -> new Cell(row.getString(1), SqlValues.read(row, 2), row.getLong(3), row.getLong(4)),
+                        row -> new Change(
+                                name,
+                                pk,
+                                row.getString(1),
+                                SqlValues.read(row, 2),
+                                row.getLong(3),
+                                1,
+                                RowAssembler.NOBODY,
+                                row.getLong(4),
+                                0,
+                                ""),
                         name,
-                        key);
-                visit(
-                        statements,
-                        key,
-                        cells,
-                        changes == null || changes.hasOtherKey(key) ? null : changes.clock(),
-                        visitor);
+                        pk);
+                StoredRow shown = lookup.inTable(name, pk);
+                StoredRow row = shown.with(parked);
+                if (!row.lives() || row.equals(shown)) {
+                    continue;
+                }
+                List<@Nullable Object> key = PackedKey.unpack(pk);
+                Map<String, @Nullable Object> values = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+                if (table != null && row.cl() == shown.cl()) {
+                    readShown(statements, table, key, values); // with defaults and generated columns
+                }
+                row.cells().forEach((column, cell) -> values.put(column, cell.value()));
+                visitor.accept(key, values, shown.lives());
             }
         }
-    }
-
-    /** @param clocks null if the table cannot have this row */
-    private static void visit(
-            PreparedStatements statements,
-            byte[] packed,
-            List<Cell> cells,
-            @Nullable ClockTables clocks,
-            Visitor visitor)
-            throws SQLException {
-        RowClock clock = clocks == null ? null : IncompleteRows.clock(statements, clocks, packed);
-        long shownLife = clock == null ? 0 : clock.causalLength();
-        long life = cells.stream().mapToLong(Cell::cl).max().orElseThrow();
-        if (life % 2 == 0 || life < shownLife) {
-            return;
-        }
-        List<@Nullable Object> key = PackedKey.unpack(packed);
-        Map<String, @Nullable Object> values = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
-        if (clocks != null && life == shownLife) {
-            readShown(statements, clocks.table(), key, values);
-        }
-        for (Cell cell : cells) {
-            Integer id = clocks == null || life != shownLife ? null : clocks.id(cell.column());
-            Stamp shown = id == null || clock == null ? null : clock.cell(id);
-            if (cell.cl() == life
-                    && !cell.column().equals(Change.SENTINEL)
-                    && (shown == null || cell.beats(shown, values.get(cell.column())))) {
-                values.put(cell.column(), cell.value());
-            }
-        }
-        visitor.accept(key, values, shownLife % 2 == 1);
     }
 
     private static void readShown(

@@ -1,8 +1,7 @@
 package dev.corrosion.crdt.replica;
 
 import dev.corrosion.crdt.Change;
-import dev.corrosion.crdt.replica.RowLookup.Cell;
-import dev.corrosion.crdt.replica.RowLookup.Found;
+import dev.corrosion.crdt.RowState.Cell;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -17,7 +16,7 @@ import java.util.Objects;
  * of earlier releases also raise rows when they install a snapshot.
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared
-public record ReplacedRow(String table, byte[] pk, Found row) {
+public record ReplacedRow(String table, byte[] pk, StoredRow row) {
 
     /** Returns the rows that these changes are going to replace. */
     static List<ReplacedRow> find(Connection connection, ReplicatedTables catalog, List<Change> changes)
@@ -29,7 +28,7 @@ public record ReplacedRow(String table, byte[] pk, Found row) {
         try (RowLookup lookup = new RowLookup(connection, List.copyOf(catalog.current()))) {
             for (int i = 0; i < changes.size(); i++) {
                 Change sentinel = changes.get(i);
-                Found row = raises(sentinel) ? lookup.find(sentinel.table(), sentinel.pk()) : null;
+                StoredRow row = raises(sentinel) ? lookup.find(sentinel.table(), sentinel.pk()) : null;
                 if (row != null
                         && row.lives()
                         && row.cl() < sentinel.cl()
@@ -53,7 +52,7 @@ public record ReplacedRow(String table, byte[] pk, Found row) {
         return history == null ? sentinel.cl() : history.firstLength();
     }
 
-    private static boolean losesValue(Found row, Change sentinel, List<Change> following) {
+    private static boolean losesValue(StoredRow row, Change sentinel, List<Change> following) {
         Map<String, Cell> lost = new HashMap<>(row.cells());
         for (Change change : following) {
             if (!change.table().equals(sentinel.table()) || !Arrays.equals(change.pk(), sentinel.pk())) {

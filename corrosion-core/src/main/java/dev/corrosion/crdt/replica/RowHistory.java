@@ -1,7 +1,7 @@
 package dev.corrosion.crdt.replica;
 
 import dev.corrosion.ActorId;
-import dev.corrosion.crdt.replica.RowLookup.Origin;
+import dev.corrosion.crdt.SiteStamp;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param firstLength the causal length with which the row was inserted
  * @param insert the transaction that inserted the row, with the time of the new records; null if that is unknown
  */
-public record RowHistory(long firstLength, @Nullable Origin insert) {
+public record RowHistory(long firstLength, @Nullable SiteStamp insert) {
 
     private static final Pattern TEXT =
             Pattern.compile("(-?[0-9]+)/([0-9]{1,18})(?:/([0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12})/([0-9]{1,18}))?"
@@ -25,9 +25,9 @@ public record RowHistory(long firstLength, @Nullable Origin insert) {
         if (parts == null) {
             return null;
         }
-        Origin insert = parts.group(3) == null
+        SiteStamp insert = parts.group(3) == null
                 ? null
-                : new Origin(ActorId.parse(parts.group(3)), Long.parseLong(parts.group(4)), parts.group(1));
+                : new SiteStamp(1, ActorId.parse(parts.group(3)), Long.parseLong(parts.group(4)), 0, parts.group(1));
         return new RowHistory(Long.parseLong(parts.group(2)), insert);
     }
 
@@ -50,7 +50,7 @@ public record RowHistory(long firstLength, @Nullable Origin insert) {
 
     /** Returns the timestamp that holds this history, and the number of {@link #repetitions}. */
     public String timestamp(long millis, int repetitions) {
-        return millis + "/" + firstLength + (insert == null ? "" : "/" + insert.actor() + "/" + insert.version())
+        return millis + "/" + firstLength + (insert == null ? "" : "/" + insert.site() + "/" + insert.version())
                 + (repetitions == 0 ? "" : "/r" + repetitions);
     }
 

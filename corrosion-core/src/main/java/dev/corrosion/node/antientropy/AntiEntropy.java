@@ -15,7 +15,7 @@ import dev.corrosion.node.snapshot.LeftOutFiles;
 import dev.corrosion.node.snapshot.SnapshotClient;
 import dev.corrosion.node.snapshot.SnapshotFiles;
 import dev.corrosion.node.snapshot.SnapshotPolicy;
-import dev.corrosion.node.tombstones.TombstoneCollector;
+import dev.corrosion.node.tombstones.HorizonAlignment;
 import dev.corrosion.protocol.membership.MemberRecord;
 import dev.corrosion.subscription.Subscriptions;
 import dev.corrosion.sync.SyncEvent;
@@ -55,7 +55,7 @@ public final class AntiEntropy {
             NodeContext context,
             MemberView members,
             Subscriptions subscriptions,
-            TombstoneCollector tombstones,
+            HorizonAlignment horizons,
             Replication replication,
             WriteGuard guard,
             Bandwidth bandwidth,
@@ -72,26 +72,19 @@ public final class AntiEntropy {
         HoldBackStatus holdBack = replication.applier().holdBack();
         this.progress = progress;
         this.server = new SyncServer(
-                context,
-                readers,
-                bandwidth,
-                tombstones,
-                snapshots,
-                replication.applier()::peerHolds,
-                holdBack,
-                progress);
+                context, readers, bandwidth, horizons, snapshots, replication.applier()::peerHolds, holdBack, progress);
         this.tables = new TableExchange(context, members, guard, subscriptions, replication.priority());
         this.choice = new SnapshotChoice(
                 context, members, policy, replication.writer(), peer -> client().lacking(peer), this::replaceDatabase);
         SnapshotRecovery recovery =
-                new SnapshotRecovery(context, tombstones, replication, subscriptions, server, tables, leftOut, choice);
+                new SnapshotRecovery(context, horizons, replication, subscriptions, server, tables, leftOut, choice);
         replication.applier().saveReplacedRowsWith(recovery::save);
         this.client = new SyncClient(
                 context,
                 members,
                 replication,
                 new RowConfirmation(context, replication.queue(), holdBack, readers),
-                tombstones,
+                horizons,
                 choice,
                 new SnapshotClient(
                         context.loop(),

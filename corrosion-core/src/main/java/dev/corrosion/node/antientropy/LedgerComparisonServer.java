@@ -4,8 +4,8 @@ import dev.corrosion.ActorId;
 import dev.corrosion.ledger.ActorVersions;
 import dev.corrosion.ledger.Horizon;
 import dev.corrosion.ledger.Ledger;
+import dev.corrosion.node.tombstones.HorizonAlignment;
 import dev.corrosion.node.tombstones.HorizonFingerprint;
-import dev.corrosion.node.tombstones.TombstoneCollector;
 import dev.corrosion.protocol.sync.HorizonMismatch;
 import dev.corrosion.protocol.sync.SyncDigest;
 import dev.corrosion.protocol.sync.SyncEqual;
@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class LedgerComparisonServer {
 
-    /** Tombstone rule; see {@link TombstoneCollector#asked}. */
+    /** Tombstone rule; see {@link HorizonAlignment#asked}. */
     interface Rule {
         @Nullable HorizonMismatch asked(ActorId peer, Map<ActorId, ActorVersions> holds, Horizon theirs);
     }

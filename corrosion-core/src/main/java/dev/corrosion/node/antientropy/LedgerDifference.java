@@ -10,7 +10,7 @@ import dev.corrosion.node.replication.HoldBackStatus;
 import dev.corrosion.node.replication.ReceivedVersions;
 import dev.corrosion.node.replication.Replication;
 import dev.corrosion.node.runtime.NodeContext;
-import dev.corrosion.node.tombstones.TombstoneCollector;
+import dev.corrosion.node.tombstones.HorizonAlignment;
 import dev.corrosion.protocol.broadcast.VersionHead;
 import dev.corrosion.sync.VersionSets;
 import java.util.Map;
@@ -24,17 +24,17 @@ final class LedgerDifference {
     private final Ledger ledger;
     private final ApplyQueue queue;
     private final HoldBackStatus holdBack;
-    private final TombstoneCollector tombstones;
+    private final HorizonAlignment horizons;
     private final Predicate<ActorId> present;
 
     /** @param present whether a member is alive or suspect; called on the event loop */
     LedgerDifference(
-            NodeContext context, Replication replication, TombstoneCollector tombstones, Predicate<ActorId> present) {
+            NodeContext context, Replication replication, HorizonAlignment horizons, Predicate<ActorId> present) {
         this.self = context.self();
         this.ledger = context.ledger();
         this.queue = replication.queue();
         this.holdBack = replication.applier().holdBack();
-        this.tombstones = tombstones;
+        this.horizons = horizons;
         this.present = present;
     }
 
@@ -77,7 +77,7 @@ final class LedgerDifference {
      * V8). Own versions are not fetched; the applier decides what unknown ones mean.
      */
     private void heard(ActorId peer, ActorId actor, long version) {
-        queue.submit(new ReceivedVersions(peer, new VersionHead(actor, version), tombstones.horizon()));
+        queue.submit(new ReceivedVersions(peer, new VersionHead(actor, version), horizons.horizon()));
     }
 
     /** Returns the {@link #missing} versions without the pushed ones that wait for the writer. */

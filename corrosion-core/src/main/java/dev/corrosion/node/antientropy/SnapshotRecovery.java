@@ -9,7 +9,7 @@ import dev.corrosion.node.runtime.NodeContext;
 import dev.corrosion.node.snapshot.LeftOutFiles;
 import dev.corrosion.node.snapshot.LocalChangesTransfer;
 import dev.corrosion.node.snapshot.SnapshotInstall;
-import dev.corrosion.node.tombstones.TombstoneCollector;
+import dev.corrosion.node.tombstones.HorizonAlignment;
 import dev.corrosion.schema.ClusterTables;
 import dev.corrosion.store.sqlite.SqlErrors;
 import dev.corrosion.subscription.Subscriptions;
@@ -26,7 +26,7 @@ import java.util.stream.Collectors;
 final class SnapshotRecovery implements SnapshotInstall.Listener {
 
     private final NodeContext context;
-    private final TombstoneCollector tombstones;
+    private final HorizonAlignment horizons;
     private final Replication replication;
     private final Subscriptions subscriptions;
     private final SyncServer server;
@@ -36,7 +36,7 @@ final class SnapshotRecovery implements SnapshotInstall.Listener {
 
     SnapshotRecovery(
             NodeContext context,
-            TombstoneCollector tombstones,
+            HorizonAlignment horizons,
             Replication replication,
             Subscriptions subscriptions,
             SyncServer server,
@@ -44,7 +44,7 @@ final class SnapshotRecovery implements SnapshotInstall.Listener {
             LeftOutFiles leftOut,
             SnapshotChoice choice) {
         this.context = context;
-        this.tombstones = tombstones;
+        this.horizons = horizons;
         this.replication = replication;
         this.subscriptions = subscriptions;
         this.server = server;
@@ -56,7 +56,7 @@ final class SnapshotRecovery implements SnapshotInstall.Listener {
     CompletableFuture<LocalChangesTransfer.Result> install(Path snapshot) {
         CompletableFuture<LocalChangesTransfer.Result> installed;
         try {
-            installed = SnapshotInstall.run(snapshot, context, tombstones, leftOut, this);
+            installed = SnapshotInstall.run(snapshot, context, horizons, leftOut, this);
         } catch (RuntimeException e) {
             installed = CompletableFuture.failedFuture(e);
         }
@@ -113,7 +113,7 @@ final class SnapshotRecovery implements SnapshotInstall.Listener {
 
     @Override
     public void replaced(Connection connection, LocalChangesTransfer.Result result) throws SQLException {
-        tombstones.replaced(connection);
+        horizons.replaced(connection);
         tables.stored(ClusterTables.read(connection));
         replication.contentReplaced();
         context.loop().execute(() -> replication.queue().submit(new ApplyEvent.Tick()));

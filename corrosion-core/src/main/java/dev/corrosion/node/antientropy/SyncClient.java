@@ -21,7 +21,7 @@ import dev.corrosion.node.runtime.Timers;
 import dev.corrosion.node.security.WriteGuard;
 import dev.corrosion.node.snapshot.DatabaseSize;
 import dev.corrosion.node.snapshot.SnapshotClient;
-import dev.corrosion.node.tombstones.TombstoneCollector;
+import dev.corrosion.node.tombstones.HorizonAlignment;
 import dev.corrosion.protocol.Wire;
 import dev.corrosion.protocol.membership.MemberRecord;
 import dev.corrosion.protocol.sync.FetchNotice;
@@ -69,7 +69,7 @@ public final class SyncClient {
     private final ApplyQueue queue;
     private final HoldBackStatus holdBack;
     private final RowConfirmation rows;
-    private final TombstoneCollector tombstones;
+    private final HorizonAlignment horizons;
     private final NodeCounters counters;
     private final SnapshotChoice choice;
     private final SnapshotClient snapshots;
@@ -97,7 +97,7 @@ public final class SyncClient {
             MemberView members,
             Replication replication,
             RowConfirmation rows,
-            TombstoneCollector tombstones,
+            HorizonAlignment horizons,
             SnapshotChoice choice,
             SnapshotClient snapshots,
             SyncProgress progress,
@@ -109,11 +109,11 @@ public final class SyncClient {
         this.loop = context.loop();
         this.transport = context.transport();
         this.ledger = context.ledger();
-        this.ledgers = new PeerLedgers(context, tombstones::known, this::lacking);
+        this.ledgers = new PeerLedgers(context, horizons::known, this::lacking);
         this.queue = replication.queue();
         this.holdBack = replication.applier().holdBack();
         this.rows = rows;
-        this.tombstones = tombstones;
+        this.horizons = horizons;
         this.counters = context.counters();
         this.choice = choice;
         this.snapshots = snapshots;
@@ -128,8 +128,8 @@ public final class SyncClient {
                 context.host().newRandom(),
                 replication.broadcaster()::isKnown,
                 this::mayAsk);
-        this.difference = new LedgerDifference(context, replication, tombstones, present::contains);
-        this.fetcher = new VersionFetcher(this, context, replication, tombstones, guard, difference);
+        this.difference = new LedgerDifference(context, replication, horizons, present::contains);
+        this.fetcher = new VersionFetcher(this, context, replication, horizons, guard, difference);
     }
 
     /** Completes when the notice is handled. Any thread. */
@@ -341,9 +341,9 @@ public final class SyncClient {
             progress.heard(found.quorum().heard(), askedAt);
         }
         progress.compared(compare.peer(), found.phase(), tellsQuorum ? found.quorum() : QuorumView.UNKNOWN, lacking);
-        tombstones.compared();
+        horizons.compared();
         if (found.epoch() != null) {
-            tombstones.offered(found.epoch());
+            horizons.offered(found.epoch());
         }
         boolean versions = choosesVersions(compare.peer(), compare.address(), lacking, here, found.databaseBytes());
         Map<ActorId, RangeSet> offered = versions ? difference.unreceived(lacking) : Map.of();
@@ -401,7 +401,7 @@ public final class SyncClient {
 
     @SuppressWarnings("FutureReturnValueIgnored") // it does not fail
     private void align(SyncEffect.Compare compare, LedgerComparison.OtherHorizon other) {
-        tombstones.answered(compare.peer(), other.answer()).thenAccept(moved -> {
+        horizons.answered(compare.peer(), other.answer()).thenAccept(moved -> {
             end(compare.task(), new SyncEvent.Compared(compare.task(), compare.peer(), Map.of()));
             if (moved) {
                 lacking(compare.peer());

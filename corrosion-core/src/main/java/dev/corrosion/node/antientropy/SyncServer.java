@@ -15,8 +15,8 @@ import dev.corrosion.node.runtime.StreamedResponse;
 import dev.corrosion.node.snapshot.DatabaseSize;
 import dev.corrosion.node.snapshot.SnapshotFiles;
 import dev.corrosion.node.snapshot.SnapshotSource;
+import dev.corrosion.node.tombstones.HorizonAlignment;
 import dev.corrosion.node.tombstones.HorizonFingerprint;
-import dev.corrosion.node.tombstones.TombstoneCollector;
 import dev.corrosion.protocol.ProtocolException;
 import dev.corrosion.protocol.Wire;
 import dev.corrosion.protocol.sync.QuorumView;
@@ -80,7 +80,7 @@ public final class SyncServer implements AutoCloseable {
     private final Replica replica;
     private final Ledger ledger;
     private final LedgerComparisonServer comparisons;
-    private final TombstoneCollector tombstones;
+    private final HorizonAlignment horizons;
     private final SnapshotFiles snapshots;
     private final NodeCounters counters;
     private final HoldBackStatus holdBack;
@@ -105,7 +105,7 @@ public final class SyncServer implements AutoCloseable {
             NodeContext context,
             Executor executor,
             Bandwidth bandwidth,
-            TombstoneCollector tombstones,
+            HorizonAlignment horizons,
             SnapshotFiles snapshots,
             Consumer<Map<ActorId, ActorVersions>> peerHolds,
             HoldBackStatus holdBack,
@@ -121,11 +121,11 @@ public final class SyncServer implements AutoCloseable {
         this.replica = context.replica();
         this.ledger = context.ledger();
         this.comparisons = new LedgerComparisonServer(
-                ledger, tombstones::known, () -> DatabaseSize.of(database).bytes(), (peer, holds, theirs) -> {
+                ledger, horizons::known, () -> DatabaseSize.of(database).bytes(), (peer, holds, theirs) -> {
                     peerHolds.accept(holds);
-                    return tombstones.asked(peer, holds, theirs);
+                    return horizons.asked(peer, holds, theirs);
                 });
-        this.tombstones = tombstones;
+        this.horizons = horizons;
         this.snapshots = snapshots;
         this.counters = context.counters();
         this.fetches = new PeerQuota(MAX_SESSIONS + MAX_WAITING, MAX_FETCHES_OF_A_PEER, "fetches", loop::now);
@@ -146,7 +146,7 @@ public final class SyncServer implements AutoCloseable {
         } else if (question instanceof SyncFetch fetch) {
             fetch(peer, fetch, responder);
         } else if (question instanceof SnapshotRequest request) {
-            snapshots.require(tombstones.snapshotBasis());
+            snapshots.require(horizons.snapshotBasis());
             admit(
                     peer.actorId(),
                     () -> new SnapshotSource(
@@ -174,13 +174,13 @@ public final class SyncServer implements AutoCloseable {
     private SyncMessage withEpoch(Peer peer, SyncRequest request, SyncMessage answer) {
         return answer instanceof SyncHolds holds
                         && request.holds().keySet().stream().allMatch(peer.actorId()::equals)
-                ? new SyncHolds(holds.holds(), holds.databaseBytes(), tombstones.offer())
+                ? new SyncHolds(holds.holds(), holds.databaseBytes(), horizons.offer())
                 : answer;
     }
 
     private void answer(Peer asker, Supplier<SyncMessage> answer, ExchangeResponder responder) {
         ActorId peer = asker.actorId();
-        tombstones.met(asker);
+        horizons.met(asker);
         if (!questions.acquire(peer)) {
             turnAway(responder);
             return;
@@ -208,14 +208,14 @@ public final class SyncServer implements AutoCloseable {
     }
 
     private void fetch(Peer peer, SyncFetch fetch, ExchangeResponder responder) {
-        HorizonFingerprint horizon = tombstones.known();
+        HorizonFingerprint horizon = horizons.known();
         if (!fetch.horizon().equals(horizon.fingerprint())) {
             responder.fail(); // the horizon has moved since the comparison and must be aligned first
             return;
         }
         long content = contents.get();
         Runnable requireUnchanged = () -> {
-            if (!tombstones.horizon().equals(horizon.horizon())) {
+            if (!horizons.horizon().equals(horizon.horizon())) {
                 // Tombstones collected since may be missing in the frame, and the peer does not know that.
                 throw new CancellationException("tombstones were collected meanwhile");
             }

@@ -15,8 +15,8 @@ import dev.corrosion.node.runtime.EventLoop;
 import dev.corrosion.node.runtime.NodeContext;
 import dev.corrosion.node.runtime.NodeCounters;
 import dev.corrosion.node.security.WriteGuard;
+import dev.corrosion.node.tombstones.HorizonAlignment;
 import dev.corrosion.node.tombstones.HorizonFingerprint;
-import dev.corrosion.node.tombstones.TombstoneCollector;
 import dev.corrosion.protocol.ProtocolException;
 import dev.corrosion.protocol.Wire;
 import dev.corrosion.protocol.broadcast.Changes;
@@ -58,7 +58,7 @@ final class VersionFetcher {
     private final NodeCounters counters;
     private final ApplyQueue queue;
     private final HoldBackStatus holdBack;
-    private final TombstoneCollector tombstones;
+    private final HorizonAlignment horizons;
     private final WriteGuard guard;
     private final LedgerDifference difference;
 
@@ -66,7 +66,7 @@ final class VersionFetcher {
             SyncClient client,
             NodeContext context,
             Replication replication,
-            TombstoneCollector tombstones,
+            HorizonAlignment horizons,
             WriteGuard guard,
             LedgerDifference difference) {
         this.client = client;
@@ -76,7 +76,7 @@ final class VersionFetcher {
         this.counters = context.counters();
         this.queue = replication.queue();
         this.holdBack = replication.applier().holdBack();
-        this.tombstones = tombstones;
+        this.horizons = horizons;
         this.guard = guard;
         this.difference = difference;
     }
@@ -92,7 +92,7 @@ final class VersionFetcher {
         VersionSets.add(wanted, difference.missing(latest));
         List<SyncFetch.Wanted> list = new ArrayList<>();
         wanted.forEach((actor, versions) -> list.add(new SyncFetch.Wanted(actor, versions)));
-        HorizonFingerprint horizon = tombstones.known();
+        HorizonFingerprint horizon = horizons.known();
         SyncFetch request =
                 new SyncFetch(list, horizon.fingerprint(), LedgerComparison.buckets(ledger.state(), horizon));
         transport.exchange(fetch.address(), Wire.payload(request), new Answer(fetch, horizon));

@@ -4,7 +4,7 @@ import dev.corrosion.CorrosionException;
 import dev.corrosion.node.antientropy.AntiEntropy;
 import dev.corrosion.node.runtime.NodeContext;
 import dev.corrosion.node.snapshot.CarryOver;
-import dev.corrosion.node.tombstones.TombstoneCollector;
+import dev.corrosion.node.tombstones.HorizonAlignment;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -35,7 +35,7 @@ public final class Healing implements AutoCloseable {
 
     private final NodeContext context;
     private final AntiEntropy antiEntropy;
-    private final TombstoneCollector tombstones;
+    private final HorizonAlignment horizons;
     private final LongConsumer recorded;
     private final ExecutorService thread;
 
@@ -47,10 +47,10 @@ public final class Healing implements AutoCloseable {
      *
      * @param recorded announces a version with rows of any table; called on the writer thread
      */
-    public Healing(NodeContext context, AntiEntropy antiEntropy, TombstoneCollector tombstones, LongConsumer recorded) {
+    public Healing(NodeContext context, AntiEntropy antiEntropy, HorizonAlignment horizons, LongConsumer recorded) {
         this.context = context;
         this.antiEntropy = antiEntropy;
-        this.tombstones = tombstones;
+        this.horizons = horizons;
         this.recorded = recorded;
         this.thread = context.host().newExecutor("healing", 1, 1);
     }
@@ -149,7 +149,7 @@ public final class Healing implements AutoCloseable {
         WorkingCopy copy = WorkingCopy.of(files);
         context.database()
                 .writeInternal(
-                        new CarryOver(copy.connection(), context, tombstones, antiEntropy.leftOut(), this::committed))
+                        new CarryOver(copy.connection(), context, horizons, antiEntropy.leftOut(), this::committed))
                 .thenApply(result -> {
                     if (result.unreadable() > 0 || !result.complete()) {
                         copy.requireReadable();

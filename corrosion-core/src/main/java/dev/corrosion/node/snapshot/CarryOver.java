@@ -4,14 +4,13 @@ import dev.corrosion.ActorId;
 import dev.corrosion.crdt.Change;
 import dev.corrosion.crdt.MergeException;
 import dev.corrosion.crdt.ReplicatedTable;
+import dev.corrosion.crdt.RowState.Cell;
 import dev.corrosion.crdt.replica.DamagedRows;
 import dev.corrosion.crdt.replica.RowLookup;
-import dev.corrosion.crdt.replica.RowLookup.Cell;
-import dev.corrosion.crdt.replica.RowLookup.Found;
-import dev.corrosion.crdt.replica.RowLookup.Origin;
+import dev.corrosion.crdt.replica.StoredRow;
 import dev.corrosion.ledger.ActorVersions;
 import dev.corrosion.node.runtime.NodeContext;
-import dev.corrosion.node.tombstones.TombstoneCollector;
+import dev.corrosion.node.tombstones.HorizonAlignment;
 import dev.corrosion.store.WriteTask;
 import java.nio.ByteBuffer;
 import java.sql.Connection;
@@ -46,7 +45,7 @@ public final class CarryOver implements WriteTask<CarryOver.Result> {
 
     private final Connection damaged;
     private final NodeContext context;
-    private final TombstoneCollector tombstones;
+    private final HorizonAlignment horizons;
     private final LeftOutFiles leftOut;
     private final Consumer<Result> committed;
 
@@ -54,12 +53,12 @@ public final class CarryOver implements WriteTask<CarryOver.Result> {
     public CarryOver(
             Connection damaged,
             NodeContext context,
-            TombstoneCollector tombstones,
+            HorizonAlignment horizons,
             LeftOutFiles leftOut,
             Consumer<Result> committed) {
         this.damaged = damaged;
         this.context = context;
-        this.tombstones = tombstones;
+        this.horizons = horizons;
         this.leftOut = leftOut;
         this.committed = committed;
     }
@@ -68,7 +67,7 @@ public final class CarryOver implements WriteTask<CarryOver.Result> {
     public Result run(Connection connection) throws SQLException {
         List<ReplicatedTable> tables = context.replica().tables();
         TransferSide there =
-                new TransferSide(connection, tables, new TreeMap<>(context.committedVersions()), tombstones.horizon());
+                new TransferSide(connection, tables, new TreeMap<>(context.committedVersions()), horizons.horizon());
         try (DamagedRows rows = new DamagedRows(damaged);
                 RowLookup present = new RowLookup(connection, tables);
                 LeftOutFile saved = leftOut.begin(connection, tables)) {
@@ -133,12 +132,12 @@ public final class CarryOver implements WriteTask<CarryOver.Result> {
             if (!visited.add(key)) {
                 return;
             }
-            Found mine = rows.find(table, pk);
+            StoredRow mine = rows.find(table, pk);
             if (mine == null) {
                 unreadable.add(key);
                 return;
             }
-            Found theirs = rule.withoutCollected(table, present.find(table, pk));
+            StoredRow theirs = rule.withoutCollected(table, present.find(table, pk));
             long decision = behind ? rule.decide(table, mine, theirs) : RowTransferRule.UNCHANGED;
             long cl = decision == RowTransferRule.UNCHANGED ? mine.cl() : decision;
             if (decision != RowTransferRule.DROPPED && cl >= theirs.cl()) {
@@ -154,12 +153,12 @@ public final class CarryOver implements WriteTask<CarryOver.Result> {
          * the table, it may have deleted the row, so the operator decides.
          */
         void carryWithoutClocks(String table, byte[] pk) throws SQLException {
-            Found mine = rows.withoutClocks(table, pk, new Origin(context.self(), 0, ""));
+            StoredRow mine = rows.withoutClocks(table, pk);
             Key key = new Key(table, ByteBuffer.wrap(pk));
             if (mine == null || !withoutClocks.add(key)) {
                 return;
             }
-            Found theirs = present.find(table, pk);
+            StoredRow theirs = present.find(table, pk);
             if (theirs.cl() > 0) {
                 return;
             }
@@ -172,13 +171,13 @@ public final class CarryOver implements WriteTask<CarryOver.Result> {
         }
 
         /** Removes the cells whose versions the new database has, since it got intact values for them from peers. */
-        private Found withoutKnownCells(Found row) {
+        private StoredRow withoutKnownCells(StoredRow row) {
             Map<String, Cell> cells = new TreeMap<>(row.cells());
-            cells.values().removeIf(cell -> there.holds(cell.origin()));
-            return new Found(row.cl(), row.creation(), row.writers(), cells);
+            cells.values().removeIf(cell -> there.holds(cell.stamp()));
+            return new StoredRow(row.cl(), row.creation(), row.writers(), cells);
         }
 
-        private void record(String table, byte[] pk, long cl, Found mine, Found theirs) throws SQLException {
+        private void record(String table, byte[] pk, long cl, StoredRow mine, StoredRow theirs) throws SQLException {
             if (rule.record(table, pk, cl, mine, theirs, 1, 0, now).isEmpty()) {
                 return;
             }

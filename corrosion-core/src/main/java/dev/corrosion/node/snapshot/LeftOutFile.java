@@ -3,9 +3,9 @@ package dev.corrosion.node.snapshot;
 import dev.corrosion.crdt.Change;
 import dev.corrosion.crdt.PackedKey;
 import dev.corrosion.crdt.ReplicatedTable;
+import dev.corrosion.crdt.RowState.Cell;
 import dev.corrosion.crdt.Sql;
-import dev.corrosion.crdt.replica.RowLookup.Cell;
-import dev.corrosion.crdt.replica.RowLookup.Found;
+import dev.corrosion.crdt.replica.StoredRow;
 import dev.corrosion.internal.FileMode;
 import dev.corrosion.sql.PlainSql;
 import dev.corrosion.sql.SqlNames;
@@ -78,7 +78,7 @@ final class LeftOutFile implements LeftOutRows, AutoCloseable {
     }
 
     @Override
-    public void add(String table, byte[] pk, Found row) throws SQLException {
+    public void add(String table, byte[] pk, StoredRow row) throws SQLException {
         if (rewritten.contains(SqlNames.lower(table))) {
             return;
         }
@@ -96,7 +96,8 @@ final class LeftOutFile implements LeftOutRows, AutoCloseable {
         }
     }
 
-    private void insert(ReplicatedTable table, List<@Nullable Object> key, Found row) throws SQLException, IOException {
+    private void insert(ReplicatedTable table, List<@Nullable Object> key, StoredRow row)
+            throws SQLException, IOException {
         PreparedStatements out = open();
         String name = SqlNames.quote(table.name());
         Set<String> present = columns.get(table.name());
@@ -142,7 +143,7 @@ final class LeftOutFile implements LeftOutRows, AutoCloseable {
         return SqlTokenizer.tokenize(sql).size() == 1 ? sql : "(" + sql + "\n)";
     }
 
-    private void park(String table, byte[] pk, Found row) throws SQLException, IOException {
+    private void park(String table, byte[] pk, StoredRow row) throws SQLException, IOException {
         String insert = "INSERT OR REPLACE INTO " + PARKED + " VALUES (?, ?, ?, ?, ?, ?)";
         open().update(insert, table, pk, Change.SENTINEL, null, row.cl(), row.cl());
         for (Map.Entry<String, Cell> entry : row.cells().entrySet()) {

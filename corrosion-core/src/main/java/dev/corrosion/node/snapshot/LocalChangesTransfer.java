@@ -10,7 +10,7 @@ import dev.corrosion.crdt.MergeException;
 import dev.corrosion.crdt.replica.ChangeReader;
 import dev.corrosion.crdt.replica.Replica;
 import dev.corrosion.crdt.replica.RowLookup;
-import dev.corrosion.crdt.replica.RowLookup.Found;
+import dev.corrosion.crdt.replica.StoredRow;
 import dev.corrosion.ledger.ActorVersions;
 import dev.corrosion.ledger.Ledger;
 import dev.corrosion.ledger.RangeSet;
@@ -136,7 +136,7 @@ public final class LocalChangesTransfer implements AutoCloseable {
             return;
         }
         String table = change.table();
-        Found other = theirs.find(table, change.pk());
+        StoredRow other = theirs.find(table, change.pk());
         long decision = other.lives() ? reversed.decide(table, other, mine.find(table, change.pk())) : UNCHANGED;
         if (decision == DROPPED) {
             replica.merges().forget(there.connection(), table, change.pk(), other.cl());
@@ -145,7 +145,7 @@ public final class LocalChangesTransfer implements AutoCloseable {
             }
         } else if (decision == other.cl() && decision != UNCHANGED) {
             replica.merges().forget(there.connection(), table, change.pk(), other.cl());
-            record(reversed, table, change.pk(), decision, other, Found.NONE);
+            record(reversed, table, change.pk(), decision, other, StoredRow.NONE);
         }
     }
 
@@ -245,8 +245,8 @@ public final class LocalChangesTransfer implements AutoCloseable {
     }
 
     private Row decide(String table, byte[] pk) throws SQLException {
-        Found own = mine.find(table, pk);
-        Found other = rule.withoutCollected(table, theirs.find(table, pk));
+        StoredRow own = mine.find(table, pk);
+        StoredRow other = rule.withoutCollected(table, theirs.find(table, pk));
         long continued = isUnseen(other) ? reversed.continuedLength(table, other, own) : UNCHANGED;
         if (continued != UNCHANGED) {
             record(reversed, table, pk, continued, other, own);
@@ -264,7 +264,7 @@ public final class LocalChangesTransfer implements AutoCloseable {
     }
 
     /** Returns whether a row of the snapshot has a write that this node lacks. */
-    private boolean isUnseen(Found row) {
+    private boolean isUnseen(StoredRow row) {
         return Stream.concat(Stream.ofNullable(row.creation()), row.writers().stream())
                 .anyMatch(write -> !here.holds(write));
     }
@@ -286,7 +286,7 @@ public final class LocalChangesTransfer implements AutoCloseable {
     }
 
     /** Records in the new version of this node what a row adds to the one that it meets. */
-    private void record(RowTransferRule by, String table, byte[] pk, long cl, Found row, Found stored)
+    private void record(RowTransferRule by, String table, byte[] pk, long cl, StoredRow row, StoredRow stored)
             throws SQLException {
         long version = recorded == 0 ? replica.own().version() + 1 : recorded;
         List<Change> changes = by.record(table, pk, cl, row, stored, version, seq, now);
@@ -299,7 +299,7 @@ public final class LocalChangesTransfer implements AutoCloseable {
 
     private void saveLostRows() throws SQLException {
         for (Row row = nextAtRisk(null); row != null; row = nextAtRisk(row)) {
-            Found own = mine.find(row.table(), row.pk());
+            StoredRow own = mine.find(row.table(), row.pk());
             if (rule.isLost(own, theirs.find(row.table(), row.pk()))) {
                 leftOut.add(row.table(), row.pk(), own);
             }

@@ -2,10 +2,11 @@ package dev.corrosion.node.snapshot;
 
 import dev.corrosion.ActorId;
 import dev.corrosion.crdt.Change;
+import dev.corrosion.crdt.RowState.Cell;
+import dev.corrosion.crdt.SiteStamp;
+import dev.corrosion.crdt.replica.ConflictOrder;
 import dev.corrosion.crdt.replica.RowHistory;
-import dev.corrosion.crdt.replica.RowLookup.Cell;
-import dev.corrosion.crdt.replica.RowLookup.Found;
-import dev.corrosion.crdt.replica.RowLookup.Origin;
+import dev.corrosion.crdt.replica.StoredRow;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -56,11 +57,11 @@ final class RowTransferRule {
      *
      * @return {@link #UNCHANGED}, {@link #DROPPED}, or the causal length with which the row is recorded again
      */
-    long decide(String table, Found mine, Found stored) {
+    long decide(String table, StoredRow mine, StoredRow stored) {
         if (isCollected(table, mine)) {
             return DROPPED;
         }
-        Found theirs = withoutCollected(table, stored);
+        StoredRow theirs = withoutCollected(table, stored);
         long continued = continuedLength(table, mine, theirs);
         if (continued != UNCHANGED || !mine.lives()) {
             return continued;
@@ -72,8 +73,9 @@ final class RowTransferRule {
             return raised == mine.cl() ? UNCHANGED : raised;
         }
         // Where the insert was seen before the row was raised, a deletion has followed the first causal length.
-        long length =
-                hasSeenInsert(mine) && !hasSeenRaising(mine) ? mine.history().firstLength() : mine.cl();
+        long length = hasSeenInsert(mine) && !there.holds(mine.creation())
+                ? mine.history().firstLength()
+                : mine.cl();
         if (theirs.cl() >= length) {
             return theirs.lives() || length == mine.cl() ? UNCHANGED : DROPPED;
         }
@@ -89,42 +91,35 @@ final class RowTransferRule {
         return change.cl() <= there.floor(change.table()) || RowHistory.parse(change.ts()) != null;
     }
 
-    private boolean isCollected(String table, Found row) {
+    private boolean isCollected(String table, StoredRow row) {
         return here.isCollected(table, row) || there.isCollected(table, row);
     }
 
-    Found withoutCollected(String table, Found row) {
-        return isCollected(table, row) ? Found.NONE : row;
+    StoredRow withoutCollected(String table, StoredRow row) {
+        return isCollected(table, row) ? StoredRow.NONE : row;
     }
 
     /**
      * Returns the causal length of this side's update, deletion or later life of a row that the other side has raised (G2), or else
      * {@link #UNCHANGED}.
      */
-    long continuedLength(String table, Found mine, Found theirs) {
+    long continuedLength(String table, StoredRow mine, StoredRow theirs) {
         long steps = mine.history().firstLength() - theirs.history().firstLength();
         boolean continues = theirs.isRaised()
                 && steps >= 0
                 && !isCollected(table, mine)
                 && (mine.cl() < theirs.cl()
-                        || (!mine.isRaised()
-                                && here.floor(table) < theirs.cl() - 1
-                                && !here.holds(Objects.requireNonNull(theirs.creation()))));
+                        || (!mine.isRaised() && here.floor(table) < theirs.cl() - 1 && !here.holds(theirs.creation())));
         return continues ? theirs.cl() + steps : UNCHANGED;
     }
 
-    private boolean hasSeenInsert(Found row) {
-        Origin insert = row.history().insert();
-        return insert != null && there.holds(insert);
-    }
-
-    private boolean hasSeenRaising(Found row) {
-        return row.creation() != null && there.holds(row.creation());
+    private boolean hasSeenInsert(StoredRow row) {
+        return there.holds(row.history().insert());
     }
 
     /** Returns whether the other side has never seen the row, and so cannot have deleted it. */
-    private boolean isNew(Found row) {
-        Origin creation = row.creation();
+    private boolean isNew(StoredRow row) {
+        SiteStamp creation = row.creation();
         return (creation == null ? strangers : !mayHaveSeen(creation))
                 && !hasSeenInsert(row)
                 && row.writers().stream().noneMatch(this::mayHaveSeen);
@@ -134,8 +129,8 @@ final class RowTransferRule {
      * Returns whether the other side may have applied this transaction. If its ledger lacks the author, it may have
      * forgotten the author, but only three generations after the author's last write or later (G4).
      */
-    private boolean mayHaveSeen(Origin origin) {
-        if (there.holds().containsKey(origin.actor()) || origin.actor().equals(self)) {
+    private boolean mayHaveSeen(SiteStamp origin) {
+        if (there.holds().containsKey(origin.site()) || origin.site().equals(self)) {
             return there.holds(origin);
         }
         return there.horizon().mayHaveForgottenActors()
@@ -143,7 +138,7 @@ final class RowTransferRule {
     }
 
     /** Returns whether merging a row unchanged destroys values of the snapshot's row that its writers never saw. */
-    boolean overwritesUnseen(Found mine, Found theirs) {
+    boolean overwritesUnseen(StoredRow mine, StoredRow theirs) {
         if (!strangers || !theirs.lives() || mine.cl() < theirs.cl()) {
             return false;
         }
@@ -151,12 +146,12 @@ final class RowTransferRule {
                 || theirs.cells().entrySet().stream().anyMatch(cell -> {
                     Cell own = mine.cells().get(cell.getKey());
                     return differ(cell.getValue(), own)
-                            && (mine.cl() > theirs.cl() || (own != null && own.beats(cell.getValue())));
+                            && (mine.cl() > theirs.cl() || (own != null && ConflictOrder.beats(own, cell.getValue())));
                 });
     }
 
     /** Returns whether the row, or a value of it that the snapshot lacked, is missing after the transfer. */
-    boolean isLost(Found mine, Found result) {
+    boolean isLost(StoredRow mine, StoredRow result) {
         return mine.lives()
                 && (!result.lives()
                         || mine.cells().entrySet().stream()
@@ -166,8 +161,9 @@ final class RowTransferRule {
     }
 
     /** A cell that was only recorded again is no new value for a side that has got the row from another node. */
-    private boolean isUnseen(Cell cell, Found row) {
-        return !there.holds(cell.origin()) && (RowHistory.parse(cell.origin().ts()) == null || !hasSeenInsert(row));
+    private boolean isUnseen(Cell cell, StoredRow row) {
+        SiteStamp write = Objects.requireNonNull(cell.stamp());
+        return !there.holds(write) && (RowHistory.parse(write.ts()) == null || !hasSeenInsert(row));
     }
 
     private static boolean differ(Cell cell, @Nullable Cell other) {
@@ -180,7 +176,14 @@ final class RowTransferRule {
      * fire no trigger of the application, whose writes are transferred themselves.
      */
     List<Change> record(
-            String table, byte[] pk, long cl, Found mine, Found theirs, long version, long firstSeq, Instant now) {
+            String table,
+            byte[] pk,
+            long cl,
+            StoredRow mine,
+            StoredRow theirs,
+            long version,
+            long firstSeq,
+            Instant now) {
         boolean lives = cl % 2 == 1;
         // Other nodes may have the earlier records, which must lose to these there too.
         int repetitions = cl == mine.cl() && cl > theirs.cl() && cl <= there.floor(table)
@@ -197,7 +200,9 @@ final class RowTransferRule {
             changes.add(new Change(table, pk, Change.SENTINEL, null, cl, version, self, cl, firstSeq, ts));
         }
         mine.cells().forEach((column, cell) -> {
-            if (lives && (cl > theirs.cl() || cell.beats(theirs.cells().get(column)))) {
+            if (lives
+                    && (cl > theirs.cl()
+                            || ConflictOrder.beats(cell, theirs.cells().get(column)))) {
                 long seq = firstSeq + changes.size();
                 changes.add(new Change(table, pk, column, cell.value(), cell.colVersion(), version, self, cl, seq, ts));
             }

@@ -11,7 +11,7 @@ import dev.corrosion.ledger.Horizon;
 import dev.corrosion.ledger.Ledger;
 import dev.corrosion.node.members.MemberStore;
 import dev.corrosion.node.runtime.NodeContext;
-import dev.corrosion.node.tombstones.TombstoneCollector;
+import dev.corrosion.node.tombstones.HorizonAlignment;
 import dev.corrosion.node.tombstones.TombstoneEpoch;
 import dev.corrosion.schema.ClusterTables;
 import dev.corrosion.schema.KeptTables;
@@ -58,7 +58,7 @@ public final class SnapshotInstall implements WriteTask<LocalChangesTransfer.Res
     private final List<SchemaSource> schema;
     private final Replica replica;
     private final Ledger ledger;
-    private final TombstoneCollector tombstones;
+    private final HorizonAlignment horizons;
     private final LeftOutFiles leftOut;
     private final Clock clock;
     private final Listener listener;
@@ -67,7 +67,7 @@ public final class SnapshotInstall implements WriteTask<LocalChangesTransfer.Res
     /** Installs the snapshot in this file, and closes it in any case. */
     @SuppressWarnings("FutureReturnValueIgnored") // both outcomes close the snapshot
     public static CompletableFuture<LocalChangesTransfer.Result> run(
-            Path file, NodeContext context, TombstoneCollector tombstones, LeftOutFiles leftOut, Listener listener) {
+            Path file, NodeContext context, HorizonAlignment horizons, LeftOutFiles leftOut, Listener listener) {
         List<SchemaSource> schema = Objects.requireNonNull(context.schema().get());
         SnapshotDatabase copy;
         try {
@@ -76,7 +76,7 @@ public final class SnapshotInstall implements WriteTask<LocalChangesTransfer.Res
             return CompletableFuture.failedFuture(e);
         }
         CompletableFuture<LocalChangesTransfer.Result> installed = context.database()
-                .writeInternal(new SnapshotInstall(copy, file, schema, context, tombstones, leftOut, listener));
+                .writeInternal(new SnapshotInstall(copy, file, schema, context, horizons, leftOut, listener));
         installed.whenComplete((done, failure) -> copy.close());
         return installed;
     }
@@ -86,7 +86,7 @@ public final class SnapshotInstall implements WriteTask<LocalChangesTransfer.Res
             Path file,
             List<SchemaSource> schema,
             NodeContext context,
-            TombstoneCollector tombstones,
+            HorizonAlignment horizons,
             LeftOutFiles leftOut,
             Listener listener) {
         this.copy = copy;
@@ -95,7 +95,7 @@ public final class SnapshotInstall implements WriteTask<LocalChangesTransfer.Res
         this.context = context;
         this.replica = context.replica();
         this.ledger = context.ledger();
-        this.tombstones = tombstones;
+        this.horizons = horizons;
         this.leftOut = leftOut;
         this.clock = context.clock();
         this.listener = listener;
@@ -157,7 +157,7 @@ public final class SnapshotInstall implements WriteTask<LocalChangesTransfer.Res
         inCopy.put(context.self(), copy.own());
         TransferSide there = new TransferSide(offline, copy.replica().tables(), inCopy, copy.horizon());
         TransferSide here = new TransferSide(
-                connection, replica.tables(), new TreeMap<>(context.committedVersions()), tombstones.horizon());
+                connection, replica.tables(), new TreeMap<>(context.committedVersions()), horizons.horizon());
         boolean onlyWriter = Set.of(context.self()).containsAll(writers(here.holds()));
         // If only this node has written here, and the peer has none of its versions, the peer cannot have missed a
         // deletion. This node's horizon is then irrelevant.
@@ -175,11 +175,7 @@ public final class SnapshotInstall implements WriteTask<LocalChangesTransfer.Res
         Tombstones collected = copy.replica().tombstones(offline);
         collected.extend(horizon);
         RowTransferRule rule = new RowTransferRule(
-                context.self(),
-                here,
-                there,
-                context.options().tombstoneRetention(),
-                tombstones.isBesideEarlierRelease());
+                context.self(), here, there, context.options().tombstoneRetention(), horizons.isBesideEarlierRelease());
         LocalChangesTransfer.Result result;
         try (LocalChangesTransfer transfer =
                 new LocalChangesTransfer(copy.replica(), copy.ledger(), here, there, rule, rows)) {

@@ -2,14 +2,15 @@ package dev.corrosion.node.snapshot;
 
 import dev.corrosion.ActorId;
 import dev.corrosion.crdt.ReplicatedTable;
-import dev.corrosion.crdt.replica.RowLookup.Found;
-import dev.corrosion.crdt.replica.RowLookup.Origin;
+import dev.corrosion.crdt.SiteStamp;
+import dev.corrosion.crdt.replica.StoredRow;
 import dev.corrosion.ledger.ActorVersions;
 import dev.corrosion.ledger.Horizon;
 import dev.corrosion.ledger.RangeSet;
 import java.sql.Connection;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * This node's database or a peer's snapshot, as it was before the one is merged into the other.
@@ -23,8 +24,8 @@ record TransferSide(
         return holds.getOrDefault(actor, ActorVersions.NONE);
     }
 
-    boolean holds(Origin origin) {
-        return of(origin.actor()).contains(origin.version());
+    boolean holds(@Nullable SiteStamp write) {
+        return write != null && of(write.site()).contains(write.version());
     }
 
     long floor(String table) {
@@ -32,11 +33,9 @@ record TransferSide(
     }
 
     /** Returns whether the row is a tombstone that counts as collected on this side. */
-    boolean isCollected(String table, Found row) {
-        Origin deletion = row.creation();
-        return !row.lives()
-                && deletion != null
-                && horizon.covers(table, row.cl(), deletion.actor(), deletion.version());
+    boolean isCollected(String table, StoredRow row) {
+        SiteStamp deletion = row.creation();
+        return !row.lives() && deletion != null && horizon.covers(table, row.cl(), deletion.site(), deletion.version());
     }
 
     /** Returns whether no version is held by both sides. */

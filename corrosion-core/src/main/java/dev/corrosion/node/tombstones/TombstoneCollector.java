@@ -1,45 +1,23 @@
 package dev.corrosion.node.tombstones;
 
 import dev.corrosion.ActorId;
-import dev.corrosion.crdt.replica.OwnActor;
-import dev.corrosion.crdt.replica.Replica;
-import dev.corrosion.crdt.replica.Tombstones;
 import dev.corrosion.crdt.replica.Tombstones.Epoch;
-import dev.corrosion.feature.Feature;
-import dev.corrosion.ledger.ActorVersions;
-import dev.corrosion.ledger.Horizon;
-import dev.corrosion.ledger.Ledger;
-import dev.corrosion.node.runtime.EventLoop;
 import dev.corrosion.node.runtime.MemberView;
 import dev.corrosion.node.runtime.NodeContext;
-import dev.corrosion.node.runtime.NodeCounters;
 import dev.corrosion.protocol.membership.MemberRecord;
-import dev.corrosion.protocol.sync.HorizonMismatch;
-import dev.corrosion.store.Database;
 import dev.corrosion.store.WriteTask;
 import dev.corrosion.store.sqlite.DatabaseClosedException;
 import dev.corrosion.store.sqlite.SqlErrors;
-import dev.corrosion.sync.SnapshotEvent;
-import dev.corrosion.transport.Peer;
-import java.sql.Connection;
-import java.sql.SQLException;
-import java.time.Clock;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
-/**
- * Collects tombstones that all members have received, and aligns the horizon with those of peers.
- * {@link TombstoneRule} decides. Thread-safe.
- */
+/** Collects tombstones that all members have received (G1). {@link TombstoneRule} decides. Thread-safe. */
 public final class TombstoneCollector {
 
     private static final Logger log = LoggerFactory.getLogger(TombstoneCollector.class);
@@ -50,116 +28,43 @@ public final class TombstoneCollector {
     /** Number of actors up to which none is forgotten: few clusters ever have more. */
     private static final int MAX_ACTORS = 1000;
 
-    /** Carries out decisions that concern other components. */
-    public interface Listener {
-
-        /** Tells how the horizon of a peer relates to that of this node, which may call for a snapshot. */
-        void report(SnapshotEvent event);
-
-        /** Returns whether this node is current, which a part of a divided cluster without the majority is not (G1). */
-        boolean isCurrent();
-
-        /** A peer has collected a tombstone of this actor that this database has never sent, so it is an older copy (V8). */
-        void copyFound();
-
-        /** Returns whether this node is known to be a copy. Its ledger then lists versions whose content it may lack. */
-        boolean isCopy();
-
-        /** Local rows were recorded again, as this version, which is committed and must now be published. */
-        void recorded(long version);
-
-        /** A member must be shown the ledger of this node. */
-        void compareWith(ActorId member);
-    }
-
     private final NodeContext context;
-    private final Database database;
-    private final Replica replica;
-    private final Ledger ledger;
-    private final NodeCounters counters;
-    private final EventLoop loop;
-    private final Clock clock;
-    private final Duration retention;
     private final MemberView members;
-    private @Nullable Listener listener;
+    private final HorizonAlignment horizons;
     private final TombstoneRule rule;
     private final CoordinatorReports reports;
-    private final SnapshotBasis basis;
     private final AtomicBoolean collecting = new AtomicBoolean();
-    private final AtomicBoolean servedStored = new AtomicBoolean();
-    private final AtomicBoolean comparedStored = new AtomicBoolean();
-    private volatile boolean hasCompared;
-    private volatile HorizonFingerprint known;
 
-    /** State in the database when it is opened. */
-    public record State(Horizon horizon, Epoch epoch, boolean hasServed) {
-
-        public static State load(Connection connection, Replica replica, Ledger ledger, Clock clock)
-                throws SQLException {
-            Tombstones tombstones = replica.tombstones(connection);
-            Epoch kept = tombstones.epoch();
-            // After a clock was set back, the epoch must still be able to age.
-            boolean usable = kept.startedAt() > 0 && kept.startedAt() <= clock.millis();
-            if (!usable) {
-                kept = new Epoch(TombstoneEpoch.point(ledger.snapshot()), clock.millis());
-                tombstones.keep(kept);
-            }
-            tombstones.dropNumbers(ledger.snapshot().keySet());
-            return new State(tombstones.horizon(), kept, tombstones.hasServed());
-        }
-    }
-
-    public TombstoneCollector(NodeContext context, MemberView members, State state) {
+    public TombstoneCollector(NodeContext context, MemberView members, HorizonAlignment horizons) {
         this.context = context;
-        this.database = context.database();
-        this.replica = context.replica();
-        this.ledger = context.ledger();
-        this.counters = context.counters();
-        this.loop = context.loop();
-        this.clock = context.clock();
-        this.retention = context.options().tombstoneRetention();
-        this.reports = new CoordinatorReports(retention);
-        this.basis = new SnapshotBasis(context);
         this.members = members;
-        this.known = HorizonFingerprint.of(state.horizon());
-        this.rule = new TombstoneRule(
-                replica.own().id(),
-                retention.toMillis(),
-                state.horizon(),
-                new TombstoneEpoch(state.epoch().passed(), state.epoch().startedAt()));
-        if (state.hasServed()) {
-            rule.served();
-            servedStored.set(true);
-        }
-        members.addListener((before, after) -> {
-            if (before != null && before.startedAt() != after.startedAt()) {
-                rule.restarted(after.id());
-            }
-        });
+        this.horizons = horizons;
+        this.rule = horizons.rule();
+        this.reports = new CoordinatorReports(context.options().tombstoneRetention());
     }
 
-    /** Must be called before the transport delivers the first message. */
-    public void start(Listener listener) {
-        this.listener = listener;
-        scheduleNext();
-    }
-
-    private void scheduleNext() {
-        loop.schedule(pause(), () -> {
-            basis.tick(rule.horizon(), members);
+    /** Must follow the start of the {@link HorizonAlignment}. */
+    public void start() {
+        context.loop().schedule(pause(), () -> {
+            horizons.tick();
             keepFirstEpoch();
             report();
             beginGeneration();
             collect();
-            scheduleNext();
+            start();
         });
     }
 
     private void report() {
         otherCoordinator()
-                .filter(coordinator -> reports.isDue(coordinator, rule.horizon(), ledger.snapshot(), loop.now()))
-                .ifPresent(due -> loop.schedule(reports.delay(context.host().newRandom()), () -> otherCoordinator()
-                        .ifPresent(coordinator -> listener().compareWith(coordinator.id()))));
+                .filter(coordinator -> reports.isDue(
+                        coordinator,
+                        rule.horizon(),
+                        context.ledger().snapshot(),
+                        context.loop().now()))
+                .ifPresent(due -> context.loop()
+                        .schedule(reports.delay(context.host().newRandom()), () -> otherCoordinator()
+                                .ifPresent(coordinator -> horizons.listener().compareWith(coordinator.id()))));
     }
 
     /** Is empty if the cluster is small, or if this node is the coordinator. */
@@ -167,236 +72,33 @@ public final class TombstoneCollector {
         return Optional.ofNullable(members.neighbourhood().coordinator()).flatMap(members::find);
     }
 
-    private Listener listener() {
-        return Objects.requireNonNull(listener, "not started");
-    }
-
     private Duration pause() {
-        Duration quarter = retention.dividedBy(4);
+        Duration quarter = context.options().tombstoneRetention().dividedBy(4);
         Duration shorter = quarter.compareTo(LONGEST_PAUSE) < 0 ? quarter : LONGEST_PAUSE;
         return shorter.compareTo(SHORTEST_PAUSE) > 0 ? shorter : SHORTEST_PAUSE;
     }
 
-    public Horizon horizon() {
-        return rule.horizon();
-    }
-
-    /** Returns the horizon with its fingerprint. */
-    public HorizonFingerprint known() {
-        Horizon horizon = rule.horizon();
-        HorizonFingerprint kept = known;
-        if (!kept.horizon().equals(horizon)) {
-            kept = HorizonFingerprint.of(horizon);
-            known = kept;
-        }
-        return kept;
-    }
-
-    /**
-     * Handles a request of a peer for versions.
-     *
-     * @param holds all versions that the peer has
-     * @param theirs its horizon
-     * @return the reply that must be sent instead of changes; null if changes may be exchanged
-     */
-    @SuppressWarnings("FutureReturnValueIgnored") // the peer asks again, whether this succeeds or not
-    public @Nullable HorizonMismatch asked(ActorId peer, Map<ActorId, ActorVersions> holds, Horizon theirs) {
-        Horizon horizon = rule.horizon();
-        if (!mayJudge(theirs)) {
-            return new HorizonMismatch(horizon, true);
-        }
-        TombstoneRule.Relation relation = rule.asked(peer, holds, theirs, ledger.snapshot(), members());
-        note(peer, relation, theirs);
-        switch (relation) {
-            case EQUAL -> {
-                served();
-                return null;
-            }
-            case TO_BE_ALIGNED, PEER_BEHIND -> {
-                align(theirs);
-                return new HorizonMismatch(horizon, false);
-            }
-            case SELF_BEHIND, PARTED -> {
-                if (theirs.isHeldBy(holds)) {
-                    listener().report(new SnapshotEvent.CompletePeerSeen());
-                }
-                return new HorizonMismatch(horizon, true);
-            }
-        }
-        throw new IllegalStateException(relation.toString());
-    }
-
-    /**
-     * Returns whether the ledger tells if this node has passed a horizon. That of an older copy does not: it lists the numbers of the
-     * deletions that it has missed, since it has skipped them or used them again. Such a node must first take a new identity.
-     */
-    private boolean mayJudge(Horizon theirs) {
-        OwnActor own = replica.own();
-        long collected = theirs.versions().getOrDefault(own.id(), 0L);
-        if (collected > rule.horizon().versions().getOrDefault(own.id(), 0L)) {
-            if (collected > own.version()
-                    || own.isSkipped(collected)
-                    || (!hasCompared && collected > own.lastShared())) {
-                listener().copyFound();
-            }
-            if (listener().isCopy()) {
-                return false;
-            }
-        }
-        compared();
-        return true;
-    }
-
-    /** Records a comparison with a peer, after which that may have any version of this node. */
-    @SuppressWarnings("FutureReturnValueIgnored") // the next comparison tries again
-    public void compared() {
-        hasCompared = true;
-        if (comparedStored.compareAndSet(false, true)) {
-            database.writeInternal(connection -> {
-                        replica.own().compared(connection);
-                        return true;
-                    })
-                    .thenCompose(done -> database.durable())
-                    .thenRun(() -> {
-                        replica.own().hasMembers(true);
-                        if (!listener().isCopy()) {
-                            replica.own().checked(); // a node that is only asked would wait long for that
-                        }
-                    })
-                    .whenComplete((done, failure) -> comparedStored.set(failure == null));
-        }
-    }
-
-    @SuppressWarnings("FutureReturnValueIgnored") // the next request tries again
-    private void served() {
-        rule.served();
-        if (servedStored.compareAndSet(false, true)) {
-            database.writeInternal(connection -> {
-                        replica.tombstones(connection).served();
-                        return true;
-                    })
-                    .whenComplete((done, failure) -> servedStored.set(failure == null));
-        }
-    }
-
-    /** Handles such a reply. Completes with whether the horizon has moved, so that the peer should be asked again. */
-    public CompletableFuture<Boolean> answered(ActorId peer, HorizonMismatch answer) {
-        if (!mayJudge(answer.horizon())) {
-            return CompletableFuture.completedFuture(false);
-        }
-        TombstoneRule.Relation relation = rule.answered(answer.horizon(), answer.behind(), ledger.snapshot());
-        note(peer, relation, answer.horizon());
-        return relation == TombstoneRule.Relation.TO_BE_ALIGNED || relation == TombstoneRule.Relation.PEER_BEHIND
-                ? align(answer.horizon())
-                : CompletableFuture.completedFuture(false);
-    }
-
-    /**
-     * Returns whether versions received from a peer may be merged. On the writer thread, in the transaction that merges them.
-     *
-     * @param requestedUnder the horizon of this node when it requested them; null if they arrived without a request
-     */
-    public boolean admits(ActorId from, @Nullable Horizon requestedUnder) {
-        if (requestedUnder != null) {
-            return requestedUnder.equals(rule.horizon());
-        }
-        // A current node without a horizon has none to learn. Fetching instead would take long over the many hops of a
-        // large cluster.
-        return rule.admits(from, ledger::snapshot)
-                || (rule.horizon().isNone() && listener().isCurrent());
-    }
-
-    private MemberPresence members() {
-        return MemberPresence.of(members.members(), listener().isCurrent());
-    }
-
-    private void note(ActorId peer, TombstoneRule.Relation relation, Horizon theirs) {
-        boolean parted = relation == TombstoneRule.Relation.PARTED;
-        basis.note(peer, parted || relation == TombstoneRule.Relation.PEER_BEHIND);
-        if (parted) {
-            List<ActorId> lower = members.neighbours().stream()
-                    .map(MemberRecord::id)
-                    .filter(id -> id.compareTo(context.self()) < 0)
-                    .toList();
-            listener().report(new SnapshotEvent.Parted(peer, rule.mergesFirst(theirs), lower));
-        } else if (relation == TombstoneRule.Relation.SELF_BEHIND) {
-            listener().report(new SnapshotEvent.Behind(peer, !rule.horizon().isNone()));
-        } else {
-            listener().report(new SnapshotEvent.Passed(peer));
-        }
-    }
-
-    /** See {@link SnapshotBasis#of}. Also null while this node is known to be a copy, whose ledger lists versions that it lacks. */
-    public @Nullable Object snapshotBasis() {
-        Object value = basis.of(known());
-        return listener().isCopy() ? null : value;
-    }
-
-    /** Reloads the state after the database was replaced. On the writer thread, after the commit. */
-    public void replaced(Connection connection) throws SQLException {
-        Tombstones tombstones = replica.tombstones(connection);
-        Epoch epoch = tombstones.epoch();
-        rule.replaced(tombstones.horizon(), new TombstoneEpoch(epoch.passed(), epoch.startedAt()));
-        listener().report(new SnapshotEvent.Replaced());
-    }
-
-    /** Joins a peer's horizon if this node has missed nothing. Completes with whether the own horizon has moved. */
-    private CompletableFuture<Boolean> align(Horizon other) {
-        if (rule.horizon().join(other).equals(rule.horizon())) {
-            return CompletableFuture.completedFuture(false);
-        }
-        return database.writeInternal(extension(other)).exceptionally(failure -> {
-            log.atLevel(SqlErrors.levelOf(failure, Level.WARN))
-                    .log("Failed to store the tombstone horizon; it will be tried again: {}", failure.toString());
-            return false;
-        });
-    }
-
-    private HorizonExtension extension(@Nullable Horizon other) {
-        return new HorizonExtension(context, members, rule, other, listener()::recorded);
-    }
-
-    /** Records that a peer has asked, and whether it forgets actors that are gone. */
-    public void met(Peer peer) {
-        rule.met(peer.actorId(), peer.understands(Feature.FORGETTING));
-        rule.metRaising(peer.actorId(), !peer.understands(Feature.FETCH_LEDGER));
-    }
-
-    /** Returns whether a member of an earlier release may bring the same rows to a snapshot as this node. Any thread. */
-    public boolean isBesideEarlierRelease() {
-        return rule.isAlignedWithRaising(members());
-    }
-
-    /** Returns the epoch that a new node continues; null if there is none. */
-    public @Nullable Epoch offer() {
-        TombstoneEpoch mine = rule.offer();
-        return mine == null ? null : new Epoch(mine.point(), mine.startedAt());
-    }
-
-    /** Receives the epoch of a peer. */
-    public void offered(Epoch theirs) {
-        rule.offered(new TombstoneEpoch(theirs.passed(), theirs.startedAt()));
-    }
-
     private void keepFirstEpoch() {
-        TombstoneEpoch first = rule.replaceFirst(ledger.snapshot(), clock.millis());
+        TombstoneEpoch first =
+                rule.replaceFirst(context.ledger().snapshot(), context.clock().millis());
         if (first != null) {
             write(connection -> {
-                replica.tombstones(connection).keep(new Epoch(first.point(), first.startedAt()));
+                context.replica().tombstones(connection).keep(new Epoch(first.point(), first.startedAt()));
                 return true;
             });
         }
     }
 
     private void beginGeneration() {
-        if (ledger.snapshot().size() > MAX_ACTORS && rule.mayBeginGeneration(members(), clock.millis())) {
-            write(extension(null));
+        if (context.ledger().snapshot().size() > MAX_ACTORS
+                && rule.mayBeginGeneration(horizons.members(), context.clock().millis())) {
+            write(horizons.extension(null));
         }
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // it is tried again
     private void write(WriteTask<Boolean> task) {
-        database.writeInternal(task).exceptionally(failure -> {
+        context.database().writeInternal(task).exceptionally(failure -> {
             log.debug("Failed to store the state of tombstone collection: {}", failure.toString());
             return false;
         });
@@ -413,23 +115,25 @@ public final class TombstoneCollector {
     }
 
     private @Nullable Map<ActorId, Long> collectable() {
-        Map<ActorId, Long> point = rule.collectable(members(), ledger.snapshot(), clock.millis());
+        Map<ActorId, Long> point = rule.collectable(
+                horizons.members(), context.ledger().snapshot(), context.clock().millis());
         return point == null && otherCoordinator().isPresent()
-                ? rule.collectedByOthers(members(), clock.millis())
+                ? rule.collectedByOthers(horizons.members(), context.clock().millis())
                 : point;
     }
 
     private TombstoneEpoch beginEpoch() {
-        return rule.begin(ledger.snapshot(), clock.millis());
+        return rule.begin(context.ledger().snapshot(), context.clock().millis());
     }
 
     /** Runs one step. The writer is free for others before the next step. */
     @SuppressWarnings("FutureReturnValueIgnored") // both outcomes are handled
     private void run(TombstoneSweep.Step step) {
-        database.maintain(connection -> step.run(replica.tombstones(connection)))
+        context.database()
+                .maintain(connection -> step.run(context.replica().tombstones(connection)))
                 .whenComplete((done, failure) -> {
                     if (failure == null) {
-                        counters.tombstonesCollected.add(done.dropped());
+                        context.counters().tombstonesCollected.add(done.dropped());
                     } else if (!(failure instanceof DatabaseClosedException)) {
                         log.atLevel(SqlErrors.levelOf(failure, Level.WARN))
                                 .log("Failed to collect tombstones; it will be tried again: {}", failure.toString());

@@ -8,7 +8,7 @@ import dev.corrosion.node.runtime.MemberView;
 import dev.corrosion.node.runtime.NodeContext;
 import dev.corrosion.node.runtime.RateLimiter;
 import dev.corrosion.node.security.WriteGuard;
-import dev.corrosion.node.tombstones.TombstoneCollector;
+import dev.corrosion.node.tombstones.HorizonAlignment;
 import dev.corrosion.protocol.membership.MemberRecord;
 import dev.corrosion.protocol.sync.VerifyMessage;
 import dev.corrosion.store.sqlite.DatabaseClosedException;
@@ -66,12 +66,12 @@ public final class Verifier {
             NodeContext context,
             Executor executor,
             MemberView members,
-            TombstoneCollector tombstones,
+            HorizonAlignment horizons,
             Subscriptions subscriptions,
             WriteGuard guard) {
         this.parts =
-                new VerifyRound.Parts(context, executor, tombstones::known, new RateLimiter(BYTES_PER_SECOND), guard);
-        this.server = new VerifyServer(context, executor, tombstones::known, guard, this::told);
+                new VerifyRound.Parts(context, executor, horizons::known, new RateLimiter(BYTES_PER_SECOND), guard);
+        this.server = new VerifyServer(context, executor, horizons::known, guard, this::told);
         this.subscriptions = subscriptions;
         this.members = members;
         this.clock = context.clock();

@@ -2,8 +2,8 @@ package dev.corrosion.node.snapshot;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.corrosion.crdt.replica.RowLookup.Cell;
-import dev.corrosion.crdt.replica.RowLookup.Found;
+import dev.corrosion.crdt.RowState.Cell;
+import dev.corrosion.crdt.replica.StoredRow;
 import dev.corrosion.node.snapshot.OneKeyDatabases.State;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -69,7 +69,7 @@ class AllHistoriesTest {
     private final OneKeyDatabases databases = new OneKeyDatabases();
     private final Map<Step, State> results = new HashMap<>();
     private final Map<State, State> interned = new HashMap<>();
-    private final Map<State, Found> rows = new HashMap<>();
+    private final Map<State, StoredRow> rows = new HashMap<>();
 
     /** The shortest history for each kind of fault. */
     private final Map<String, String> faults = new TreeMap<>();
@@ -253,10 +253,10 @@ class AllHistoriesTest {
         }
         for (State other : nodes) {
             if (!find(other).cells().values().stream()
-                    .map(Cell::origin)
+                    .map(Cell::stamp)
                     .toList()
                     .equals(find(result).cells().values().stream()
-                            .map(Cell::origin)
+                            .map(Cell::stamp)
                             .toList())) {
                 return "the records differ";
             }
@@ -286,8 +286,8 @@ class AllHistoriesTest {
         return result;
     }
 
-    private Found find(State state) throws SQLException {
-        Found row = rows.get(state);
+    private StoredRow find(State state) throws SQLException {
+        StoredRow row = rows.get(state);
         if (row == null) {
             row = databases.find(state);
             rows.put(state, row);

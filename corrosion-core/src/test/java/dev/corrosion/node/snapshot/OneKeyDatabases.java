@@ -7,7 +7,7 @@ import dev.corrosion.crdt.replica.ChangeReader;
 import dev.corrosion.crdt.replica.ClockTables;
 import dev.corrosion.crdt.replica.Replica;
 import dev.corrosion.crdt.replica.RowLookup;
-import dev.corrosion.crdt.replica.RowLookup.Found;
+import dev.corrosion.crdt.replica.StoredRow;
 import dev.corrosion.crdt.replica.Tombstones;
 import dev.corrosion.ledger.ActorVersions;
 import dev.corrosion.ledger.Horizon;
@@ -171,7 +171,7 @@ final class OneKeyDatabases implements AutoCloseable {
         }
     }
 
-    Found find(State state) throws SQLException {
+    StoredRow find(State state) throws SQLException {
         try (Open database = load(0, state, true);
                 RowLookup lookup = new RowLookup(database.connection, database.replica.tables())) {
             return lookup.find(TABLE, KEY);
@@ -180,7 +180,7 @@ final class OneKeyDatabases implements AutoCloseable {
 
     private static final class Unsaved implements LeftOutRows {
         @Override
-        public void add(String table, byte[] pk, Found row) {
+        public void add(String table, byte[] pk, StoredRow row) {
             // A row that is only in a file counts as lost.
         }
 
