@@ -226,6 +226,22 @@ class DamagedDiskTest extends DamageFixture {
     }
 
     @Test
+    void fileOfAnEarlierActorIsAFinding() throws IOException {
+        fillAlone();
+        cluster.stop(a);
+        byte[] earlier = Files.readAllBytes(a.file());
+        Files.delete(DiskDamage.beside(a.file(), ".actor"));
+        cluster.start(SCHEMA, a);
+        cluster.write(a, "INSERT INTO t VALUES (1000, '')");
+        cluster.stop(a);
+        Files.write(a.file(), earlier);
+
+        cluster.start(SCHEMA, a);
+
+        assertThat(warnings()).contains("an older copy was found in place of the database");
+    }
+
+    @Test
     void nodeThatHasLostWritesWaitsForItsPeers() throws IOException {
         fillBoth();
         cluster.start(SCHEMA, a);

@@ -1,6 +1,8 @@
 package dev.corrosion.crdt.replica;
 
 import dev.corrosion.ActorId;
+import dev.corrosion.ledger.ActorVersions;
+import dev.corrosion.ledger.Ledger;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -48,8 +50,19 @@ public record LastRun(
         return closed && isOf(database) && Identity.lastVersion(database) == version;
     }
 
-    /** Returns how many of the versions that this run had on disk a database of the same actor lacks. */
+    /** Returns how many of the versions that this run had on disk a database lacks, which may be from the time of an earlier actor. */
     public long lostBy(Connection database) throws SQLException {
-        return isOf(database) ? Math.max(0, version - Identity.lastVersion(database)) : 0;
+        ActorId owner = Identity.currentIfAny(database);
+        if (owner == null || actor.equals(Identity.previousIfAny(database))) {
+            return 0; // no node has opened it, or it was taking a new identity
+        }
+        long last = Identity.lastVersion(database);
+        long held = actor.equals(owner)
+                ? last
+                : Ledger.load(database, owner, last)
+                        .snapshot()
+                        .getOrDefault(actor, ActorVersions.NONE)
+                        .head();
+        return Math.max(0, version - held);
     }
 }
