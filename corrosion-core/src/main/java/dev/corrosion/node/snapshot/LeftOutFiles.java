@@ -141,8 +141,8 @@ public final class LeftOutFiles {
             return "the file " + file + " has rows that were left out of a snapshot, but cannot be read: " + e;
         }
         String database = content.database() == null ? "" : " --database " + argument(content.database());
-        return "rows were left out when this node took over a snapshot, because they were deleted or overwritten on"
-                + " the other side. They are saved in " + file + ". To bring them back, run: "
+        return "rows were left out when data was merged after a long separation, because they were deleted or"
+                + " overwritten on the other side. They are saved in " + file + ". To bring them back, run: "
                 + content.tables().stream()
                         .map(table -> "corrosion restore " + argument(file.toString()) + " --table " + argument(table)
                                 + database)
