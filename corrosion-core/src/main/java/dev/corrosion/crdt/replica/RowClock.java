@@ -151,8 +151,27 @@ final class RowClock {
         return 0;
     }
 
+    /** Takes another sentinel of the present life if it names the insert better than the records do (R8). */
+    void offerSentinel(Stamp offered) {
+        boolean isEarliest = (sentinel == null || offered.isBefore(sentinel))
+                && Arrays.stream(cells).allMatch(cell -> cell == null || offered.isBefore(cell));
+        if (isEarliest || hasLostInsert()) {
+            sentinel(offered);
+        }
+    }
+
+    /** Drops the sentinel of a first life if it follows a cell of the insert: it was made from the write of an added column (R8). */
+    void dropSentinelAfter(Stamp cell) {
+        if (sentinel != null
+                && sentinel.colVersion() == 1
+                && cell.colVersion() == 1
+                && cell.isOfEarlierVersion(sentinel)) {
+            sentinel = null;
+        }
+    }
+
     /** Returns whether no record of the row is of its insert. A sentinel that was made from an update (M11) is not. */
-    boolean hasLostInsert() {
+    private boolean hasLostInsert() {
         Stamp birth = sentinel;
         boolean ofUpdate = birth == null;
         for (Stamp cell : cells) {
@@ -271,8 +290,10 @@ final class RowClock {
         Stamp insert = cl == 1 && sentinel == null ? insert() : null;
         if (before != null && before.n() > 0) {
             Base kept = new Base(cl, before.n(), before.stamp());
-            boolean namesInsert =
-                    cl == 1 && before.stamp() != null && before.stamp().colVersion() == 1;
+            boolean namesInsert = cl == 1
+                    && before.stamp() != null
+                    && before.stamp().colVersion() == 1
+                    && (insert == null || !insert.isOfEarlierVersion(before.stamp()));
             if (hasAllCells(kept) && (namesInsert || (insert == null && isUseful(kept)))) {
                 return kept;
             }
@@ -307,7 +328,7 @@ final class RowClock {
 
     private boolean isEarliest(Stamp cell) {
         for (Stamp other : cells) {
-            if (other != null && other.colVersion() > 1 && !cell.isBefore(other)) {
+            if (other != null && (other.colVersion() > 1 ? !cell.isBefore(other) : other.isOfEarlierVersion(cell))) {
                 return false;
             }
         }

@@ -111,8 +111,8 @@ final class RowMerge {
         }
         if (change.isSentinel()) {
             if (change.cl() == local) {
-                if (whole && row.hasLostInsert()) {
-                    row.sentinel(stamp(change, change.colVersion())); // R8
+                if (whole) {
+                    row.offerSentinel(stamp(change, change.colVersion()));
                 }
                 return false;
             }
@@ -138,7 +138,11 @@ final class RowMerge {
             return false;
         }
         values.put(change.cid(), change.val());
-        row.cell(id, stamp(change, change.colVersion()));
+        Stamp record = stamp(change, change.colVersion());
+        row.cell(id, record);
+        if (whole) {
+            row.dropSentinelAfter(record);
+        }
         return true;
     }
 

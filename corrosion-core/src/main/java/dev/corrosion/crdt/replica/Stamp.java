@@ -47,6 +47,10 @@ record Stamp(long colVersion, long actor, long version, long seq, Timestamp ts) 
         return new Stamp(colVersion, actor, version, seq + seqs, ts);
     }
 
+    boolean isOfEarlierVersion(Stamp other) {
+        return (actor != other.actor || version != other.version) && isBefore(other);
+    }
+
     /** Returns whether this was written first. Between actors only their clocks can tell. */
     boolean isBefore(Stamp other) {
         if (actor == other.actor) {

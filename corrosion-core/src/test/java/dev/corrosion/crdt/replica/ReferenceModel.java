@@ -33,7 +33,15 @@ final class ReferenceModel {
         }
     }
 
-    record Stamp(long colVersion, long version, ActorId site, long seq, String ts) {}
+    record Stamp(long colVersion, long version, ActorId site, long seq, String ts) {
+        boolean isBefore(Stamp other) {
+            if (site.equals(other.site)) {
+                return version == other.version ? seq < other.seq : version < other.version;
+            }
+            return (ts + " " + other.ts).matches("(0|-?[1-9]\\d{0,17}) (0|-?[1-9]\\d{0,17})")
+                    && Long.parseLong(ts) < Long.parseLong(other.ts);
+        }
+    }
 
     /** Existing or deleted row. The values of a deleted row are null. */
     static final class Row {
@@ -288,7 +296,8 @@ final class ReferenceModel {
         }
         if (c.cid().equals(SENTINEL)) {
             if (c.cl() == local) {
-                if (wholeVersions && hasLostInsert(row)) {
+                if (wholeVersions
+                        && (hasLostInsert(row) || row.records.values().stream().allMatch(delivered::isBefore))) {
                     row.records.put(SENTINEL, delivered); // R8
                 }
                 return false; // M13
@@ -315,6 +324,15 @@ final class ReferenceModel {
         insertIfAbsent(state, row);
         values(row).put(c.cid(), c.val());
         row.records.put(c.cid(), delivered);
+        Stamp sentinel = row.records.get(SENTINEL);
+        if (wholeVersions
+                && c.cl() == 1
+                && c.colVersion() == 1
+                && sentinel != null
+                && delivered.isBefore(sentinel)
+                && !(sentinel.site().equals(c.site()) && sentinel.version() == c.dbVersion())) {
+            row.records.remove(SENTINEL); // R8
+        }
         return true;
     }
 

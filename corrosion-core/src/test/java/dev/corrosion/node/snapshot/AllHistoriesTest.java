@@ -22,6 +22,8 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Enumerates all histories of one key up to a length: writes, exchanges, collections by any node at any time, and the
@@ -66,6 +68,8 @@ class AllHistoriesTest {
         State run() throws SQLException;
     }
 
+    private static final String INSERT = "INSERT";
+
     private final OneKeyDatabases databases = new OneKeyDatabases();
     private final Map<Step, State> results = new HashMap<>();
     private final Map<State, State> interned = new HashMap<>();
@@ -82,30 +86,48 @@ class AllHistoriesTest {
     @Tag("medium")
     @Test
     void shortHistoriesKeepAllDeletionsAndWrites() throws SQLException {
-        enumerate(3, 4);
+        enumerate(empty(3), 4);
     }
 
     @Tag("long")
     @Test
     void longerHistoriesKeepAllDeletionsAndWrites() throws SQLException {
-        enumerate(Integer.getInteger("histories.nodes", 3), Integer.getInteger("histories.length", 6));
+        enumerate(empty(Integer.getInteger("histories.nodes", 3)), Integer.getInteger("histories.length", 6));
     }
 
     /** The third node fetches the update before the insert. */
     @Test
     void aLaterLifeThatIsOverwrittenAndDeletedStaysDeleted() throws SQLException {
-        Cluster cluster = empty(3);
-        for (String step :
-                List.of("2 inserts", "2 deletes", "2 inserts", "1 asks 2", "1 updates", "2 deletes", "2 collects")) {
-            cluster = Objects.requireNonNull(steps(cluster).get(step));
-        }
+        Cluster cluster = after(
+                empty(3), "2 inserts", "2 deletes", "2 inserts", "1 asks 2", "1 updates", "2 deletes", "2 collects");
 
         assertThat(check(cluster)).isNull();
     }
 
+    /** The first write of an added column looks like a part of the insert. Node 0 fetches it before the insert. */
+    @Tag("medium")
+    @ParameterizedTest
+    @CsvSource({"false, false", "false, true", "true, false", "true, true"})
+    void anAddedColumnDoesNotMakeADeletedRowNew(boolean laterLife, boolean insertPartlyLeft) throws SQLException {
+        Cluster cluster =
+                after(laterLife ? after(empty(3), "2 inserts", "2 deletes") : empty(3), "2 inserts", "1 asks 2");
+        State filled = databases.fillAddedColumn(1, cluster.nodes().get(1));
+        cluster = cluster.with(1, insertPartlyLeft ? databases.write(1, filled, "UPDATE t SET other = 0") : filled);
+
+        enumerate(after(cluster, "2 deletes", "2 collects"), Integer.getInteger("histories.further", 3));
+    }
+
+    private Cluster after(Cluster start, String... steps) throws SQLException {
+        Cluster cluster = start;
+        for (String step : steps) {
+            cluster = Objects.requireNonNull(steps(cluster).get(step));
+        }
+        return cluster;
+    }
+
     @Test
     void aNewRowIsRaisedOnlyBesideAnEarlierRelease() throws SQLException {
-        State returning = databases.write(0, State.EMPTY, "INSERT INTO t VALUES (1, 1, 1)");
+        State returning = databases.insert(0, State.EMPTY, 1);
         State snapshot = OneKeyDatabases.collectAnother(1, State.EMPTY);
 
         assertThat(databases.install(0, returning, snapshot, false).cl()).isEqualTo(1);
@@ -117,8 +139,8 @@ class AllHistoriesTest {
         return new Cluster(Collections.nCopies(nodes, State.EMPTY), Collections.nCopies(nodes, null), model);
     }
 
-    private void enumerate(int nodes, int length) throws SQLException {
-        Map<Cluster, Reached> level = Map.of(empty(nodes), new Reached("", 1));
+    private void enumerate(Cluster start, int length) throws SQLException {
+        Map<Cluster, Reached> level = Map.of(start, new Reached("", 1));
         for (int steps = 1; steps <= length; steps++) {
             Map<Cluster, Reached> next = new LinkedHashMap<>();
             for (Map.Entry<Cluster, Reached> before : level.entrySet()) {
@@ -157,9 +179,7 @@ class AllHistoriesTest {
                         write(cluster, node, value, "UPDATE t SET other = " + value + ", updated = " + value));
                 steps.put(node + " deletes", write(cluster, node, value, "DELETE FROM t"));
             } else {
-                steps.put(
-                        node + " inserts",
-                        write(cluster, node, value, "INSERT INTO t VALUES (1, " + value + ", " + value + ")"));
+                steps.put(node + " inserts", write(cluster, node, value, INSERT));
             }
             int actor = node;
             steps.put(
@@ -177,7 +197,12 @@ class AllHistoriesTest {
 
     private Cluster write(Cluster cluster, int node, long value, String sql) throws SQLException {
         State before = cluster.nodes().get(node);
-        State after = once(sql, node, before, null, () -> databases.write(node, before, sql));
+        State after = once(
+                sql,
+                node,
+                before,
+                null,
+                () -> sql.equals(INSERT) ? databases.insert(node, before, value) : databases.write(node, before, sql));
         Cell cell = find(after).cells().get("updated");
         Write write = new Write(after.cl(), cell == null ? 0 : cell.colVersion(), cell == null ? 0 : value);
         Model model = cluster.model();

@@ -57,6 +57,11 @@ final class OneKeyDatabases implements AutoCloseable {
             return !records.row().isEmpty();
         }
 
+        /** Returns a time that is later than all writes which the database has seen. */
+        long time() {
+            return 1 + heads.stream().mapToLong(Long::longValue).sum();
+        }
+
         long floor() {
             return horizon.floors().getOrDefault(TABLE, 0L);
         }
@@ -103,10 +108,29 @@ final class OneKeyDatabases implements AutoCloseable {
 
     State write(int node, State state, String sql) throws SQLException {
         try (Open database = load(node, state, false)) {
-            database.replica.recorder().begin("1");
+            database.replica.recorder().begin(Long.toString(state.time()));
             database.statements.update(sql);
             database.replica.recorder().finish();
             return database.read(state);
+        }
+    }
+
+    /** Inserts the row with the records of a release that lacks the column {@code added}. */
+    State insert(int node, State state, long value) throws SQLException {
+        try (Open database = load(node, state, false)) {
+            database.replica.recorder().begin(Long.toString(state.time()));
+            database.statements.update("INSERT INTO t VALUES (1, ?1, ?1, NULL)", value);
+            database.replica.recorder().finish();
+            database.statements.update("UPDATE " + database.clock + " SET n = 2");
+            return database.read(state);
+        }
+    }
+
+    /** Writes the column {@code added} for the first time, behind other changes of its transaction. */
+    State fillAddedColumn(int node, State state) throws SQLException {
+        try (Open database = load(node, write(node, state, "UPDATE t SET added = 1"), true)) {
+            database.statements.update("UPDATE " + database.cells + " SET seq = 10 WHERE col = 2");
+            return database.read(state).withHead(node, state.heads().get(node) + 1);
         }
     }
 
@@ -229,7 +253,7 @@ final class OneKeyDatabases implements AutoCloseable {
             statements.update("BEGIN");
             Ledger.createTables(connection);
             replica.recorder().begin("1");
-            PlainSql.execute(connection, "CREATE TABLE t (k INTEGER PRIMARY KEY, other, updated)");
+            PlainSql.execute(connection, "CREATE TABLE t (k INTEGER PRIMARY KEY, other, updated, added)");
             replica.schema().adopt(connection, TABLE);
             replica.recorder().finish();
             replica.own().advanceTo(connection, shape.version());
@@ -250,7 +274,7 @@ final class OneKeyDatabases implements AutoCloseable {
         void load(State state) throws SQLException {
             statements.update("BEGIN");
             replica.recorder().begin("1");
-            insert("t VALUES (?, ?, ?)", state.records().row());
+            insert("t VALUES (?, ?, ?, ?)", state.records().row());
             replica.rolledBack(); // the row stays, but takes no version
             statements.update("DELETE FROM " + clock);
             insert(
@@ -276,7 +300,7 @@ final class OneKeyDatabases implements AutoCloseable {
         /** Returns the state with the records of this database, and with the version that it has written. */
         State read(State state) throws SQLException {
             Records records = new Records(
-                    select("* FROM t", 3),
+                    select("* FROM t", 4),
                     select("k0, cl, n, cv, " + NODE_OF_ACTOR + ", version, seq, ts FROM " + clock, 8),
                     select("k0, col, cv, " + NODE_OF_ACTOR + ", version, seq, ts FROM " + cells, 7));
             long written = PlainSql.number(
