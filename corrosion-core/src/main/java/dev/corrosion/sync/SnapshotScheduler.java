@@ -200,7 +200,8 @@ public final class SnapshotScheduler {
      * get their turns in case it fails.
      */
     private void parted(SnapshotEvent.Parted parted, long now, List<SnapshotEffect> effects) {
-        if (mismatches.note(parted.peer(), now, true)) {
+        boolean reported = partedFrom().isPresent();
+        if (mismatches.note(parted.peer(), now, true) && !reported) {
             effects.add(new SnapshotEffect.ReportParted(parted.peer()));
         }
         int turnInPart = parted.lower().stream().allMatch(mismatches::isParted) ? 1 : 2;

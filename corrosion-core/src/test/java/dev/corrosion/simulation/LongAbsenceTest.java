@@ -2,11 +2,15 @@ package dev.corrosion.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.corrosion.feature.Feature;
+import dev.corrosion.feature.Software;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -275,6 +279,30 @@ class LongAbsenceTest {
         cluster.healAndAgree();
         cluster.assertEverywhere("SELECT k, v FROM t", "[updated, 2]", "[kept, 1]");
         new SameClocks().check(world);
+    }
+
+    /** An earlier release would raise its copy of the row, which must not replace this one. */
+    @ParameterizedTest
+    @CsvSource({"false, 1", "true, 3"})
+    void newRowIsRaisedOnlyIfAnEarlierReleaseWasAwayToo(boolean earlierRelease, long causalLength) {
+        World world = cluster.world;
+        Machine mate = cluster.b;
+        if (earlierRelease) {
+            Set<Feature> features = new HashSet<>(Feature.SUPPORTED);
+            features.remove(Feature.FETCH_LEDGER);
+            mate.software = new Software("0.1.0", features);
+        }
+        cluster.start(ONE, cluster.a, mate, away, world.add(), world.add());
+        cluster.write(cluster.a, "INSERT INTO t (k) VALUES ('gone')");
+        separate(List.of(mate, away));
+        cluster.write(cluster.a, "DELETE FROM t");
+        cluster.write(away, "INSERT INTO t VALUES ('new', 0)");
+        cluster.passRetention();
+
+        cluster.healAndAgree();
+
+        cluster.assertEverywhere(
+                "SELECT DISTINCT cl FROM corrosion_changes WHERE cl % 2 = 1", "[" + causalLength + "]");
     }
 
     private void collect(Machine machine, int deletions) {

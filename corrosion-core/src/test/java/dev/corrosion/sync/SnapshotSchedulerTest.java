@@ -20,6 +20,7 @@ import dev.corrosion.sync.SnapshotEvent.Passed;
 import dev.corrosion.sync.SnapshotEvent.RecoveryEnded;
 import dev.corrosion.sync.SnapshotEvent.Replaced;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
@@ -185,10 +186,12 @@ class SnapshotSchedulerTest {
         Parted parted = new Parted(PEER, mergesFirst, List.of(lowerIsParted ? PEER : NEIGHBOUR));
         assertThat(on(parted)).isEmpty();
         assertThat(scheduler.partedFrom()).isEmpty();
-        assertThat(after(seconds - 1, parted)).doesNotContain(RECOVER);
-        assertThat(after(1, parted)).containsExactly(new ReportParted(PEER), RECOVER);
+        List<SnapshotEffect> effects = new ArrayList<>(after(seconds - 1, parted));
+        assertThat(effects).doesNotContain(RECOVER);
+        effects.addAll(after(1, parted));
+        assertThat(effects).containsExactly(new ReportParted(PEER), RECOVER);
         assertThat(on(FAILED)).isEmpty();
-        assertThat(after(59, parted)).containsExactly(new ReportParted(PEER));
+        assertThat(after(59, parted)).isEmpty();
         assertThat(scheduler.partedFrom()).contains(PEER);
     }
 

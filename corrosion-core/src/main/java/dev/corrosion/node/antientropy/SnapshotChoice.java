@@ -6,7 +6,6 @@ import dev.corrosion.ledger.RangeSet;
 import dev.corrosion.node.replication.LocalWriter;
 import dev.corrosion.node.runtime.MemberView;
 import dev.corrosion.node.runtime.NodeContext;
-import dev.corrosion.node.runtime.RateLimitedLog;
 import dev.corrosion.node.snapshot.DatabaseSize;
 import dev.corrosion.node.snapshot.SnapshotPolicy;
 import dev.corrosion.protocol.membership.MemberRecord;
@@ -59,7 +58,6 @@ public final class SnapshotChoice {
     private final LocalWriter writer;
     private final Consumer<ActorId> compare;
     private final Function<ActorId, CompletableFuture<Boolean>> replace;
-    private final RateLimitedLog partings;
     private final SnapshotScheduler scheduler;
 
     /** @param replace see {@link AntiEntropy#replaceDatabase} */
@@ -76,7 +74,6 @@ public final class SnapshotChoice {
         this.writer = writer;
         this.compare = compare;
         this.replace = replace;
-        this.partings = new RateLimitedLog(log, RateLimitedLog.MAX_WARNINGS, context.loop()::now);
         this.scheduler = new SnapshotScheduler(
                 context.options().tombstoneRetention(),
                 isEmpty(),
@@ -120,7 +117,7 @@ public final class SnapshotChoice {
             } else if (effect instanceof SnapshotEffect.Recover recover) {
                 recover(recover);
             } else if (effect instanceof SnapshotEffect.ReportParted parted) {
-                partings.error("{}", String.format(Locale.ROOT, PARTED, parted.peer()));
+                log.error("{}", String.format(Locale.ROOT, PARTED, parted.peer()));
             } else if (effect instanceof SnapshotEffect.RefuseWrites) {
                 log.error(BEHIND);
                 writer.refuse(BEHIND);

@@ -7,6 +7,7 @@ import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionOptions;
 import dev.corrosion.Statement;
 import dev.corrosion.cli.TestAgent;
+import dev.corrosion.discovery.CatalogTables;
 import dev.corrosion.http.HttpApiOptions;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -37,20 +38,14 @@ class LeftOutRowsTests {
 
     @Test
     void commandsOfTheWarningBringTheRowsBack() {
+        deleteWhileAway(RELEASE_1, "orders", "VALUES (1, 'tea', x'00ff'), (2, 'milk', NULL)", 2);
+        try (Corrosion away = open("away", RELEASE_2)) {
+            away.write(Statement.of("UPDATE orders SET item = 'green tea' WHERE id = 1"));
+            away.write(Statement.of("INSERT INTO orders (id, item) VALUES (3, 'jam')"));
+        }
         try (Corrosion staying = open("staying", RELEASE_1)) {
-            String seed = "127.0.0.1:" + staying.status().address().getPort();
-            staying.write(Statement.of("INSERT INTO orders VALUES (1, 'tea', x'00ff'), (2, 'milk', NULL)"));
-            try (Corrosion away = open("away", RELEASE_1, seed)) {
-                await().until(() ->
-                        away.query(Statement.of("SELECT 1 FROM orders")).size() == 2);
-            }
-            staying.write(Statement.of("DELETE FROM orders"));
-            await().until(() -> staying.status().counters().getOrDefault("corrosion.tombstones.collected", 0L) == 2);
+            String seed = seed(staying);
             staying.write(Statement.of("INSERT INTO orders VALUES (3, 'rice', NULL)"));
-            try (Corrosion away = open("away", RELEASE_2)) {
-                away.write(Statement.of("UPDATE orders SET item = 'green tea' WHERE id = 1"));
-                away.write(Statement.of("INSERT INTO orders (id, item) VALUES (3, 'jam')"));
-            }
 
             try (TestAgent agent = new TestAgent(
                     directory.resolve("away"), "", HttpApiOptions.DEFAULT, ignored -> open("away", RELEASE_2, seed))) {
@@ -73,6 +68,40 @@ class LeftOutRowsTests {
                         .containsExactly("green tea", "jam"));
             }
         }
+    }
+
+    @Test
+    void checkThatChangesWhileItsServiceIsRemovedIsNotSaved() {
+        String schema = RELEASE_1 + CatalogTables.SCHEMA.sql();
+        deleteWhileAway(schema, "checks", "(instance_id, check_id, kind) VALUES ('shop', 'ttl', 'ttl')", 1);
+        try (Corrosion away = open("away", schema)) {
+            away.write(Statement.of("UPDATE checks SET status = 'PASSING'"));
+        }
+
+        try (Corrosion staying = open("staying", schema);
+                Corrosion away = open("away", schema, seed(staying))) {
+            await().until(() -> away.status().counters().getOrDefault("corrosion.snapshots.installed", 0L) == 1);
+
+            assertThat(away.status().warnings()).noneMatch(warning -> warning.contains("left out"));
+            assertThat(directory.resolve("away")).isDirectoryNotContaining("glob:**left-out*");
+        }
+    }
+
+    /** Leaves two stopped nodes, so that the one that was away can write before it meets the other again. */
+    private void deleteWhileAway(String schema, String table, String values, long rows) {
+        try (Corrosion staying = open("staying", schema)) {
+            staying.write(Statement.of("INSERT INTO " + table + " " + values));
+            try (Corrosion away = open("away", schema, seed(staying))) {
+                await().until(() ->
+                        away.query(Statement.of("SELECT 1 FROM " + table)).size() == rows);
+            }
+            staying.write(Statement.of("DELETE FROM " + table));
+            await().until(() -> staying.status().counters().getOrDefault("corrosion.tombstones.collected", 0L) == rows);
+        }
+    }
+
+    private static String seed(Corrosion node) {
+        return "127.0.0.1:" + node.status().address().getPort();
     }
 
     private Corrosion open(String name, String schema, String... seeds) {
