@@ -225,6 +225,24 @@ class DamagedDiskTest extends DamageFixture {
         assertThat(warnings()).doesNotContain("has lost");
     }
 
+    /** SQLite reads the pages of a large value directly, and reports a cut one as an I/O error. */
+    @ParameterizedTest
+    @ValueSource(strings = {"CREATE VIEW large AS SELECT '%s'", "CREATE TABLE large AS SELECT '%s' AS v"})
+    void healsAFileThatIsCutInALargeValue(String sql) throws Exception {
+        fillBoth();
+        cluster.stop(a);
+        try (Connection connection = DriverManager.getConnection("jdbc:sqlite:" + a.file())) {
+            PlainSql.execute(connection, sql.formatted("x".repeat(100_000)));
+        }
+        DiskDamage.truncate(a.file(), Files.size(a.file()) - 100);
+
+        a.start();
+        heal();
+
+        cluster.assertEverywhere(COUNT, "[300]");
+        assertThat(aside.resolve("corrosion.db")).isNotEmptyFile();
+    }
+
     @Test
     void fileOfAnEarlierActorIsAFinding() throws IOException {
         fillAlone();

@@ -230,9 +230,13 @@ public final class StartCheck {
                 return mismatch;
             }
             doubtfulWal = hasWal && !(age == WalAge.NEWER && run != null && run.isOf(connection));
+            long pageBytes = PlainSql.number(connection, "PRAGMA page_size");
+            // SQLite fills the last page with zeros. After a crash during a checkpoint, the WAL has that page.
+            if (!hasWal && size(file) % pageBytes != 0) {
+                return Optional.of(Finding.ofContent("it ends in the middle of a page"));
+            }
             // A crash alone damages nothing, so it is a reason for the thorough check only where that is cheap.
-            long bytes =
-                    PlainSql.number(connection, "PRAGMA page_count") * PlainSql.number(connection, "PRAGMA page_size");
+            long bytes = PlainSql.number(connection, "PRAGMA page_count") * pageBytes;
             boolean thorough =
                     (crashed && bytes <= FileCheck.CACHE_BYTES) || Files.exists(DamagedFiles.checkRequest(file));
             Optional<Finding> found = Repair.find(connection, thorough);

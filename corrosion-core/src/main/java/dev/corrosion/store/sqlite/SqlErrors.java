@@ -211,7 +211,8 @@ public final class SqlErrors {
 
     private static boolean isDamage(SQLException e) {
         int code = code(e);
-        return (code == CORRUPT && extendedCode(e) != CORRUPT_VIRTUAL_TABLE) || code == NOT_A_DATABASE;
+        boolean isCut = extendedCode(e) == SQLiteErrorCode.SQLITE_IOERR_SHORT_READ.code;
+        return (code == CORRUPT && extendedCode(e) != CORRUPT_VIRTUAL_TABLE) || code == NOT_A_DATABASE || isCut;
     }
 
     private static int extendedCode(SQLException e) {
