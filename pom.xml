@@ -350,6 +350,7 @@
                 <include>src/main/java/**/*.java</include>
                 <include>src/test/java/**/*.java</include>
                 <include>src/browser/java/**/*.java</include>
+                <include>src/simulation/java/**/*.java</include>
               </includes>
               <palantirJavaFormat>
                 <version>${palantir-java-format.version}</version>

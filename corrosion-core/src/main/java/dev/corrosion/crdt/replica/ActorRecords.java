@@ -29,7 +29,7 @@ final class ActorRecords {
         if (number == null) {
             return false;
         }
-        List<String> clocks = new ArrayList<>(List.of(DeferredChanges.TABLE));
+        List<String> clocks = new ArrayList<>(List.of(ParkedChanges.TABLE));
         for (ReplicatedTable table : catalog.current()) {
             clocks.add(ClockTables.rows(table.id()));
             clocks.add(ClockTables.cells(table.id()));
@@ -64,7 +64,7 @@ final class ActorRecords {
             if (number != null) {
                 numbered.put(number, entry.getValue());
                 String parked =
-                        "DELETE FROM " + DeferredChanges.TABLE + " WHERE actor = ? AND version <= ? AND cl % 2 = 0";
+                        "DELETE FROM " + ParkedChanges.TABLE + " WHERE actor = ? AND version <= ? AND cl % 2 = 0";
                 statements.update(parked, number, entry.getValue());
             }
         }

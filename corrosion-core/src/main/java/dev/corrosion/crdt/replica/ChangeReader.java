@@ -41,7 +41,7 @@ public final class ChangeReader implements AutoCloseable {
             this.tables.add(new TableChanges(statements, table));
         }
         this.unexplained = UnknownTableRecords.read(statements, tables);
-        this.parked = statements.exists("SELECT 1 FROM " + DeferredChanges.TABLE + " LIMIT 1");
+        this.parked = statements.exists("SELECT 1 FROM " + ParkedChanges.TABLE + " LIMIT 1");
     }
 
     /**
@@ -72,7 +72,7 @@ public final class ChangeReader implements AutoCloseable {
             return new ChangePage(List.of(), true, true);
         }
         boolean complete = unexplained.isNothingOf(actor, version);
-        boolean stored = parked && nextSurviving(DeferredChanges.TABLE, actor, version, version) != 0;
+        boolean stored = parked && nextSurviving(ParkedChanges.TABLE, actor, version, version) != 0;
         List<TableChanges> touched = new ArrayList<>();
         for (TableChanges table : tables) {
             if (nextSurviving(table.clock().rows(), actor, version, version) != 0
@@ -115,7 +115,7 @@ public final class ChangeReader implements AutoCloseable {
         if (actor != null) {
             List<String> clocks = new ArrayList<>(unexplained.clocks());
             if (parked) {
-                clocks.add(DeferredChanges.TABLE);
+                clocks.add(ParkedChanges.TABLE);
             }
             for (TableChanges table : tables) {
                 clocks.add(table.clock().rows());

@@ -78,13 +78,13 @@ public final class CollectedTombstones {
                 : table.clock().fittingKey(pk);
         Long cl = table == null || key == null
                 ? statements.number(
-                        "SELECT cl FROM " + DeferredChanges.TABLE + " r WHERE tbl = ? AND pk = ? AND cl % 2 = 0 AND r."
+                        "SELECT cl FROM " + ParkedChanges.TABLE + " r WHERE tbl = ? AND pk = ? AND cl % 2 = 0 AND r."
                                 + COVERED,
                         name,
                         pk)
                 : statements.number(table.selectCollected(), key.toArray());
         if (cl != null && cl <= floor(name)) {
-            DeferredChanges.dropRow(statements, name, pk, cl);
+            ParkedChanges.dropRow(statements, name, pk, cl);
             if (table != null && key != null) {
                 new RowClock(statements, table.clock(), key, true).delete();
             }

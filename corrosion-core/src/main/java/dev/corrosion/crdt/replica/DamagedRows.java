@@ -122,7 +122,7 @@ public final class DamagedRows implements AutoCloseable {
             all.add(new Records(ClockTables.rows(table.id()), table.name(), keys));
             all.add(new Records(ClockTables.cells(table.id()), table.name(), keys));
         }
-        all.add(new Records(DeferredChanges.TABLE, null, List.of("tbl", "pk")));
+        all.add(new Records(ParkedChanges.TABLE, null, List.of("tbl", "pk")));
         for (Records records : all) {
             String index = " INDEXED BY " + records.name() + "_version";
             List<String> stamp = List.of("actor", "version", "seq");

@@ -20,7 +20,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Rows that do not fit their table on this node (rules A3, M16). All changes of such a row are in {@link DeferredChanges}, so
+ * Rows that do not fit their table on this node (rules A3, M16). All changes of such a row are in {@link ParkedChanges}, so
  * they are passed on like others. Its clock keeps only the causal length ({@link RowClock#isHidden}), and a table of its own lists
  * the rows with the reason. On the writer thread.
  */
@@ -70,7 +70,7 @@ public final class HiddenRows {
     /** Stores a change whose key the table cannot hold (rule A3). Returns whether it won over what was stored. */
     boolean keepWithOtherKey(Change change) throws SQLException {
         PreparedStatements statements = writer.statements();
-        if (!DeferredChanges.keep(statements, writer.actors(), change)) {
+        if (!ParkedChanges.keep(statements, writer.actors(), change)) {
             return false;
         }
         if (change.cl() % 2 == 1) {
@@ -84,9 +84,9 @@ public final class HiddenRows {
     /** Removes and returns the changes of a hidden row, except those of unknown columns. The sentinel is the first. */
     List<Change> take(UserTable table, byte[] pk, long cl) throws SQLException {
         List<Change> taken = new ArrayList<>();
-        for (Change change : DeferredChanges.ofRow(writer.statements(), table.name(), pk)) {
+        for (Change change : ParkedChanges.ofRow(writer.statements(), table.name(), pk)) {
             if (table.knows(change)) {
-                DeferredChanges.remove(writer.statements(), change);
+                ParkedChanges.remove(writer.statements(), change);
                 taken.add(change);
             }
         }

@@ -143,7 +143,7 @@ record Identity(ActorId actorId, long number, @Nullable PreviousIdentity previou
         long last = lastVersion(connection);
         long next = insert(connection, last > fork ? above(actor(connection, self), newActor) : newActor.get());
         List<String> records = new ArrayList<>(clocks(connection));
-        records.add(DeferredChanges.TABLE);
+        records.add(ParkedChanges.TABLE);
         for (String table : records) {
             String move =
                     "UPDATE " + table + " SET actor = ?1, version = version - ?3 WHERE actor = ?2 AND version > ?3";

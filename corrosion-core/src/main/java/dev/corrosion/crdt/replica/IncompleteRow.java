@@ -39,7 +39,7 @@ public record IncompleteRow(String table, RowKey key, long cl, List<String> miss
                 return false;
             }
         }
-        return DeferredChanges.ofRow(statements, table, key.packed()).stream()
+        return ParkedChanges.ofRow(statements, table, key.packed()).stream()
                 .noneMatch(change -> change.cl() == cl && missing.contains(change.cid()));
     }
 }

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps rows invisible until they have all values that their insert wrote (rule R6). Their changes wait in {@link
- * DeferredChanges}, so they are on disk and are passed on like others; a table of its own lists the rows.
+ * ParkedChanges}, so they are on disk and are passed on like others; a table of its own lists the rows.
  *
  * <p>An instance belongs to one transaction of the writer thread.
  */
@@ -118,10 +118,10 @@ public final class IncompleteRows {
         String name = row.get(0).table();
         UserTable table = catalog.writable(statements, name);
         if (table == null) {
-            return life(DeferredChanges.ofRow(statements, name, row.get(0).pk())) < life(row);
+            return life(ParkedChanges.ofRow(statements, name, row.get(0).pk())) < life(row);
         }
         // Changes of all columns need no insert, unless other nodes have more columns.
-        return (!missing(table.columns(), row).isEmpty() || DeferredChanges.exist(statements, name))
+        return (!missing(table.columns(), row).isEmpty() || ParkedChanges.exist(statements, name))
                 && creates(table, row);
     }
 
@@ -159,7 +159,7 @@ public final class IncompleteRows {
     private List<Change> admit(UserTable table, List<Change> row, boolean proven) throws SQLException {
         byte[] key = row.get(0).pk();
         if (affected.contains(table.name()) && contains(statements, table.name(), key)) {
-            List<Change> stored = DeferredChanges.ofRow(statements, table.name(), key);
+            List<Change> stored = ParkedChanges.ofRow(statements, table.name(), key);
             List<Change> all = new ArrayList<>(row);
             all.addAll(stored);
             if (life(row) == life(all) && (proven || mayMerge(table, all))) {
@@ -177,7 +177,7 @@ public final class IncompleteRows {
     private void store(List<Change> row) throws SQLException {
         Change first = row.get(0);
         for (Change change : row) {
-            DeferredChanges.keep(statements, actors, change);
+            ParkedChanges.keep(statements, actors, change);
         }
         affected.add(first.table());
         added += update("INSERT OR IGNORE INTO " + TABLE + " VALUES (?, ?)", first.table(), first.pk());
@@ -192,7 +192,7 @@ public final class IncompleteRows {
     public List<Change> release(IncompleteRow row, boolean confirmed) throws SQLException {
         byte[] key = row.key().packed();
         UserTable table = catalog.writable(statements, row.table());
-        List<Change> stored = DeferredChanges.ofRow(statements, row.table(), key);
+        List<Change> stored = ParkedChanges.ofRow(statements, row.table(), key);
         if (table == null || stored.isEmpty() || (confirmed && life(stored) == row.cl()) || mayMerge(table, stored)) {
             remove(row.table(), key, stored);
             return stored;
@@ -268,7 +268,7 @@ public final class IncompleteRows {
 
     void remove(String table, byte[] key, List<Change> stored) throws SQLException {
         for (Change change : stored) {
-            DeferredChanges.remove(statements, change);
+            ParkedChanges.remove(statements, change);
         }
         added -= update("DELETE FROM " + TABLE + " WHERE tbl = ? AND pk = ?", table, key);
     }
@@ -322,7 +322,7 @@ public final class IncompleteRows {
             for (int bytes = 0; bytes < maxBytes && row.next(); ) {
                 String table = row.getString(1);
                 byte[] key = row.getBytes(2);
-                List<Change> stored = DeferredChanges.ofRow(statements, table, key);
+                List<Change> stored = ParkedChanges.ofRow(statements, table, key);
                 Set<String> missing = missing(
                         ReplicatedTable.find(tables, table)
                                 .map(ReplicatedTable::columns)

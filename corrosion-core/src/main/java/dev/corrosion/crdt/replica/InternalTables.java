@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>{@code __corrosion_actor}: short numbers of actors;
  *   <li>{@code __corrosion_table}: replicated tables;
  *   <li>{@code __corrosion_column}: short numbers of their columns outside the key, without a name if the column was dropped;
- *   <li>{@code __corrosion_parked}: see {@link DeferredChanges}.
+ *   <li>{@code __corrosion_parked}: see {@link ParkedChanges}.
  * </ul>
  */
 final class InternalTables {
@@ -42,7 +42,7 @@ final class InternalTables {
     static void prepare(Connection connection) throws SQLException {
         PlainSql.execute(connection, CREATE);
         PlainSql.execute(connection, List.of(IncompleteRows.CREATE, HiddenRows.CREATE));
-        PlainSql.execute(connection, DeferredChanges.create());
+        PlainSql.execute(connection, ParkedChanges.create());
         PlainSql.execute(
                 connection,
                 "INSERT INTO __corrosion_meta (name, value) VALUES ('format', " + FORMAT

@@ -144,7 +144,7 @@ final class LocalWrites {
         key.blob(PackedKey.pack(key.values()));
     }
 
-    /** Returns whether a key was changed, which is the only local write that adds {@link DeferredChanges}. */
+    /** Returns whether a key was changed, which is the only local write that adds {@link ParkedChanges}. */
     boolean hasMoved() {
         return hasMoved;
     }

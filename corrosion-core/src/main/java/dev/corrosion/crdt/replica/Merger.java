@@ -86,7 +86,7 @@ final class Merger {
                 return;
             }
             if (whole && isUnknown(change)) {
-                impact.add(DeferredChanges.keep(statements, actors, change));
+                impact.add(ParkedChanges.keep(statements, actors, change));
                 if (catalog.writable(statements, change.table()) != null) {
                     ofUnknownColumns.add(change);
                 }

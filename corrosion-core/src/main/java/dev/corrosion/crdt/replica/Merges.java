@@ -148,7 +148,7 @@ public final class Merges {
             }
             clock.delete();
         }
-        DeferredChanges.dropRow(prepared, table, pk, cl);
+        ParkedChanges.dropRow(prepared, table, pk, cl);
         hidden.remove(table, pk);
         incompleteRows(connection).remove(table, pk, List.of());
         own.noteVersion();

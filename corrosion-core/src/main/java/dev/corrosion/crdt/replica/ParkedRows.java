@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * Moves changes with their clocks between replicated tables and {@link DeferredChanges}. A node passes on both alike, so
+ * Moves changes with their clocks between replicated tables and {@link ParkedChanges}. A node passes on both alike, so
  * a change of its schema takes nothing from the versions in its ledger. On the writer thread, inside a transaction.
  */
 public final class ParkedRows {
@@ -60,7 +60,7 @@ public final class ParkedRows {
         if (!staying.containsAll(catalog.get(table).columns())) {
             forEachChange(table, change -> {
                 if (!change.isSentinel() && !staying.contains(change.cid())) {
-                    DeferredChanges.keep(statements, actors, change);
+                    ParkedChanges.keep(statements, actors, change);
                 }
             });
         }
@@ -68,22 +68,22 @@ public final class ParkedRows {
 
     /** Parks all rows and tombstones of a table, before it is dropped. */
     public void parkAll(String table) throws SQLException {
-        forEachChange(table, change -> DeferredChanges.keep(statements, actors, change));
+        forEachChange(table, change -> ParkedChanges.keep(statements, actors, change));
     }
 
     /** Merges the parked changes for which the table has columns now, and hides the rows that do not fit. */
     void restore(ReplicatedTable table) throws SQLException {
         hidden.removeAll(table.name());
         UserTable target = Objects.requireNonNull(catalog.writable(statements, table.name()));
-        for (List<Change> row = DeferredChanges.next(statements, table.name(), new byte[0]);
+        for (List<Change> row = ParkedChanges.next(statements, table.name(), new byte[0]);
                 !row.isEmpty();
-                row = DeferredChanges.next(statements, table.name(), row.get(0).pk())) {
+                row = ParkedChanges.next(statements, table.name(), row.get(0).pk())) {
             if (IncompleteRows.contains(statements, table.name(), row.get(0).pk())) {
                 continue;
             }
             for (Change change : row) {
                 if (target.knows(change)) {
-                    DeferredChanges.remove(statements, change);
+                    ParkedChanges.remove(statements, change);
                 }
             }
             // Cells that stay parked make their row exist, too.
@@ -96,7 +96,7 @@ public final class ParkedRows {
         try {
             merge.apply(row);
             if (first.isSentinel()) {
-                DeferredChanges.dropRow(statements, first.table(), first.pk(), first.cl() - 1);
+                ParkedChanges.dropRow(statements, first.table(), first.pk(), first.cl() - 1);
             }
         } catch (MergeException e) {
             // Nobody checks the keys of an unknown table (M15), and their versions are in the ledger.

@@ -14,7 +14,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** The last part of a {@link TombstoneScan}: tombstones among the {@link DeferredChanges}. */
+/** The last part of a {@link TombstoneScan}: tombstones among the {@link ParkedChanges}. */
 final class ParkedTombstones {
 
     /** Number of the table in a {@link ScanPosition}, after all replicated ones. */
@@ -52,7 +52,7 @@ final class ParkedTombstones {
         int dropped = 0;
         for (Tombstone tombstone : batch.found()) {
             if (tombstone.cl() <= covered.floor(tombstone.table())) {
-                DeferredChanges.dropRow(statements, tombstone.table(), tombstone.pk(), tombstone.cl());
+                ParkedChanges.dropRow(statements, tombstone.table(), tombstone.pk(), tombstone.cl());
                 dropped++;
             }
         }
@@ -62,9 +62,8 @@ final class ParkedTombstones {
     private TombstoneBatch<List<Tombstone>> scan(Map<ActorId, Long> upTo, ScanPosition from, int records)
             throws SQLException {
         // With min(), SQLite takes the other columns from that record. A tombstone has removed all earlier lives.
-        PreparedStatement select =
-                statements.get("SELECT tbl, pk, min(cl), actor, version FROM " + DeferredChanges.TABLE
-                        + " WHERE (tbl, pk) > (+CAST(? AS TEXT), ?) GROUP BY tbl, pk ORDER BY tbl, pk LIMIT ?");
+        PreparedStatement select = statements.get("SELECT tbl, pk, min(cl), actor, version FROM " + ParkedChanges.TABLE
+                + " WHERE (tbl, pk) > (+CAST(? AS TEXT), ?) GROUP BY tbl, pk ORDER BY tbl, pk LIMIT ?");
         for (int i = 0; i < 2; i++) {
             SqlValues.bind(
                     select, i + 1, from.table() == POSITION ? from.key().get(i).value() : "");

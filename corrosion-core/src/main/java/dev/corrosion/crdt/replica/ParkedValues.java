@@ -19,7 +19,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the values that a file has beside a table, in {@link DeferredChanges}: those of columns that its node did not declare, and
+ * Reads the values that a file has beside a table, in {@link ParkedChanges}: those of columns that its node did not declare, and
  * of rows that it did not show. For a file that no node has open, such as a backup or one with rows that a snapshot has left out.
  */
 public final class ParkedValues {
@@ -48,11 +48,11 @@ public final class ParkedValues {
 
     /** Returns the parked values of a table, whose name may be in another case; null if there are none. */
     public static @Nullable ParkedValues of(Connection connection, String table) throws SQLException {
-        if (names(connection, "sqlite_schema", "name", DeferredChanges.TABLE).isEmpty()) {
+        if (names(connection, "sqlite_schema", "name", ParkedChanges.TABLE).isEmpty()) {
             return null;
         }
         List<String> declared = names(connection, "sqlite_schema", "name", table);
-        List<String> parked = names(connection, DeferredChanges.TABLE, "tbl", table);
+        List<String> parked = names(connection, ParkedChanges.TABLE, "tbl", table);
         String name = !declared.isEmpty() ? declared.get(0) : parked.size() == 1 ? parked.get(0) : table;
         if (!parked.contains(name)) {
             return null;
@@ -72,12 +72,12 @@ public final class ParkedValues {
 
     /** Returns the columns that have parked values. */
     public List<String> columns() throws SQLException {
-        String select = "SELECT DISTINCT cid FROM " + DeferredChanges.TABLE + " WHERE tbl = ? AND cid <> ? ORDER BY 1";
+        String select = "SELECT DISTINCT cid FROM " + ParkedChanges.TABLE + " WHERE tbl = ? AND cid <> ? ORDER BY 1";
         return PlainSql.list(connection, select, row -> row.getString(1), name, Change.SENTINEL);
     }
 
     public void forEachRow(Visitor visitor) throws SQLException {
-        String ofTable = " FROM " + DeferredChanges.TABLE + " WHERE tbl = ?";
+        String ofTable = " FROM " + ParkedChanges.TABLE + " WHERE tbl = ?";
         try (PreparedStatements statements = new PreparedStatements(connection);
                 RowLookup lookup = new RowLookup(connection, table == null ? List.of() : List.of(table));
                 ResultSet keys = statements.query("SELECT DISTINCT pk" + ofTable + " ORDER BY pk", name)) {

@@ -113,7 +113,7 @@ public final class RowAssembler {
     /** Returns a hidden row from its parked changes. */
     public StoredRow hidden(String table, byte[] pk, long cl) throws SQLException {
         try (PreparedStatements statements = new PreparedStatements(connection)) {
-            List<Change> parked = DeferredChanges.ofRow(statements, table, pk);
+            List<Change> parked = ParkedChanges.ofRow(statements, table, pk);
             return StoredRow.NONE.with(
                     parked.stream().filter(change -> change.cl() == cl).toList());
         }

@@ -32,7 +32,7 @@ public final class RowLookup implements AutoCloseable {
 
     /** Returns what the database has of the row with this packed key. */
     public StoredRow find(String table, byte[] pk) throws SQLException {
-        StoredRow row = inTable(table, pk).with(DeferredChanges.ofRow(statements, table, pk));
+        StoredRow row = inTable(table, pk).with(ParkedChanges.ofRow(statements, table, pk));
         return row.creation() != null ? row : new StoredRow(row.cl(), insert(row), row.writers(), row.cells());
     }
 

@@ -99,7 +99,7 @@ final class RowMerge {
     /** Applies a change. Returns whether it had an effect worth forwarding. */
     boolean apply(Change change) throws SQLException {
         if (superseded) {
-            return DeferredChanges.keep(statements, actors, change);
+            return ParkedChanges.keep(statements, actors, change);
         }
         long local = row.causalLength();
         if (change.cl() < local) {
@@ -123,7 +123,7 @@ final class RowMerge {
         if (id == null && whole) {
             imply(change);
             lifeWithOtherKey = change.cl();
-            return DeferredChanges.keep(statements, actors, change);
+            return ParkedChanges.keep(statements, actors, change);
         }
         if (id == null) {
             throw new MergeException(
@@ -329,7 +329,7 @@ final class RowMerge {
             return false;
         }
         ActorId author = actors.actor(sentinel.actor());
-        return DeferredChanges.ofRow(statements, table.name(), pk).stream()
+        return ParkedChanges.ofRow(statements, table.name(), pk).stream()
                 .anyMatch(cell -> cell.site().equals(author)
                         && cell.dbVersion() == sentinel.version()
                         && cell.seq() == sentinel.seq());
@@ -337,7 +337,7 @@ final class RowMerge {
 
     private void keep(String column, @Nullable Stamp stamp) throws SQLException {
         if (stamp != null) {
-            DeferredChanges.keep(
+            ParkedChanges.keep(
                     statements,
                     actors,
                     new Change(

@@ -95,7 +95,7 @@ final class TableChanges {
     long maxChanges(long actor, long version) throws SQLException {
         String of = " WHERE actor = ?1 AND version = ?2)";
         String sql = "SELECT (SELECT total(iif(n = 0, 1, ?3 + (cl > 1))) FROM " + clock.rows() + of
-                + " + (SELECT count(*) FROM " + clock.cells() + of + " + (SELECT count(*) FROM " + DeferredChanges.TABLE
+                + " + (SELECT count(*) FROM " + clock.cells() + of + " + (SELECT count(*) FROM " + ParkedChanges.TABLE
                 + of;
         return Objects.requireNonNull(
                 statements.number(sql, actor, version, table.columns().size()));

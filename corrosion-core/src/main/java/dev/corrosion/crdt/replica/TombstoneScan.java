@@ -86,7 +86,7 @@ final class TombstoneScan {
         ClockTables clock = new ClockTables(table);
         String own = " FROM " + clock.rows() + " INDEXED BY " + clock.rows()
                 + "_version WHERE actor = ? AND version <= ?" + " AND " + ClockTables.IS_TOMBSTONE;
-        boolean parked = DeferredChanges.exist(statements, table.name());
+        boolean parked = ParkedChanges.exist(statements, table.name());
         for (Map.Entry<Long, Long> actor : upTo.entrySet()) {
             if (parked) {
                 String select = "SELECT cl, " + clock.keys() + own;
@@ -102,7 +102,7 @@ final class TombstoneScan {
 
     private List<Found> covered(Horizon horizon, ClockRange range) throws SQLException {
         ReplicatedTable table = range.table();
-        boolean parked = DeferredChanges.exist(statements, table.name());
+        boolean parked = ParkedChanges.exist(statements, table.name());
         List<Found> found = new ArrayList<>();
         try (ResultSet row = range.tombstones(
                 statements, "actor, version, cl, seq" + (parked ? ", " + new ClockTables(table).keys() : ""))) {
@@ -133,6 +133,6 @@ final class TombstoneScan {
 
     /** Deletes stored cells of unknown columns of a deleted row: without its tombstone they would bring it back. */
     private void dropParked(ReplicatedTable table, List<@Nullable Object> key, long cl) throws SQLException {
-        DeferredChanges.dropRow(statements, table.name(), PackedKey.pack(key), cl);
+        ParkedChanges.dropRow(statements, table.name(), PackedKey.pack(key), cl);
     }
 }

@@ -275,7 +275,7 @@ public final class Tombstones {
                             + clock.rows() + " r WHERE " + clock.sameKeys("r.", "c.") + " AND " + lifted);
             // The cells of columns that the table lacks (A2), if they are of the life that the history names.
             statements.update(
-                    "UPDATE " + DeferredChanges.TABLE + " AS p SET cl = r.cl, " + stamp + "r.ts, seq = " + seqs
+                    "UPDATE " + ParkedChanges.TABLE + " AS p SET cl = r.cl, " + stamp + "r.ts, seq = " + seqs
                             + "1) FROM "
                             + clock.rows() + " r WHERE p.tbl = ? AND p.pk = " + Triggers.MOVED + "(" + clock.keys("r.")
                             + ") AND "

@@ -310,9 +310,9 @@ final class Triggers {
      */
     private String moveParkedCells() {
         String declared = "SELECT 1 FROM __corrosion_column d WHERE d.tbl = " + table.id() + " AND d.name = p.cid";
-        return "INSERT INTO " + DeferredChanges.TABLE + " (" + DeferredChanges.COLUMNS + ") SELECT p.tbl, "
+        return "INSERT INTO " + ParkedChanges.TABLE + " (" + ParkedChanges.COLUMNS + ") SELECT p.tbl, "
                 + MOVED + "(" + clock.keys("r.") + "), p.cid, p.val, " + next("p.cv") + ", r.version, " + self
-                + ", r.cl, " + seq(1) + ", r.ts FROM " + clock.rows() + " o CROSS JOIN " + DeferredChanges.TABLE
+                + ", r.cl, " + seq(1) + ", r.ts FROM " + clock.rows() + " o CROSS JOIN " + ParkedChanges.TABLE
                 + " p CROSS JOIN " + clock.rows() + " r WHERE " + clock.sameKey("o.", "OLD.") + " AND p.tbl = "
                 + literal(table.name()) + " AND p.pk = " + MOVED + "(" + clock.keys("o.") + ") AND p.cl = o.cl"
                 + " AND p.cid <> " + literal(Change.SENTINEL) + " AND NOT EXISTS (" + declared + ") AND "

@@ -86,15 +86,15 @@ final class VersionCursor implements AutoCloseable {
             });
         }
         if (parked != null) {
-            add(new Source(DeferredChanges.ofVersion(parked, actor, version, fromSeq)) {
+            add(new Source(ParkedChanges.ofVersion(parked, actor, version, fromSeq)) {
                 @Override
                 long lowestSeq() throws SQLException {
-                    return DeferredChanges.seq(rows);
+                    return ParkedChanges.seq(rows);
                 }
 
                 @Override
                 List<Change> changes() throws SQLException {
-                    Change change = DeferredChanges.read(rows);
+                    Change change = ParkedChanges.read(rows);
                     return isOfAnEarlierLife(tables, change) ? List.of() : List.of(change);
                 }
             });

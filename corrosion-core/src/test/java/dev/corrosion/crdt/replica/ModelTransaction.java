@@ -205,7 +205,7 @@ final class ModelTransaction {
                 to.records.put(column.name(), stamp);
             }
         }
-        model.moveDeferred(state.table.name(), from, life, to);
+        model.moveParked(state.table.name(), from, life, to);
         recordChanged(state, to, old);
     }
 

@@ -170,9 +170,9 @@ final class ModelledNode extends ModelledSite {
         return new VersionPart(actor, version, fromSeq, toSeq, page.last(), changes);
     }
 
-    /** Describes deferred changes, incomplete versions and gaps. */
+    /** Describes parked changes, incomplete versions and gaps. */
     List<String> unfinished() {
-        List<String> left = new ArrayList<>(database.read(DeferredChangesTest::parkedColumns));
+        List<String> left = new ArrayList<>(database.read(ParkedChangesTest::parkedColumns));
         database.read(PartialVersions::list)
                 .forEach((actor, parts) -> left.add("parts of versions " + parts + " of " + actor));
         holds().forEach((actor, held) -> {

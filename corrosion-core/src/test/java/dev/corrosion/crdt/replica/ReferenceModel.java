@@ -92,7 +92,7 @@ final class ReferenceModel {
     final ActorId self;
     private final boolean wholeVersions;
     final Map<String, TableState> tables = new LinkedHashMap<>();
-    private final ModelDeferredChanges deferred = new ModelDeferredChanges();
+    private final ModelParkedChanges parked = new ModelParkedChanges();
     long version;
     long seq;
     private String ts = "";
@@ -114,7 +114,7 @@ final class ReferenceModel {
 
     void create(ModelTable table) {
         tables.put(table.name(), new TableState(table));
-        mergeDeferred(table.name());
+        mergeParked(table.name());
     }
 
     /** Adds a column. Existing rows get the default without a record (A1). */
@@ -125,16 +125,16 @@ final class ReferenceModel {
         for (Row row : state.live()) {
             values(row).put(added.name(), added.type().store(added.defaultValue()));
         }
-        mergeDeferred(table);
+        mergeParked(table);
     }
 
-    /** Merges the deferred changes of a table whose columns are known now (A2). */
-    private void mergeDeferred(String table) {
+    /** Merges the parked changes of a table whose columns are known now (A2). */
+    private void mergeParked(String table) {
         try {
-            for (Change change : deferred.take(table, this::isKnown)) {
+            for (Change change : parked.take(table, this::isKnown)) {
                 merge(change);
             }
-            createRows(List.copyOf(deferred.snapshot().values()));
+            createRows(List.copyOf(parked.snapshot().values()));
         } catch (RejectedException e) {
             throw new AssertionError(table, e);
         }
@@ -204,11 +204,11 @@ final class ReferenceModel {
         row.records.put(column, stamp(old == null ? 1 : old.colVersion() + 1));
     }
 
-    /** Moves the deferred cells of a row's present life to another row (L10). */
-    void moveDeferred(String table, Row from, long life, Row to) {
-        for (Change c : deferred.snapshot().values()) {
+    /** Moves the parked cells of a row's present life to another row (L10). */
+    void moveParked(String table, Row from, long life, Row to) {
+        for (Change c : parked.snapshot().values()) {
             if (c.table().equals(table) && Arrays.equals(c.pk(), from.key.packed()) && c.cl() == life) {
-                deferred.keep(new Change(
+                parked.keep(new Change(
                         table,
                         to.key.packed(),
                         c.cid(),
@@ -223,7 +223,7 @@ final class ReferenceModel {
         }
     }
 
-    record Saved(Map<String, Map<String, Row>> rows, Map<String, Change> deferred) {}
+    record Saved(Map<String, Map<String, Row>> rows, Map<String, Change> parked) {}
 
     /** Returns the state that a rollback restores, which is everything but the seqs (V5). */
     Saved snapshot() {
@@ -233,11 +233,11 @@ final class ReferenceModel {
             state.rows.forEach((key, row) -> rows.put(key, row.copy()));
             copy.put(name, rows);
         });
-        return new Saved(copy, deferred.snapshot());
+        return new Saved(copy, parked.snapshot());
     }
 
     void restore(Saved snapshot) {
-        deferred.restore(snapshot.deferred());
+        parked.restore(snapshot.parked());
         tables.forEach((name, state) -> {
             state.rows.clear();
             snapshot.rows().getOrDefault(name, Map.of()).forEach((key, row) -> state.rows.put(key, row.copy()));
@@ -246,7 +246,7 @@ final class ReferenceModel {
 
     /** Replaces the seqs in an own version by those of the store. */
     void renumber(long of, Map<Long, Long> seqs) {
-        deferred.renumber(self, of, seqs);
+        parked.renumber(self, of, seqs);
         tables.values().forEach(state -> state.rows
                 .values()
                 .forEach(row -> row.records.replaceAll(
@@ -279,7 +279,7 @@ final class ReferenceModel {
 
     private boolean merge(Change c) throws RejectedException {
         if (wholeVersions && !isKnown(c)) {
-            return deferred.keep(c); // A2
+            return parked.keep(c); // A2
         }
         TableState state = tables.get(c.table());
         if (state == null) {
@@ -445,7 +445,7 @@ final class ReferenceModel {
                             record.seq(),
                             record.ts()));
                 })));
-        changes.addAll(deferred.relayed(this::causalLength));
+        changes.addAll(parked.relayed(this::causalLength));
         return changes;
     }
 

@@ -250,12 +250,12 @@ class TombstonesTest {
     }
 
     @Test
-    void dropsDeferredChangesWithTombstone() {
+    void dropsParkedChangesWithTombstone() {
         write("INSERT INTO t VALUES (1, 0), (2, 0)");
         long point = write("DELETE FROM t WHERE id = 1");
         database.write(c -> {
                     for (long id = 1; id <= 2; id++) {
-                        // A change that was deferred before the deletion arrived.
+                        // A change that was parked before the deletion arrived.
                         run(
                                 c,
                                 "INSERT INTO __corrosion_parked SELECT 't', x'01090" + id

@@ -1,7 +1,7 @@
 /**
- * SQL as text: tokens, names, parameters, and the rules for statements that users pass to a node. Works without a
- * database file; only {@link dev.corrosion.sql.InsertStatement} reads the columns of a table, from a connection that it
- * is given.
+ * SQL as text: tokens, names, parameters, and the rules for statements that users pass to a node. Opens no database.
+ * {@code PlainSql}, {@code TableColumn}, {@code InsertStatement} and {@code GeneratedIds} run queries on a connection that they
+ * are given.
  *
  * <p>A node treats some statements specially:
  *

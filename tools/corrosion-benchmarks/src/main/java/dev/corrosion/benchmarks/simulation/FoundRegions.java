@@ -6,6 +6,7 @@ import dev.corrosion.membership.RegionFinder;
 import dev.corrosion.membership.RegionOptions;
 import dev.corrosion.membership.RoundTrips;
 import dev.corrosion.protocol.membership.MemberRecord;
+import dev.corrosion.simulation.VirtualTime;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -14,6 +14,7 @@ import dev.corrosion.membership.RegionOptions;
 import dev.corrosion.protocol.broadcast.Changes;
 import dev.corrosion.protocol.broadcast.VersionPart;
 import dev.corrosion.protocol.message.Message;
+import dev.corrosion.simulation.VirtualTime;
 import dev.corrosion.sync.SyncEffect;
 import dev.corrosion.sync.SyncEvent;
 import dev.corrosion.sync.SyncScheduler;

@@ -15,7 +15,7 @@ import java.util.function.ToLongFunction;
  * Implements rule A2 in the reference model: keeps changes of unknown tables and columns, of each cell only the winning
  * one.
  */
-final class ModelDeferredChanges {
+final class ModelParkedChanges {
 
     /** Changes by record, so that rows and their columns are in the order of their bytes. */
     private final Map<String, Change> kept = new TreeMap<>();

@@ -8,7 +8,7 @@ import java.time.ZoneOffset;
 import java.util.PriorityQueue;
 import java.util.function.Supplier;
 
-/** Virtual time with its scheduled tasks, ordered by time and then by insertion. Tasks run only in {@link #step}. */
+/** Virtual time with its scheduled tasks, ordered by time and then by insertion. The tests of the core and the benchmarks share it. */
 public final class VirtualTime {
 
     /** Time at which every world begins. */
@@ -31,7 +31,19 @@ public final class VirtualTime {
     }
 
     public void in(Duration delay, Runnable task) {
-        agenda.add(new Entry(now + Math.max(0, delay.toNanos()), order++, task));
+        schedule(delay.toNanos(), task);
+    }
+
+    public void schedule(long delayNanos, Runnable task) {
+        agenda.add(new Entry(now + Math.max(0, delayNanos), order++, task));
+    }
+
+    /** Runs all tasks up to this time. */
+    public void runUntil(long end) {
+        boolean ran;
+        do {
+            ran = step(end);
+        } while (ran);
     }
 
     /** Runs the next task if it is not later than this time, and returns whether there was one. */

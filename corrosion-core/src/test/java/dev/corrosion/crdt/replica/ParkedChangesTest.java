@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Tests nodes with different schemas: a node keeps changes of unknown tables and columns, relays them, and merges them
  * when it has the schema.
  */
-class DeferredChangesTest {
+class ParkedChangesTest {
 
     private static final String T = "CREATE TABLE t (id TEXT PRIMARY KEY NOT NULL, a)";
     private static final String U = "CREATE TABLE u (x INTEGER, y BLOB, v TEXT, PRIMARY KEY (x, y))";
@@ -33,7 +33,7 @@ class DeferredChangesTest {
     private final Path directory;
     private final List<Node> nodes = new ArrayList<>();
 
-    DeferredChangesTest(@TempDir Path directory) {
+    ParkedChangesTest(@TempDir Path directory) {
         this.directory = directory;
     }
 
@@ -96,8 +96,8 @@ class DeferredChangesTest {
             return database.read(c -> AllChanges.of(c, replica.tables()));
         }
 
-        List<String> deferred() {
-            return database.read(DeferredChangesTest::parkedColumns);
+        List<String> parked() {
+            return database.read(ParkedChangesTest::parkedColumns);
         }
 
         List<String> rows(String sql) {
@@ -124,7 +124,7 @@ class DeferredChangesTest {
     static List<String> parkedColumns(Connection connection) throws SQLException {
         List<String> lines = new ArrayList<>();
         try (Statement statement = connection.createStatement();
-                ResultSet row = statement.executeQuery("SELECT DISTINCT cid, tbl FROM " + DeferredChanges.TABLE)) {
+                ResultSet row = statement.executeQuery("SELECT DISTINCT cid, tbl FROM " + ParkedChanges.TABLE)) {
             while (row.next()) {
                 lines.add(row.getString(1) + " of the table " + row.getString(2));
             }
@@ -139,19 +139,19 @@ class DeferredChangesTest {
     }
 
     @Test
-    void mergesDeferredChangesWhenTableIsCreated() {
+    void mergesParkedChangesWhenTableIsCreated() {
         Node newer = new Node(1).schema(T, U);
         Node older = new Node(2).schema(T);
         newer.write("INSERT INTO t VALUES ('k', 1)", "INSERT INTO u VALUES (1, x'0102', 'one'), (2, x'', 'two')");
         newer.write("UPDATE u SET v = 'uno' WHERE x = 1", "DELETE FROM u WHERE x = 2");
         older.fetch(newer);
         assertThat(older.rows("SELECT a FROM t")).containsExactly("1");
-        assertThat(older.deferred()).hasSize(2).allMatch(line -> line.contains("the table u"));
+        assertThat(older.parked()).hasSize(2).allMatch(line -> line.contains("the table u"));
 
         older.reopen();
         older.schema(U);
         assertThat(older.rows("SELECT v FROM u")).containsExactly("uno");
-        assertThat(older.deferred()).isEmpty();
+        assertThat(older.parked()).isEmpty();
         assertThat(older.changes()).containsExactlyInAnyOrderElementsOf(newer.changes());
     }
 
@@ -169,13 +169,13 @@ class DeferredChangesTest {
                 .containsExactly(Change.SENTINEL);
         older.schema("ALTER TABLE t ADD COLUMN b");
         assertThat(older.rows("SELECT b FROM t")).containsExactly("2");
-        assertThat(older.deferred()).isEmpty();
+        assertThat(older.parked()).isEmpty();
         newer.fetch(older);
         assertThat(older.changes()).containsExactlyInAnyOrderElementsOf(newer.changes());
     }
 
     @Test
-    void relaysDeferredChanges() {
+    void relaysParkedChanges() {
         Node newer = new Node(1).schema(T, U);
         Node older = new Node(2).schema(T);
         Node third = new Node(3).schema(T, U);
@@ -225,6 +225,6 @@ class DeferredChangesTest {
         older.fetch(newer);
         older.schema("CREATE TABLE u (x INTEGER, y BLOB, v TEXT CHECK (v <> 'bad'), PRIMARY KEY (x, y))");
         assertThat(older.rows("SELECT v FROM u")).containsExactly("good");
-        assertThat(older.deferred()).hasSize(1);
+        assertThat(older.parked()).hasSize(1);
     }
 }

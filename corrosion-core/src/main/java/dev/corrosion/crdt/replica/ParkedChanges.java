@@ -14,7 +14,7 @@ import java.util.List;
  * stored and forwarded until the schema arrives, and then merged (rule A2). Of several changes of a cell only the
  * winner is stored. The changes of {@link HiddenRows} and {@link IncompleteRows} are stored here too.
  */
-final class DeferredChanges {
+final class ParkedChanges {
 
     /** Columns have the same names as in a {@link ClockTables} where they correspond. */
     static final String TABLE = InternalTables.PREFIX + "parked";
@@ -24,7 +24,7 @@ final class DeferredChanges {
     private static final String SELECT = "SELECT " + COLUMNS
             + ", (SELECT a.actor FROM __corrosion_actor a WHERE a.id = p.actor) FROM " + TABLE + " p";
 
-    private DeferredChanges() {}
+    private ParkedChanges() {}
 
     static List<String> create() {
         return List.of(
@@ -113,12 +113,12 @@ final class DeferredChanges {
     static List<Change> next(PreparedStatements statements, String table, byte[] afterKey) throws SQLException {
         String select = SELECT + " WHERE tbl = ?1 AND pk = (SELECT min(n.pk) FROM " + TABLE
                 + " n WHERE n.tbl = ?1 AND n.pk > ?2) ORDER BY cid";
-        return statements.list(select, DeferredChanges::read, table, afterKey);
+        return statements.list(select, ParkedChanges::read, table, afterKey);
     }
 
     /** Returns the stored changes of one row. */
     static List<Change> ofRow(PreparedStatements statements, String table, byte[] key) throws SQLException {
-        return statements.list(SELECT + " WHERE tbl = ? AND pk = ? ORDER BY cid", DeferredChanges::read, table, key);
+        return statements.list(SELECT + " WHERE tbl = ? AND pk = ? ORDER BY cid", ParkedChanges::read, table, key);
     }
 
     /** Returns whether changes of this table are stored. */

@@ -17,11 +17,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
-/** Measures many instances of a listener, and large results. Prints the figures. */
-class DeliveryScaleTest {
+/** Many instances of a listener share its rows while they join. */
+class ManyInstancesTest {
 
     private static final int INSTANCES = Tier.choose(25, 100);
     private static final int ORDERS = 3000;
@@ -29,7 +27,7 @@ class DeliveryScaleTest {
 
     private final Corrosion corrosion;
 
-    DeliveryScaleTest(@TempDir Path directory) {
+    ManyInstancesTest(@TempDir Path directory) {
         corrosion = Corrosion.open(CorrosionOptions.builder()
                 .database(directory.resolve("corrosion.db"))
                 .host("127.0.0.1")
@@ -94,59 +92,5 @@ class DeliveryScaleTest {
             }
         }
         assertThat(calls.get()).isEqualTo(ORDERS);
-    }
-
-    @ParameterizedTest
-    @ValueSource(ints = {100_000, 1_000_000})
-    @Tag("benchmark")
-    void largeResult(int rows) {
-        addOrders(rows);
-        long before = heap();
-        AtomicLong first = new AtomicLong();
-        CompletableFuture<Boolean> never = new CompletableFuture<>();
-        long begin = System.nanoTime();
-        try (ManyInstances one = new ManyInstances(corrosion, order -> {
-            first.set(System.nanoTime());
-            return never;
-        })) {
-            one.add();
-            await().atMost(PATIENCE).until(() -> first.get() > 0);
-            System.out.printf(
-                    "%d rows: first call after %.1f s, %d bytes of heap for each row%n",
-                    rows, (first.get() - begin) / 1e9, (heap() - before) / rows);
-        }
-        assertThat(first.get()).isPositive();
-    }
-
-    @Test
-    @Tag("benchmark")
-    void handledRows() {
-        int rows = 100_000;
-        long before = heap();
-        AtomicLong calls = new AtomicLong();
-        long begin = System.nanoTime();
-        try (ManyInstances one =
-                new ManyInstances(corrosion, order -> CompletableFuture.completedFuture(calls.incrementAndGet()))) {
-            one.add();
-            addOrders(rows);
-            await().atMost(PATIENCE)
-                    .until(() -> corrosion
-                                    .query(Statement.of("SELECT count(*) AS n FROM corrosion_deliveries"))
-                                    .get(0)
-                                    .getLong("n")
-                            == rows);
-            System.out.printf(
-                    "%d rows handled in %.1f s, then %d bytes of heap for each row%n",
-                    rows, seconds(begin), (heap() - before) / rows);
-        }
-        assertThat(calls.get()).isEqualTo(rows);
-    }
-
-    private static long heap() {
-        Runtime runtime = Runtime.getRuntime();
-        for (int i = 0; i < 3; i++) {
-            System.gc();
-        }
-        return runtime.totalMemory() - runtime.freeMemory();
     }
 }
