@@ -246,11 +246,13 @@ final class ModelTransaction {
     private static boolean sameInSqlite(@Nullable Object a, @Nullable Object b) {
         if (a instanceof Number x && b instanceof Number y) {
             boolean finite = !Double.isInfinite(x.doubleValue()) && !Double.isInfinite(y.doubleValue());
-            return finite
-                    ? new BigDecimal(x.toString()).compareTo(new BigDecimal(y.toString())) == 0
-                    : x.doubleValue() == y.doubleValue();
+            return finite ? exact(x).compareTo(exact(y)) == 0 : x.doubleValue() == y.doubleValue();
         }
         return ReferenceModel.compare(a, b) == 0;
+    }
+
+    private static BigDecimal exact(Number number) {
+        return number instanceof Double real ? new BigDecimal(real) : BigDecimal.valueOf(number.longValue());
     }
 
     private static int compareKeys(RowKey a, RowKey b) {
