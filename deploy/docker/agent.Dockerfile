@@ -1,13 +1,18 @@
 # Image of the agent and the command line. In the root of the project, after ./mvnw -B package -DskipTests:
 #   docker build -f deploy/docker/agent.Dockerfile -t registry.example.com/corrosion-agent:1 tools/corrosion-distribution/target
-FROM eclipse-temurin:17-jre AS archive
+# To select another Java, add an argument such as --build-arg JAVA=21.
+ARG JAVA=25
+FROM eclipse-temurin:${JAVA}-jre AS archive
 ADD corrosion-*.tar.gz /build/
 RUN mv /build/corrosion-* /build/corrosion
 
-FROM eclipse-temurin:17-jre
+FROM eclipse-temurin:${JAVA}-jre
 COPY --from=archive /build/corrosion/ /opt/corrosion/
 # corrosion.yaml and schema/*.sql may be mounted here.
 WORKDIR /etc/corrosion
+# Starts the agent once, alone and without data, to cache the classes that it loads: it then starts faster.
+RUN CORROSION_JAVA_OPTIONS="-Xmx256m -Dspring.context.exit=onRefresh" /opt/corrosion/bin/corrosion agent \
+    && chmod -R a+rX /opt/corrosion/cache
 # With the mode of /tmp, any user ID works, such as one that OpenShift assigns. The node makes its own files private.
 RUN install -d -o 10001 -g 10001 -m 1777 /data
 USER 10001:10001

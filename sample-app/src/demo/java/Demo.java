@@ -38,6 +38,7 @@ final class Demo {
     /** Options for a quick start rather than for throughput. A class archive would cost more than it saves in one run. */
     private static final List<String> JAVA = List.of(
             Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+            "--enable-native-access=ALL-UNNAMED",
             "-Xms128m",
             "-Xmx128m",
             "-XX:MetaspaceSize=128m",

@@ -15,7 +15,7 @@ final class OpeningFailure {
     private static final String MUSL =
             "Use the latest patch of Spring Boot, or set the version of Netty: with Maven, add"
                     + " <netty.version>4.2.21.Final</netty.version> to the properties; with Gradle, set"
-                    + " ext['netty.version'] = '4.2.21.Final'. Or use an image with glibc, such as eclipse-temurin:17-jre, or set"
+                    + " ext['netty.version'] = '4.2.21.Final'. Or use an image with glibc, such as eclipse-temurin:25-jre, or set"
                     + " corrosion.agent=http://<host of an agent>:8788, which needs no native library.";
 
     private static final String NATIVE_LIBRARY =
