@@ -2,9 +2,9 @@ package dev.corrosion.store.sqlite;
 
 import dev.corrosion.internal.OpeningException;
 import dev.corrosion.internal.OpeningException.Reason;
-import dev.corrosion.internal.UnpackedSqlite;
 import java.io.File;
 import java.io.IOException;
+import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
@@ -12,6 +12,7 @@ import java.nio.file.attribute.PosixFilePermission;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Arrays;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -38,10 +39,15 @@ public final class NativeLibrary {
      */
     public static Connection connect(SQLiteConfig config, String database) throws SQLException {
         if (!loaded) {
-            load();
-            loaded = true;
+            // The text is one object for all class loaders, which share the system property.
+            synchronized (DIRECTORY) {
+                if (!loaded) {
+                    load();
+                    loaded = true;
+                }
+            }
         }
-        return UnpackedSqlite.deleteAfter(config.createConnection("jdbc:sqlite:" + database));
+        return config.createConnection("jdbc:sqlite:" + database);
     }
 
     private static void load() {
@@ -52,13 +58,40 @@ public final class NativeLibrary {
             throw failure(property, fault.get(), null);
         }
         try {
-            SQLiteJDBCLoader.initialize();
+            // Windows cannot delete a loaded library, so it relies on the driver to delete those of earlier processes.
+            if (fault.isEmpty()
+                    && FileSystems.getDefault().supportedFileAttributeViews().contains("posix")) {
+                loadFromOwnDirectory(Path.of(System.getProperty(property, "")));
+            } else {
+                SQLiteJDBCLoader.initialize();
+            }
         } catch (Exception e) {
             throw failure(
                     property,
                     fault.orElse("may be full, or the driver has no library for " + System.getProperty("os.name")
                             + " on " + System.getProperty("os.arch")),
                     e);
+        }
+    }
+
+    /**
+     * In a shared directory, the driver tries to delete the copies of other processes, and logs an error if they are faster. It deletes
+     * its own copy only at an orderly exit, although a loaded library needs its file no longer.
+     */
+    private static void loadFromOwnDirectory(Path parent) throws Exception {
+        File directory = Files.createTempDirectory(parent, "corrosion-sqlite-").toFile();
+        String configured = System.setProperty(DIRECTORY, directory.getPath());
+        try {
+            SQLiteJDBCLoader.initialize();
+        } finally {
+            if (configured == null) {
+                System.clearProperty(DIRECTORY);
+            } else {
+                System.setProperty(DIRECTORY, configured);
+            }
+            Arrays.stream(Objects.requireNonNullElse(directory.listFiles(), new File[0]))
+                    .forEach(File::delete);
+            directory.delete();
         }
     }
 
