@@ -13,14 +13,18 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Comparator;
 import java.util.Deque;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.boot.autoconfigure.context.LifecycleProperties;
 import org.springframework.boot.availability.AvailabilityChangeEvent;
 import org.springframework.boot.availability.LivenessState;
 import org.springframework.boot.context.event.ApplicationReadyEvent;
 import org.springframework.boot.context.event.ApplicationStartedEvent;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.ApplicationEvent;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -236,13 +240,33 @@ final class NodeSupervisor implements ApplicationListener<ApplicationEvent>, Sma
     }
 
     private void stopFollowers() {
+        Duration timeout = Binder.get(context.getEnvironment())
+                .bindOrCreate("spring.lifecycle", LifecycleProperties.class)
+                .getTimeoutPerShutdownPhase();
         context.getBeansOfType(NodeFollower.class, false, false).values().stream()
                 .filter(SmartLifecycle::isRunning)
                 .sorted(Comparator.comparingInt(SmartLifecycle::getPhase).reversed())
                 .forEach(follower -> {
                     stopped.remove(follower); // its last start has failed halfway
                     stopped.push(follower);
-                    follower.stop();
+                    stop(follower, timeout);
                 });
+    }
+
+    /** Waits as Spring does at a shutdown, and goes on after the timeout. */
+    private static void stop(SmartLifecycle follower, Duration timeout) {
+        CountDownLatch done = new CountDownLatch(1);
+        follower.stop(done::countDown);
+        try {
+            if (!done.await(timeout.toMillis(), TimeUnit.MILLISECONDS)) {
+                log.warn(
+                        "{} has not stopped within {} ms, so the node is reopened during its work. To wait longer, raise"
+                                + " spring.lifecycle.timeout-per-shutdown-phase",
+                        follower.getClass().getSimpleName(),
+                        timeout.toMillis());
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
     }
 }

@@ -57,6 +57,10 @@ public final class CorrosionListeners implements NodeFollower, AutoCloseable {
 
     private final List<Listener> listeners = new ArrayList<>();
     private final List<Running> running = new ArrayList<>();
+
+    /** Those of the last stop. Their calls may have outlasted the time that the caller has given them. */
+    private List<Running> ending = List.of();
+
     private final SharedCalls calls = new SharedCalls();
     private @Nullable Scheduler decisions;
     private boolean started;
@@ -239,6 +243,7 @@ public final class CorrosionListeners implements NodeFollower, AutoCloseable {
     private synchronized Mono<Void> startAll() {
         if (!started) {
             started = true;
+            ending.forEach(Running::dispose);
             listeners.forEach(this::run);
         }
         return Mono.when(listeners.stream()
@@ -271,7 +276,7 @@ public final class CorrosionListeners implements NodeFollower, AutoCloseable {
 
     @Override
     public void stop() {
-        stopped().onErrorComplete().block(STOP_TIMEOUT);
+        stopped().take(STOP_TIMEOUT).onErrorComplete().block();
     }
 
     @Override
@@ -281,10 +286,11 @@ public final class CorrosionListeners implements NodeFollower, AutoCloseable {
 
     private synchronized Mono<Void> stopped() {
         started = false;
-        List<Running> ending = List.copyOf(running);
+        List<Running> stopping = List.copyOf(running);
+        ending = stopping;
         running.clear();
-        return Mono.whenDelayError(ending.stream().map(Running::stop).toList())
-                .doFinally(signal -> ending.forEach(Running::dispose));
+        return Mono.whenDelayError(stopping.stream().map(Running::stop).toList())
+                .doFinally(signal -> stopping.forEach(Running::dispose));
     }
 
     @Override

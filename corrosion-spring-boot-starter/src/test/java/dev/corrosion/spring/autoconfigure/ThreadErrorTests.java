@@ -16,11 +16,16 @@ import dev.corrosion.spring.CorrosionTemplate;
 import dev.corrosion.spring.LiveStreams;
 import dev.corrosion.spring.RowMapper;
 import dev.corrosion.spring.actuate.CorrosionHealthIndicator;
+import dev.corrosion.spring.internal.NodeFollower;
+import dev.corrosion.spring.listener.CorrosionListener;
 import dev.corrosion.spring.streams.OwnJvm;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
@@ -33,6 +38,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.reactivestreams.Publisher;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.availability.ApplicationAvailability;
+import org.springframework.boot.availability.AvailabilityChangeEvent;
 import org.springframework.boot.availability.LivenessState;
 import org.springframework.boot.health.contributor.Status;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
@@ -119,6 +125,97 @@ class ThreadErrorTests {
                     opening.set(() -> {});
                     await().until(() -> !isBroken(context));
                     assertThat(health(context)).isEqualTo(Status.UP);
+                });
+    }
+
+    /** Its first call lasts until it is interrupted. */
+    static class SlowListener {
+
+        final AtomicInteger calls = new AtomicInteger();
+        final CountDownLatch interrupted = new CountDownLatch(1);
+
+        @CorrosionListener("SELECT id FROM t")
+        void rows(List<Long> ids) {
+            try {
+                if (calls.incrementAndGet() == 1) {
+                    new CountDownLatch(1).await();
+                }
+            } catch (InterruptedException e) {
+                interrupted.countDown();
+            }
+        }
+    }
+
+    @Test
+    void callThatOutlastsTheTimeoutIsInterruptedAndBreaksNoLiveness() {
+        SlowListener listener = new SlowListener();
+        List<Object> states = new CopyOnWriteArrayList<>();
+        runner.withConfiguration(AutoConfigurations.of(CorrosionListenerAutoConfiguration.class))
+                .withBean(SlowListener.class, () -> listener)
+                .withPropertyValues("spring.lifecycle.timeout-per-shutdown-phase=100ms")
+                .run(context -> {
+                    context.addApplicationListener(event -> {
+                        if (event instanceof AvailabilityChangeEvent<?> change) {
+                            states.add(change.getState());
+                        }
+                    });
+                    await().until(() -> listener.calls.get() == 1);
+                    executor(context, "loop").execute(() -> {
+                        throw new InternalError("simulated");
+                    });
+
+                    await().until(() -> listener.calls.get() == 2 && listener.interrupted.getCount() == 0);
+                    assertThat(states).doesNotContain(LivenessState.BROKEN);
+                });
+    }
+
+    /** Only its asynchronous stop takes time. */
+    static class SlowFollower implements NodeFollower {
+
+        final CompletableFuture<Runnable> stopping = new CompletableFuture<>();
+        final AtomicInteger starts = new AtomicInteger();
+        private volatile boolean running;
+
+        @Override
+        public void start() {
+            running = true;
+            starts.incrementAndGet();
+        }
+
+        @Override
+        public void stop() {
+            running = false;
+        }
+
+        @Override
+        public void stop(Runnable callback) {
+            stop();
+            if (!stopping.complete(callback)) {
+                callback.run();
+            }
+        }
+
+        @Override
+        public boolean isRunning() {
+            return running;
+        }
+    }
+
+    @Test
+    void nodeStaysOpenUntilItsFollowersHaveStopped() {
+        SlowFollower follower = new SlowFollower();
+        runner.withBean(SlowFollower.class, () -> follower)
+                .withPropertyValues("spring.lifecycle.timeout-per-shutdown-phase=1h")
+                .run(context -> {
+                    executor(context, "loop").execute(() -> {
+                        throw new InternalError("simulated");
+                    });
+                    await().until(() -> follower.stopping.isDone() || follower.starts.get() == 2);
+                    assertThat(follower.starts).hasValue(1);
+                    context.getBean(Corrosion.class).write(Statement.of("INSERT INTO t VALUES (1)"));
+
+                    follower.stopping.join().run();
+                    await().until(() -> follower.starts.get() == 2);
                 });
     }
 
