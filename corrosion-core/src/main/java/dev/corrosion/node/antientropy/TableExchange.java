@@ -5,7 +5,6 @@ import dev.corrosion.feature.Feature;
 import dev.corrosion.node.replication.PriorityTables;
 import dev.corrosion.node.runtime.MemberView;
 import dev.corrosion.node.runtime.NodeContext;
-import dev.corrosion.node.runtime.PeerQuota;
 import dev.corrosion.node.runtime.RateLimitedLog;
 import dev.corrosion.node.runtime.SingleReplyExchange;
 import dev.corrosion.node.security.WriteGuard;
@@ -27,9 +26,12 @@ import dev.corrosion.transport.Peer;
 import java.net.InetSocketAddress;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -43,13 +45,19 @@ import org.slf4j.LoggerFactory;
 /**
  * Exchanges the declarations of tables with a peer before versions are fetched from it: once, and again when the peer has
  * restarted or this node knows something new. Finds the conflicts among present members. Thread-safe.
+ *
+ * <p>A node asks for the declarations of the peer, and then offers its own if the two still differ. A peer has at most one offer of
+ * this node to store, since earlier versions take more as an abuse.
  */
 public final class TableExchange {
 
     private static final Logger log = LoggerFactory.getLogger(TableExchange.class);
 
-    /** Requests whose declarations wait for the writer. */
+    /** Peers whose offers wait for the writer. */
     private static final int MAX_WAITING = 8;
+
+    /** Time between two offers if the answer does not show that the first is stored. Earlier versions answer before they store it. */
+    private static final Duration STORING = Duration.ofMinutes(1);
 
     private static final int MAX_CONFLICTS = 10;
 
@@ -58,12 +66,20 @@ public final class TableExchange {
     private final WriteGuard guard;
     private final Subscriptions subscriptions;
     private final PriorityTables priority;
-    private final PeerQuota waiting;
     private final RateLimitedLog warnings;
     private volatile ClusterTables known;
 
     /** The {@link #state} at the last exchange with each peer. Guarded by this, like all fields below. */
     private final Map<ActorId, Long> told = new HashMap<>();
+
+    /** Peers that may not have stored the last offer of this node. */
+    private final Set<ActorId> offered = new HashSet<>();
+
+    /** Peers whose offer this node has not stored yet. */
+    private final Set<ActorId> waiting = new HashSet<>();
+
+    /** The task that the writer has not begun yet. */
+    private @Nullable Learning next;
 
     /** Grows when all peers are to be asked again. */
     private long state;
@@ -84,7 +100,6 @@ public final class TableExchange {
         this.guard = guard;
         this.subscriptions = subscriptions;
         this.priority = priority;
-        this.waiting = new PeerQuota(MAX_WAITING, 2, "declarations of tables", context.loop()::now);
         this.warnings = new RateLimitedLog(log, RateLimitedLog.MAX_WARNINGS, context.loop()::now);
         this.known = context.database().read(ClusterTables::read);
         priority.set(known.withPriority());
@@ -111,16 +126,56 @@ public final class TableExchange {
             return CompletableFuture.completedFuture(null);
         }
         return ask(address, false)
-                .thenCompose(digest ->
-                        digest == known.digest() ? CompletableFuture.completedFuture(digest) : ask(address, true))
-                .thenRun(() -> met(peer, before))
+                .thenAccept(theirs -> {
+                    if (theirs.digest() == known.digest()) {
+                        met(peer, before);
+                    } else {
+                        offer(peer, address);
+                    }
+                })
                 .exceptionally(failure -> {
-                    log.debug(
-                            "Failed to exchange declarations of tables with {}: {}",
-                            peer.shortId(),
-                            failure.toString());
+                    failed(peer, failure);
                     return null;
                 });
+    }
+
+    private static void failed(ActorId peer, Throwable failure) {
+        log.debug("Failed to exchange declarations of tables with {}: {}", peer.shortId(), failure.toString());
+    }
+
+    /** After a failure, the next comparison with the peer leads here again. */
+    @SuppressWarnings("FutureReturnValueIgnored") // both outcomes are handled
+    private void offer(ActorId peer, InetSocketAddress address) {
+        long before;
+        long sent;
+        synchronized (this) {
+            if (!offered.add(peer)) {
+                return;
+            }
+            before = state;
+            sent = known.digest();
+        }
+        ask(address, true).whenComplete((theirs, failure) -> {
+            if (failure == null) {
+                met(peer, before);
+            } else {
+                failed(peer, failure);
+            }
+            // An earlier version never answers an offer with declarations.
+            boolean isStored = failure == null
+                    && (theirs.digest() == sent || !theirs.declarations().isEmpty());
+            context.loop().schedule(isStored ? Duration.ZERO : STORING, () -> {
+                if (endOffer(peer, before)) {
+                    meet(peer, address);
+                }
+            });
+        });
+    }
+
+    /** Returns whether this node has learned more since the offer. */
+    private synchronized boolean endOffer(ActorId peer, long before) {
+        offered.remove(peer);
+        return state != before;
     }
 
     private synchronized void met(ActorId peer, long before) {
@@ -129,15 +184,15 @@ public final class TableExchange {
         }
     }
 
-    /** Completes with the digest of the peer. */
-    private CompletableFuture<Long> ask(InetSocketAddress address, boolean withDeclarations) {
+    /** Completes with the answer of the peer, when its declarations are stored. */
+    private CompletableFuture<KnownTables> ask(InetSocketAddress address, boolean withDeclarations) {
         return SingleReplyExchange.ask(context.transport(), address, message(withDeclarations))
                 .thenCompose(answer -> {
                     if (!(answer.message() instanceof KnownTables theirs)) {
                         throw new ProtocolException(
                                 "not a reply: " + answer.message().getClass().getSimpleName());
                     }
-                    return take(answer.from(), theirs).thenApply(done -> theirs.digest());
+                    return take(answer.from(), theirs).thenApply(done -> theirs);
                 });
     }
 
@@ -146,16 +201,30 @@ public final class TableExchange {
         return new KnownTables(now.own(), now.digest(), withDeclarations ? now.all() : List.of());
     }
 
-    /** Answers a request. Does not block. */
+    /** Answers a request, and an offer once it is stored. Does not block. */
     @SuppressWarnings("FutureReturnValueIgnored") // both outcomes are handled
     public void serve(Peer from, KnownTables theirs, ExchangeResponder responder) {
-        if (!from.understands(Feature.KEPT_TABLES) || !waiting.acquire(from.actorId())) {
+        boolean isOffer = !theirs.declarations().isEmpty();
+        if (!from.understands(Feature.KEPT_TABLES) || (isOffer && !admit(from.actorId()))) {
+            context.counters().messagesTurnedAway.increment();
             responder.fail();
             return;
         }
-        take(from, theirs).whenComplete((done, failure) -> waiting.release(from.actorId()));
-        KnownTables answer = message(theirs.declarations().isEmpty() && theirs.digest() != known.digest());
-        responder.sendLast(Wire.encode(answer, from.software()));
+        take(from, theirs).whenComplete((done, failure) -> {
+            if (isOffer) {
+                release(from.actorId());
+            }
+            responder.sendLast(Wire.encode(message(theirs.digest() != known.digest()), from.software()));
+        });
+    }
+
+    /** Earlier versions send several offers at a time, and repeat one that is turned away. */
+    private synchronized boolean admit(ActorId peer) {
+        return waiting.size() < MAX_WAITING && waiting.add(peer);
+    }
+
+    private synchronized void release(ActorId peer) {
+        waiting.remove(peer);
     }
 
     private CompletableFuture<?> take(Peer from, KnownTables theirs) {
@@ -180,37 +249,75 @@ public final class TableExchange {
 
     private record Learned(Set<String> changed, ClusterTables known) {}
 
+    /** All that arrives while the writer is busy shares one transaction: many neighbours tell the same. */
     private CompletableFuture<?> learn(List<TableDeclaration> news) {
-        return context.database()
-                .writeInternal(new WriteTask<Learned>() {
-                    @Override
-                    public Learned run(Connection connection) throws SQLException {
-                        Set<String> changed = news.stream().allMatch(known::has)
-                                ? Set.of()
-                                : new KeptTables(
-                                                connection,
-                                                context.replica().schema(),
-                                                context.options().application())
-                                        .learn(news);
-                        return new Learned(changed, ClusterTables.read(connection));
-                    }
+        Learning task;
+        boolean isNew;
+        synchronized (this) {
+            isNew = next == null;
+            task = next == null ? new Learning() : next;
+            next = task;
+            task.news.addAll(news);
+        }
+        if (isNew) {
+            task.submit();
+        }
+        return task.done;
+    }
 
-                    @Override
-                    public void committed(Learned learned) {
-                        if (!learned.changed().isEmpty()) {
-                            subscriptions.schemaChanged(learned.changed());
-                        }
-                        stored(learned.known());
-                    }
-                })
-                .whenComplete((done, failure) -> {
-                    if (failure != null && !(failure instanceof DatabaseClosedException)) {
-                        askAllAgain();
-                        warnings.warn(
-                                "Failed to create the tables of other applications; their changes are kept: {}",
-                                failure.toString());
-                    }
-                });
+    private final class Learning implements WriteTask<Learned> {
+
+        private final Set<TableDeclaration> news = new LinkedHashSet<>();
+        private final CompletableFuture<Learned> done = new CompletableFuture<>();
+
+        @SuppressWarnings("FutureReturnValueIgnored") // both outcomes are handled
+        void submit() {
+            context.database().writeInternal(this).whenComplete((learned, failure) -> {
+                if (failure == null) {
+                    done.complete(learned);
+                    return;
+                }
+                close();
+                if (!(failure instanceof DatabaseClosedException)) {
+                    askAllAgain();
+                    warnings.warn(
+                            "Failed to create the tables of other applications; their changes are kept: {}",
+                            failure.toString());
+                }
+                done.completeExceptionally(failure);
+            });
+        }
+
+        /** Returns its declarations, and leaves later ones to another task. */
+        private List<TableDeclaration> close() {
+            synchronized (TableExchange.this) {
+                if (equals(next)) {
+                    next = null;
+                }
+                return List.copyOf(news);
+            }
+        }
+
+        @Override
+        public Learned run(Connection connection) throws SQLException {
+            List<TableDeclaration> all = close();
+            Set<String> changed = all.stream().allMatch(known::has)
+                    ? Set.of()
+                    : new KeptTables(
+                                    connection,
+                                    context.replica().schema(),
+                                    context.options().application())
+                            .learn(all);
+            return new Learned(changed, ClusterTables.read(connection));
+        }
+
+        @Override
+        public void committed(Learned learned) {
+            if (!learned.changed().isEmpty()) {
+                subscriptions.schemaChanged(learned.changed());
+            }
+            stored(learned.known());
+        }
     }
 
     private synchronized void askAllAgain() {
