@@ -282,8 +282,7 @@ final class CorrosionNode implements Corrosion, NodeInternals, SpooledRows.Sourc
 
     @Override
     public AcknowledgedWrite write(Acknowledgement wanted, Statement... statements) {
-        CompletableFuture<AcknowledgedWrite> answers =
-                replication.acknowledgements().collect(write(statements), wanted);
+        CompletableFuture<AcknowledgedWrite> answers = acknowledged(write(statements), wanted);
         try {
             dataSources.releaseWriter(); // the peers may be waiting for an acknowledgement of this node
         } catch (SQLException e) {
@@ -307,6 +306,10 @@ final class CorrosionNode implements Corrosion, NodeInternals, SpooledRows.Sourc
             }
         }
         Futures.join(applied);
+    }
+
+    CompletableFuture<AcknowledgedWrite> acknowledged(WriteResult write, Acknowledgement wanted) {
+        return replication.acknowledgements().collect(write, wanted);
     }
 
     /** Waits like {@link #await} without blocking. */

@@ -1,5 +1,7 @@
 package dev.corrosion.node;
 
+import dev.corrosion.AcknowledgedWrite;
+import dev.corrosion.Acknowledgement;
 import dev.corrosion.ActorId;
 import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionOptions;
@@ -159,6 +161,10 @@ public final class SimulatedNode {
     }
 
     /** Emits the other members now and after every change. */
+    public CompletableFuture<AcknowledgedWrite> acknowledged(WriteResult write, Acknowledgement wanted) {
+        return node.acknowledged(write, wanted);
+    }
+
     public Flux<List<Member>> memberChanges() {
         return node.members();
     }

@@ -62,6 +62,9 @@ public final class Acknowledgements {
     /** Pause before a member that did not answer is asked again. */
     private static final Duration RETRY = Duration.ofMillis(200);
 
+    /** Longest wait that this node requests at a time. A peer would go on waiting, and counting it, after the exchange has timed out. */
+    private static final Duration ONE_QUESTION = Duration.ofSeconds(5);
+
     /** Longest wait that a peer may request. */
     private static final Duration LONGEST = Duration.ofMinutes(5);
 
@@ -213,7 +216,9 @@ public final class Acknowledgements {
 
         void begin() {
             Payload question = Wire.payload(new AwaitVersion(
-                    result.actorId(), result.version(), wanted.timeout().toMillis()));
+                    result.actorId(),
+                    result.version(),
+                    Math.min(wanted.timeout().toMillis(), ONE_QUESTION.toMillis())));
             loop.schedule(wanted.timeout(), () -> end(false));
             // Each member that is no neighbour costs a handshake, so those that the neighbours make unnecessary are
             // asked only after a delay.
