@@ -2,6 +2,8 @@
 
 import itertools
 import json
+import re
+import socket
 import subprocess
 import threading
 import time
@@ -53,13 +55,14 @@ class Pod:
 
 
 class Pods:
-    def __init__(self, folder):
+    def __init__(self, folder, namespace="default"):
         self.folder = folder
+        self.namespace = namespace
         self.by_uid = {}
         self.have_been_ready = set()
         self.acknowledged = set()
         self.numbers = itertools.count()
-        self.watch = subprocess.Popen(["kubectl", "get", "--raw", "/api/v1/namespaces/default/pods?watch=1"], stdout=subprocess.PIPE)
+        self.watch = subprocess.Popen(["kubectl", "get", "--raw", f"/api/v1/namespaces/{namespace}/pods?watch=1"], stdout=subprocess.PIPE)
         threading.Thread(target=self._follow, daemon=True).start()
 
     def _follow(self):
@@ -74,7 +77,7 @@ class Pods:
             file = self.folder / f"{pod.name}-{pod.uid[:4]}-{pod.restarts}.log"
             if pod.running and not file.exists():
                 with open(file, "w") as log:
-                    subprocess.Popen(["kubectl", "logs", "-f", pod.name], stdout=log, stderr=log)
+                    subprocess.Popen(["kubectl", "logs", "-n", self.namespace, "-f", pod.name], stdout=log, stderr=log)
 
     def of(self, *apps):
         return sorted((pod for pod in list(self.by_uid.values()) if pod.app in apps), key=lambda pod: pod.name)
@@ -129,3 +132,26 @@ def dropping(*matches):
         yield
     finally:
         sh("nft delete table ip test")
+
+
+@contextmanager
+def upstream_dns(wildcard):
+    """Replaces the DNS outside the cluster by a socket that never answers. With the wildcard, all names below lan.test have its address."""
+
+    def configure(corefile):
+        sh("kubectl -n kube-system patch configmap coredns --patch-file /dev/stdin", json.dumps({"data": {"Corefile": corefile}}))
+        sh("kubectl -n kube-system delete pod -l k8s-app=kube-dns; kubectl -n kube-system rollout status deployment/coredns")
+
+    before = sh("kubectl -n kube-system get configmap coredns -o jsonpath={.data.Corefile}")
+    machine = sh("kubectl get nodes -o jsonpath={.items[0].status.addresses[0].address}")
+    with socket.socket(socket.AF_INET, socket.SOCK_DGRAM) as silent:
+        silent.bind((machine, 0))
+        plugins = f"forward . {machine}:{silent.getsockname()[1]}\n"
+        corefile = re.sub(r"forward \. \S+( \{.*?\})?", "", before, flags=re.S).replace("cache 30", plugins + "cache 30")
+        if wildcard:
+            corefile += 'lan.test:53 {\ntemplate IN A {\nanswer "{{ .Name }} 30 IN A ' + machine + '"\n}\ntemplate ANY ANY\n}\n'
+        configure(corefile)
+        try:
+            yield
+        finally:
+            configure(before)

@@ -5,10 +5,11 @@ import re
 import subprocess
 import sys
 import time
+from contextlib import contextmanager
 from pathlib import Path
 
 import yaml
-from pods import Pods, dropping, sh, wait_until
+from pods import Pods, dropping, sh, upstream_dns, wait_until
 from sources import ROOT, blocks, section
 
 SERVICES = ("orders", "stock")
@@ -206,6 +207,49 @@ def restart_of_the_only_agent(pods):
     require_all_rows(pods, "invoices")
 
 
+@contextmanager
+def first_pods(folder, namespace, wildcard, ready_name="corrosion-ready"):
+    """Deploys orders into a new namespace, as on a machine with search domains. Yields its pods when both are ready."""
+    manifests = list(yaml.safe_load_all((MANIFESTS / "application.yaml").read_text().replace("corrosion-ready", ready_name)))
+    manifests[0]["spec"]["template"]["spec"]["dnsConfig"] = {"searches": ["office.test", "site.test", "lan.test"]}
+
+    def are_ready():
+        assert not any(pod.restarts for pod in pods.of("orders")), "a first pod has exited"
+        return len(pods.ready("orders")) == 2
+
+    with upstream_dns(wildcard):
+        sh(f"kubectl create namespace {namespace}")
+        pods = Pods(folder, namespace)
+        try:
+            sh(blocks(section("Deploy"), "sh")[0].replace("kubectl", f"kubectl -n {namespace}"))
+            sh(f"kubectl -n {namespace} apply -f {MANIFESTS}/seeds.yaml -f -", yaml.safe_dump_all(manifests))
+            print(f"   ready after {wait_until('the first pods are ready', are_ready):.0f} s")
+            yield pods.of("orders")
+        finally:
+            sh(f"kubectl delete namespace {namespace}")
+            pods.watch.terminate()
+
+
+def require_a_healthy_pair(pair):
+    wait_until("they see each other", lambda: all('"alive":1' in pod.health() for pod in pair), 60)
+    assert all('"warnings":[]' in pod.health() for pod in pair), [pod.health() for pod in pair]
+
+
+def first_pods_without_upstream_dns(pods):
+    with first_pods(pods.folder, "air-gapped", wildcard=False) as pair:
+        require_a_healthy_pair(pair)
+
+
+def first_pods_with_a_wildcard_domain(pods):
+    with first_pods(pods.folder, "wildcard", wildcard=True) as pair:
+        require_a_healthy_pair(pair)
+
+
+def misspelled_ready_name(pods):
+    with first_pods(pods.folder, "misspelled", wildcard=True, ready_name="corrosion-raedy") as pair:
+        wait_until("health names the fault", lambda: all("corrosion-raedy has never listed" in pod.health() for pod in pair))
+
+
 STEPS = (
     metrics_of_the_alerts,
     kill_with_loss_of_the_volume,
@@ -217,6 +261,9 @@ STEPS = (
     restart_of_all_pods_after_a_rollout,
     only_pod_beside_a_missing_image,
     restart_of_the_only_agent,
+    first_pods_without_upstream_dns,
+    first_pods_with_a_wildcard_domain,
+    misspelled_ready_name,
 )
 
 

@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.corrosion.Member;
 import dev.corrosion.SyncState;
 import dev.corrosion.internal.NodeInternals;
+import dev.corrosion.node.runtime.NameLookup;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
@@ -238,6 +240,23 @@ class ReadyNodesTest {
 
         assertThat(pod.process().node().status().warnings())
                 .anyMatch(warning -> warning.contains("misspelled has never listed"));
+    }
+
+    @Test
+    void warningOfAMissingNameLastsUntilItsServiceIsCreated() {
+        Machine pod = pods.create(GOOD);
+        pod.seeds = List.of("all", "ready=late");
+        NameLookup dns = pods.world.names;
+        AtomicBoolean created = new AtomicBoolean();
+        pods.world.names = (name, port) -> dns.resolve(created.get() && name.equals("late") ? "ready" : name, port);
+        Machine other = pods.create(GOOD);
+        becomeReady(45, pod, other);
+        pods.world.run(Duration.ofMinutes(10));
+        assertThat(pod.process().node().status().warnings()).anyMatch(text -> text.contains("late has never listed"));
+
+        created.set(true);
+        pods.world.run(Duration.ofSeconds(90));
+        assertThat(pod.process().node().status().warnings()).isEmpty();
     }
 
     @Test

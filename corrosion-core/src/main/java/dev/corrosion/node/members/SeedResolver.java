@@ -86,7 +86,11 @@ public final class SeedResolver implements AutoCloseable {
         this.executor = executor;
         this.registry = registry;
         this.seeds = registry == null ? parse(bootstrap) : List.of();
-        this.readyNodes = bootstrap.stream()
+        this.readyNodes = readyNodes(bootstrap);
+    }
+
+    private static Optional<HostAndPort> readyNodes(List<String> bootstrap) {
+        return bootstrap.stream()
                 .filter(entry -> entry.startsWith(ReadyNodesName.PREFIX))
                 .map(entry ->
                         HostAndPort.parse(entry.substring(ReadyNodesName.PREFIX.length()), ReadyNodesName.PROPERTY))
@@ -101,6 +105,13 @@ public final class SeedResolver implements AutoCloseable {
                 .toList();
     }
 
+    /** Returns whether the platform keeps the only name of seed nodes, as it does that of the ready nodes. */
+    private static boolean isOfPlatform(List<HostAndPort> seeds, Optional<HostAndPort> readyNodes) {
+        return readyNodes.isPresent()
+                && seeds.size() == 1
+                && !isFixed(seeds.get(0).host());
+    }
+
     /** Resolves the names, and returns the addresses known after this time at the latest. */
     public static List<InetAddress> hosts(List<String> bootstrap, Duration patience) {
         List<HostAndPort> seeds = parse(bootstrap);
@@ -108,17 +119,11 @@ public final class SeedResolver implements AutoCloseable {
             return List.of();
         }
         List<InetAddress> found = new CopyOnWriteArrayList<>();
+        boolean ofPlatform = isOfPlatform(seeds, readyNodes(bootstrap));
         Thread lookUp = Threads.daemon(
                 "corrosion-seeds-first",
-                () -> seeds.forEach(seed -> {
-                    try {
-                        UncachedLookup.SYSTEM
-                                .resolve(seed.host(), 0)
-                                .forEach(address -> found.add(address.getAddress()));
-                    } catch (UnknownHostException e) {
-                        log.debug("Bootstrap name {} cannot be resolved", seed.host());
-                    }
-                }));
+                () -> seeds.forEach(seed -> lookUp(UncachedLookup.SYSTEM, seed, ofPlatform)
+                        .forEach(address -> found.add(address.getAddress()))));
         lookUp.start();
         try {
             lookUp.join(patience.toMillis());
@@ -180,9 +185,7 @@ public final class SeedResolver implements AutoCloseable {
 
     /** Returns whether the last lookup has all nodes: the platform keeps the only name of seed nodes, and the answer was not cut. */
     boolean listsAllNodes() {
-        return readyNodes.isPresent()
-                && seeds.size() == 1
-                && !isFixed(seeds.get(0).host())
+        return isOfPlatform(seeds, readyNodes)
                 && found.unknown().isEmpty()
                 && found.addresses().size() < UNCUT_ANSWER;
     }
@@ -281,12 +284,14 @@ public final class SeedResolver implements AutoCloseable {
     private List<InetSocketAddress> lookUp() {
         Set<InetSocketAddress> addresses = new LinkedHashSet<>(registry == null ? List.of() : registry.lookUp());
         List<String> unknown = new ArrayList<>();
-        List<InetSocketAddress> ready =
-                readyNodes.filter(name -> includesReadyNodes).map(this::lookUp).orElse(List.of());
+        List<InetSocketAddress> ready = readyNodes
+                .filter(name -> includesReadyNodes)
+                .map(name -> lookUp(names, name, true))
+                .orElse(List.of());
         ready.stream().limit(MAX_ADDRESSES / 2).forEach(addresses::add);
         boolean nameResolved = false;
         for (HostAndPort seed : seeds) {
-            List<InetSocketAddress> resolved = lookUp(seed);
+            List<InetSocketAddress> resolved = lookUp(names, seed, isOfPlatform(seeds, readyNodes));
             addresses.addAll(resolved);
             if (resolved.isEmpty()) {
                 unknown.add(seed.host());
@@ -312,9 +317,10 @@ public final class SeedResolver implements AutoCloseable {
         return found.addresses();
     }
 
-    private List<InetSocketAddress> lookUp(HostAndPort name) {
+    private static List<InetSocketAddress> lookUp(NameLookup names, HostAndPort name, boolean ofPlatform) {
+        int port = name.port().orElse(CorrosionOptions.DEFAULT_PORT);
         try {
-            return names.resolve(name.host(), name.port().orElse(CorrosionOptions.DEFAULT_PORT));
+            return ofPlatform ? names.resolveService(name.host(), port) : names.resolve(name.host(), port);
         } catch (UnknownHostException e) {
             return List.of();
         }

@@ -7,6 +7,7 @@ import java.net.UnknownHostException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -16,7 +17,7 @@ import java.util.stream.Stream;
  */
 public final class UncachedLookup implements NameLookup {
 
-    public static final NameLookup SYSTEM = new UncachedLookup(InetAddress::getAllByName);
+    public static final NameLookup SYSTEM = new UncachedLookup(InetAddress::getAllByName, PodDomains::settings);
 
     /** Bounds the entries in the cache of a JVM that never expires them. */
     private static final int SPELLINGS = 1024;
@@ -26,27 +27,51 @@ public final class UncachedLookup implements NameLookup {
     }
 
     private final Resolver resolver;
+    private final Supplier<List<String>> settings;
     private final AtomicInteger lookups = new AtomicInteger();
 
-    UncachedLookup(Resolver resolver) {
+    /** @param settings the lines of {@code resolv.conf} */
+    UncachedLookup(Resolver resolver, Supplier<List<String>> settings) {
         this.resolver = resolver;
+        this.settings = settings;
     }
 
     @Override
     public List<InetSocketAddress> resolve(String host, int port) throws UnknownHostException {
+        return resolve(host, List.of(host), port);
+    }
+
+    @Override
+    public List<InetSocketAddress> resolveService(String host, int port) throws UnknownHostException {
+        return resolve(host, PodDomains.complete(host, settings.get()), port);
+    }
+
+    private List<InetSocketAddress> resolve(String host, List<String> candidates, int port)
+            throws UnknownHostException {
         if (SeedResolver.isFixed(host)) {
             return Stream.of(resolver.addresses(host))
                     .map(address -> new InetSocketAddress(address, port))
                     .toList();
         }
         List<InetSocketAddress> found = new ArrayList<>();
-        for (InetAddress address : addresses(host)) {
+        for (InetAddress address : addressesOfFirst(candidates)) {
             // Messages show the name as it was configured. The bytes lack the scope of a link-local address.
             found.add(new InetSocketAddress(
                     address.isLinkLocalAddress() ? address : InetAddress.getByAddress(host, address.getAddress()),
                     port));
         }
         return found;
+    }
+
+    private InetAddress[] addressesOfFirst(List<String> hosts) throws UnknownHostException {
+        try {
+            return addresses(hosts.get(0));
+        } catch (UnknownHostException e) {
+            if (hosts.size() == 1) {
+                throw e;
+            }
+            return addressesOfFirst(hosts.subList(1, hosts.size()));
+        }
     }
 
     private InetAddress[] addresses(String host) throws UnknownHostException {

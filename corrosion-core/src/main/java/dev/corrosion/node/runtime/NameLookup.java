@@ -9,4 +9,9 @@ import java.util.List;
 public interface NameLookup {
 
     List<InetSocketAddress> resolve(String host, int port) throws UnknownHostException;
+
+    /** Resolves a name that the platform keeps. Such a name does not exist while it lists no node, and must not be found elsewhere then. */
+    default List<InetSocketAddress> resolveService(String host, int port) throws UnknownHostException {
+        return resolve(host, port);
+    }
 }
