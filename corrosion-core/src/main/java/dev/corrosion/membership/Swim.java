@@ -172,6 +172,11 @@ public final class Swim {
         return health.multiplier();
     }
 
+    /** Returns the part of that factor which a shortage of processor time causes, at least 1. */
+    public double lag() {
+        return health.lag();
+    }
+
     private void start(List<MemberRecord> remembered, long now) {
         regions.start(remembered);
         outbox.add(new SwimEffect.SelfChanged(self.record()));

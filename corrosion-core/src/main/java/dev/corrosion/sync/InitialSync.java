@@ -58,6 +58,7 @@ public final class InitialSync {
      * @param refused whether this node and a seed node refuse each other
      * @param snapshot whether a snapshot is being fetched or installed
      * @param expectsRows whether rows of applied versions are about to become visible
+     * @param seedHasAnswered whether a seed node is known to run, even if it is no member yet
      */
     public record Facts(
             Set<ActorId> members,
@@ -65,7 +66,8 @@ public final class InitialSync {
             boolean refused,
             boolean snapshot,
             boolean expectsRows,
-            ReadyNodes ready) {}
+            ReadyNodes ready,
+            boolean seedHasAnswered) {}
 
     private record Goal(SyncPhase phase, boolean inService, Map<ActorId, RangeSet> missing) {
         boolean isSource() {
@@ -160,8 +162,7 @@ public final class InitialSync {
                 && facts.refused()
                 && sources == 0
                 && (waiting || refused || now - since < SOURCE_TIMEOUT.toNanos());
-        boolean expired =
-                !copying && !refused && start != Start.HEALING && isExpired(facts.ready(), hasCluster, now - since);
+        boolean expired = !copying && !refused && start != Start.HEALING && isExpired(facts, hasCluster, now - since);
         if (sources > 0) {
             synced = !copying
                     && (sources >= SOURCES
@@ -180,11 +181,12 @@ public final class InitialSync {
      * Returns whether the search for a source has timed out. A new node that was told to wait never times out while a
      * cluster exists: once the empty node is ready, a rolling update would stop a node that has the data.
      */
-    private boolean isExpired(ReadyNodes ready, boolean hasCluster, long elapsed) {
+    private boolean isExpired(Facts facts, boolean hasCluster, long elapsed) {
         if (timeout != null) {
-            return elapsed >= patience(ready, timeout.toNanos()) && !(hasCluster && start != Start.MEMBER);
+            return elapsed >= patience(facts.ready(), timeout.toNanos()) && !(hasCluster && start != Start.MEMBER);
         }
-        return elapsed >= (hasCluster ? SOURCE_TIMEOUT : SEARCH_TIMEOUT).toNanos();
+        boolean seedIsSlow = facts.seedHasAnswered() && facts.members().isEmpty();
+        return elapsed >= (hasCluster || seedIsSlow ? SOURCE_TIMEOUT : SEARCH_TIMEOUT).toNanos();
     }
 
     private static long patience(ReadyNodes ready, long timeoutNanos) {

@@ -73,11 +73,16 @@ public interface Transport extends AutoCloseable {
         return Optional.empty();
     }
 
+    /** Probes an address with the patience that a node without load needs. */
+    default CompletableFuture<Contact> probe(InetSocketAddress address) {
+        return probe(address, Duration.ofMillis(1500));
+    }
+
     /**
-     * Checks whether a node answers at an address, without opening a link. May take seconds. Transports that cannot
+     * Checks whether a node answers at an address within this time, without opening a link. Transports that cannot
      * check assume that it does.
      */
-    default CompletableFuture<Contact> probe(InetSocketAddress address) {
+    default CompletableFuture<Contact> probe(InetSocketAddress address, Duration patience) {
         return CompletableFuture.completedFuture(Contact.ANSWERED);
     }
 

@@ -25,6 +25,7 @@ import dev.corrosion.transport.ExchangeHandler;
 import dev.corrosion.transport.Peer;
 import dev.corrosion.transport.Transport;
 import dev.corrosion.transport.TransportListener;
+import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.time.Clock;
@@ -50,6 +51,7 @@ class ConnectivityTest {
     private final Map<InetSocketAddress, Contact> contacts = new HashMap<>(Map.of(HERE, Contact.SELF));
     private final Map<ActorId, MemberRecord> members = new LinkedHashMap<>();
     private long now = 17;
+    private boolean membersRead = true;
 
     @AfterEach
     void stop() {
@@ -88,6 +90,14 @@ class ConnectivityTest {
         run(node, 11, wrong, right);
         assertThat(node.warnings()).isEmpty();
         assertThat(log.containing("Resolved: wrong (")).isEqualTo(1);
+    }
+
+    @Test
+    void doesNotBlameTheAddressOfAMemberThatSendsButReadsNothing() {
+        ConnectivityWarnings node = node();
+        membersRead = false;
+        run(node, 300, member("overloaded", "10.0.0.2"));
+        assertThat(log.warnings()).isEmpty();
     }
 
     @Test
@@ -267,6 +277,18 @@ class ConnectivityTest {
                     public List<MemberRecord> all() {
                         return List.copyOf(members.values());
                     }
+
+                    @Override
+                    public double lag() {
+                        return 1;
+                    }
+
+                    @Override
+                    public CompletableFuture<?> ping(MemberRecord member) {
+                        return membersRead && member.equals(members.get(member.id()))
+                                ? CompletableFuture.completedFuture(null)
+                                : CompletableFuture.failedFuture(new IOException("timed out"));
+                    }
                 });
     }
 
@@ -326,7 +348,7 @@ class ConnectivityTest {
         }
 
         @Override
-        public CompletableFuture<Contact> probe(InetSocketAddress address) {
+        public CompletableFuture<Contact> probe(InetSocketAddress address, Duration patience) {
             return CompletableFuture.completedFuture(contacts.getOrDefault(address, Contact.SILENT));
         }
 

@@ -1,6 +1,7 @@
 package dev.corrosion.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionOptions;
@@ -77,6 +78,19 @@ class ContainerNetworkTest {
                 .build();
         TestCluster.awaitCluster(
                 cluster.start(options("node", virtual.address()).membership(eager)), met, apart);
+    }
+
+    @Test
+    @Tag("long")
+    void namesAMemberAtWhoseAddressNothingAnswers() throws IOException {
+        Corrosion seed = cluster.start(options("seed"));
+        try (DatagramSocket silent = new DatagramSocket(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))) {
+            String address = AddressText.numeric((InetSocketAddress) silent.getLocalSocketAddress());
+            cluster.start(options("wrong", TestCluster.address(seed)).advertisedHost(address));
+
+            await().untilAsserted(() -> assertThat(seed.status().warnings())
+                    .anyMatch(warning -> warning.contains("advertises the address " + address)));
+        }
     }
 
     @Test

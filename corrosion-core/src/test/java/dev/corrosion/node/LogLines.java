@@ -16,6 +16,8 @@ public final class LogLines extends AppenderBase<ILoggingEvent> implements AutoC
 
     private final List<String> errors = new CopyOnWriteArrayList<>();
 
+    private final List<String> warnings = new CopyOnWriteArrayList<>();
+
     public LogLines() {
         start();
         logger.addAppender(this);
@@ -26,6 +28,9 @@ public final class LogLines extends AppenderBase<ILoggingEvent> implements AutoC
         if (event.getLevel().isGreaterOrEqual(Level.INFO)) {
             lines.add(event.getFormattedMessage());
         }
+        if (event.getLevel().isGreaterOrEqual(Level.WARN)) {
+            warnings.add(event.getFormattedMessage());
+        }
         if (event.getLevel().equals(Level.ERROR)) {
             errors.add(event.getFormattedMessage());
         }
@@ -33,6 +38,11 @@ public final class LogLines extends AppenderBase<ILoggingEvent> implements AutoC
 
     public List<String> all() {
         return List.copyOf(lines);
+    }
+
+    /** Returns the warnings and the errors. */
+    public List<String> warnings() {
+        return List.copyOf(warnings);
     }
 
     List<String> errors() {

@@ -34,7 +34,6 @@ final class LinkedTransport implements Transport {
     private static final Duration CONNECT_TIMEOUT = QuicOptions.DEFAULT_CONNECT_TIMEOUT;
     private static final Duration IDLE_TIMEOUT = QuicOptions.DEFAULT_IDLE_TIMEOUT;
     private static final Duration SILENCE_TIMEOUT = CONNECT_TIMEOUT.multipliedBy(2);
-    private static final Duration PROBE_TIMEOUT = Duration.ofMillis(1500);
     private static final Duration RETRANSMISSION = Duration.ofSeconds(1);
     private static final Duration FIRST_RETRY = Duration.ofMillis(250);
     private static final Duration LAST_RETRY = Duration.ofSeconds(5);
@@ -168,7 +167,7 @@ final class LinkedTransport implements Transport {
     }
 
     @Override
-    public CompletableFuture<Contact> probe(InetSocketAddress to) {
+    public CompletableFuture<Contact> probe(InetSocketAddress to, Duration patience) {
         if (to.equals(address())) {
             return CompletableFuture.completedFuture(Contact.SELF);
         }
@@ -176,7 +175,7 @@ final class LinkedTransport implements Transport {
         world.onPacket.sent(address(), to, PROBE_BYTES);
         Runnable answered = () -> answer.complete(Contact.ANSWERED);
         sendPacket(to, costs.message(), peer -> peer.sendPacket(address(), costs.message(), asker -> answered.run()));
-        thread.schedule(PROBE_TIMEOUT, () -> answer.complete(Contact.SILENT));
+        thread.schedule(patience, () -> answer.complete(Contact.SILENT));
         return answer;
     }
 

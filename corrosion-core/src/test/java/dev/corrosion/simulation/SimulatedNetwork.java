@@ -153,7 +153,7 @@ final class SimulatedNetwork {
         }
 
         @Override
-        public CompletableFuture<Contact> probe(InetSocketAddress to) {
+        public CompletableFuture<Contact> probe(InetSocketAddress to, Duration patience) {
             boolean answers = ports.containsKey(to)
                     && !links.apply(address, to).cut()
                     && !links.apply(to, address).cut();

@@ -17,7 +17,7 @@ class InitialSyncTest {
 
     private static final long HOUR = Duration.ofHours(1).toNanos();
     private static final InitialSync.Facts REFUSED =
-            new InitialSync.Facts(Set.of(), false, true, false, false, ReadyNodes.NOT_CONFIGURED);
+            new InitialSync.Facts(Set.of(), false, true, false, false, ReadyNodes.NOT_CONFIGURED, false);
 
     @Test
     void onlyFormerMemberAnswersWhileItIsRefused() {
@@ -43,7 +43,7 @@ class InitialSyncTest {
     private static boolean isRefusedAfterGivingUp(long refusedAt) {
         InitialSync sync = new InitialSync(InitialSync.Start.JOINING, null, 0);
         sync.update(
-                new InitialSync.Facts(Set.of(), false, false, false, false, ReadyNodes.NOT_CONFIGURED),
+                new InitialSync.Facts(Set.of(), false, false, false, false, ReadyNodes.NOT_CONFIGURED, false),
                 InitialSync.SEARCH_TIMEOUT.toNanos());
         assertThat(sync.isAvailable()).isTrue();
         sync.update(REFUSED, refusedAt);
@@ -56,7 +56,7 @@ class InitialSyncTest {
     void newNodesThatAreRefusedDoNotBeginAClusterOfTheirOwn() {
         ActorId peer = new ActorId(new UUID(1, 1));
         InitialSync.Facts facts =
-                new InitialSync.Facts(Set.of(peer), false, true, false, false, ReadyNodes.NOT_CONFIGURED);
+                new InitialSync.Facts(Set.of(peer), false, true, false, false, ReadyNodes.NOT_CONFIGURED, false);
         InitialSync sync = new InitialSync(InitialSync.Start.JOINING, null, 0);
         sync.compared(peer, SyncPhase.SEARCHING, false, Map.of());
         sync.update(facts, HOUR);
@@ -73,7 +73,7 @@ class InitialSyncTest {
         ActorId full = new ActorId(new UUID(2, 2));
         RangeSet versions = RangeSet.EMPTY.plus(1, 9);
         InitialSync.Facts facts =
-                new InitialSync.Facts(Set.of(empty, full), true, false, false, false, ReadyNodes.NOT_CONFIGURED);
+                new InitialSync.Facts(Set.of(empty, full), true, false, false, false, ReadyNodes.NOT_CONFIGURED, false);
         InitialSync sync = new InitialSync(InitialSync.Start.JOINING, null, 0);
         sync.compared(empty, SyncPhase.COMPLETE, false, Map.of());
         sync.update(facts, 1);

@@ -22,6 +22,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Checks the advertised addresses of members. A member with a wrong address may look alive, because it connects to
  * others itself and links work in both directions, but nobody can connect to it. Event loop only.
+ *
+ * <p>An overloaded member still sends, but reads late. So silence at its address counts only if it answers in time by another way.
  */
 final class AddressCheck {
 
@@ -58,6 +60,13 @@ final class AddressCheck {
         /** When the member was last alive, by its own or others' messages. */
         private long there;
 
+        /** When it last answered a member that pinged it for this node. */
+        private long relayed;
+
+        /** When a ping was sent that it has answered in time, over a link that it has opened. */
+        private @Nullable Long pinged;
+
+        private boolean pinging;
         private boolean reached;
         private boolean silent;
         private long firstAsked;
@@ -68,6 +77,7 @@ final class AddressCheck {
             this.member = member;
             this.begun = now;
             this.spoke = now;
+            this.relayed = now;
             this.lastAsked = now - LATER;
             this.firstAsked = now;
         }
@@ -120,6 +130,7 @@ final class AddressCheck {
         Claim claim = claim(member, now);
         if (claim != null) {
             claim.there = now;
+            claim.relayed = now;
             // On a full link, the ack of a helper often overtakes that of the member. A probe of 1200 bytes would make
             // it fuller.
             if (claim.reached && now - claim.spoke > PATIENCE) {
@@ -180,8 +191,31 @@ final class AddressCheck {
                 .toList();
         for (Claim claim : asked) {
             claim.lastAsked = now;
-            transport.probe(claim.member.address()).thenAccept(contact -> loop.execute(() -> found(claim, contact)));
+            claim.unanswered++;
+            transport
+                    .probe(claim.member.address(), Duration.ofNanos(patience()))
+                    .thenAccept(contact -> loop.execute(() -> found(claim, contact, now)));
+            if (claim.unanswered > 1 && claim.pinged == null && !claim.pinging && now - claim.spoke < PATIENCE) {
+                ping(claim, now);
+            }
         }
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored") // both outcomes are handled
+    private void ping(Claim claim, long sent) {
+        claim.pinging = true;
+        members.ping(claim.member)
+                .whenComplete((answer, failure) -> loop.execute(() -> {
+                    claim.pinging = false;
+                    if (failure == null && !claim.reached && loop.now() - sent < PATIENCE) {
+                        claim.pinged = sent;
+                    }
+                }));
+    }
+
+    /** A node that is short of processor time reads the answers late. */
+    private long patience() {
+        return (long) (PATIENCE * members.lag());
     }
 
     private void findShared() {
@@ -198,16 +232,17 @@ final class AddressCheck {
         shared = found;
     }
 
-    private void found(Claim claim, Contact contact) {
+    private void found(Claim claim, Contact contact, long sent) {
         if (contact == Contact.ANSWERED) {
             reached(claim);
             return;
         }
-        claim.unanswered++;
+        boolean answersOtherwise = claim.relayed - claim.firstAsked >= patience() / 2
+                || (claim.pinged != null && sent - claim.pinged >= 0);
         boolean certain = contact == Contact.SELF
                 || (claim.unanswered >= MIN_UNANSWERED
-                        && loop.now() - claim.firstAsked >= PATIENCE
-                        && claim.there - claim.firstAsked >= PATIENCE / 2);
+                        && loop.now() - claim.firstAsked >= patience()
+                        && answersOtherwise);
         if (certain
                 && claims.get(claim.member.id()) == claim
                 && !claim.reached
@@ -221,6 +256,7 @@ final class AddressCheck {
         claim.reached = true;
         claim.silent = false;
         claim.unanswered = 0;
+        claim.pinged = null;
         if (claims.get(claim.member.id()) == claim) {
             warnings.end(claim.member.id());
         }

@@ -3,6 +3,7 @@ package dev.corrosion.node.members;
 import dev.corrosion.internal.AddressText;
 import dev.corrosion.node.runtime.ActiveWarnings;
 import dev.corrosion.node.runtime.EventLoop;
+import dev.corrosion.sync.InitialSync;
 import dev.corrosion.transport.Contact;
 import dev.corrosion.transport.Transport;
 import java.net.InetSocketAddress;
@@ -19,6 +20,12 @@ final class BootstrapCheck {
     /** How long a node may be alone before it probes the seed nodes: others are often started at the same time. */
     private static final long PATIENCE = Duration.ofSeconds(8).toNanos();
 
+    /** A node that is still alone then asks whether the seed nodes are absent or slow, until its search would end. */
+    private static final long FIRST_PROBE = Duration.ofSeconds(2).toNanos();
+
+    /** A seed node that many others dial at once answers late. */
+    private static final long ANSWER = Duration.ofSeconds(5).toNanos();
+
     /** Probe interval. */
     private static final long INTERVAL = Duration.ofSeconds(10).toNanos();
 
@@ -29,17 +36,29 @@ final class BootstrapCheck {
     private final Transport transport;
     private final SeedResolver seeds;
     private final ActiveWarnings warnings;
+    private final ConnectivityWarnings.Members members;
+    private final long started;
     private long aloneSince;
     private long lastAsked;
+    private long lastAnswered;
     private volatile boolean isOnlySeed;
+    private volatile boolean answeredAtStart;
 
-    BootstrapCheck(EventLoop loop, Transport transport, SeedResolver seeds, ActiveWarnings warnings) {
+    BootstrapCheck(
+            EventLoop loop,
+            Transport transport,
+            SeedResolver seeds,
+            ActiveWarnings warnings,
+            ConnectivityWarnings.Members members) {
         this.loop = loop;
         this.transport = transport;
         this.seeds = seeds;
         this.warnings = warnings;
-        this.aloneSince = loop.now();
+        this.members = members;
+        this.started = loop.now();
+        this.aloneSince = started;
         this.lastAsked = aloneSince - INTERVAL;
+        this.lastAnswered = aloneSince;
     }
 
     /**
@@ -56,7 +75,25 @@ final class BootstrapCheck {
         } else if (!seeds.isEmpty() && now - aloneSince >= PATIENCE && now - lastAsked >= INTERVAL) {
             lastAsked = now;
             ask(seeds.found(), now);
+        } else if (!answeredAtStart
+                && now - started >= FIRST_PROBE
+                && now - started < InitialSync.SEARCH_TIMEOUT.toNanos()) {
+            seeds.addresses().forEach(this::askAtStart);
         }
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored") // a probe does not fail
+    private void askAtStart(InetSocketAddress seed) {
+        transport.probe(seed, Duration.ofNanos(ANSWER)).thenAccept(contact -> {
+            if (contact == Contact.ANSWERED) {
+                answeredAtStart = true;
+            }
+        });
+    }
+
+    /** Returns whether a seed node answered while this node was looking for its first member. */
+    boolean answeredAtStart() {
+        return answeredAtStart;
     }
 
     /** Returns whether there are seed nodes that the last probe did not find to be this node. Any thread. */
@@ -66,8 +103,10 @@ final class BootstrapCheck {
 
     @SuppressWarnings("FutureReturnValueIgnored") // a probe does not fail
     private void ask(SeedResolver.Found found, long asked) {
-        List<CompletableFuture<Contact>> answers =
-                found.addresses().stream().map(transport::probe).toList();
+        Duration patience = Duration.ofNanos((long) (ANSWER * members.lag()));
+        List<CompletableFuture<Contact>> answers = found.addresses().stream()
+                .map(address -> transport.probe(address, patience))
+                .toList();
         CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new))
                 .thenRun(() -> loop.execute(() -> {
                     isOnlySeed = !answers.isEmpty()
@@ -77,6 +116,7 @@ final class BootstrapCheck {
                     for (int i = 0; i < answers.size(); i++) {
                         Contact contact = answers.get(i).join();
                         if (contact == Contact.ANSWERED) {
+                            lastAnswered = loop.now();
                             warnings.end(this); // a seed node that refuses this node says why itself
                             return;
                         }
@@ -91,7 +131,7 @@ final class BootstrapCheck {
     private void conclude(List<InetSocketAddress> silent, List<String> unknown, long asked) {
         if (silent.isEmpty() && unknown.isEmpty()) {
             warnings.end(this); // all seed addresses belong to this node
-        } else if (asked - aloneSince >= PATIENCE) {
+        } else if (asked - aloneSince >= PATIENCE && asked - lastAnswered > 0) {
             List<String> named = Stream.concat(
                             silent.stream().map(AddressText::numeric),
                             unknown.stream().map(name -> name + " (the name cannot be resolved)"))

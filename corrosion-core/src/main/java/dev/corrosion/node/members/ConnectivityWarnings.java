@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -39,6 +40,12 @@ public final class ConnectivityWarnings {
         @Nullable MemberRecord find(ActorId id);
 
         List<MemberRecord> all();
+
+        /** Returns the factor by which this node extends its timeouts while it is short of processor time, at least 1. */
+        double lag();
+
+        /** Completes when the member has answered a ping on a stream. */
+        CompletableFuture<?> ping(MemberRecord member);
     }
 
     private record Refusal(InetSocketAddress at) {}
@@ -59,7 +66,7 @@ public final class ConnectivityWarnings {
         this.members = members;
         this.warnings = new ActiveWarnings(new RateLimitedLog(log, RateLimitedLog.MAX_WARNINGS, loop::now));
         this.addresses = new AddressCheck(loop, transport, warnings, members);
-        this.bootstrap = new BootstrapCheck(loop, transport, seeds, warnings);
+        this.bootstrap = new BootstrapCheck(loop, transport, seeds, warnings, members);
         this.clocks = new ClockCheck(clock, warnings);
         this.lastCheck = loop.now();
     }
@@ -149,6 +156,10 @@ public final class ConnectivityWarnings {
     /** Returns whether this node and a seed node or member refuse each other. On the event loop. */
     public boolean isRefused() {
         return !refusals.isEmpty();
+    }
+
+    boolean seedHasAnswered() {
+        return bootstrap.answeredAtStart();
     }
 
     boolean hasOtherSeeds() {

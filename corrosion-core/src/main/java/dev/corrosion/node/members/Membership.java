@@ -17,6 +17,7 @@ import dev.corrosion.node.runtime.NodeCounters;
 import dev.corrosion.node.runtime.PeerQuota;
 import dev.corrosion.node.runtime.RateLimitedLog;
 import dev.corrosion.node.runtime.SeedView;
+import dev.corrosion.node.runtime.SingleReplyExchange;
 import dev.corrosion.node.runtime.Timers;
 import dev.corrosion.protocol.ProtocolException;
 import dev.corrosion.protocol.Wire;
@@ -133,6 +134,17 @@ public final class Membership implements MemberView {
             @Override
             public List<MemberRecord> all() {
                 return members;
+            }
+
+            @Override
+            public double lag() {
+                return swim.lag();
+            }
+
+            @Override
+            public CompletableFuture<?> ping(MemberRecord member) {
+                SwimPacket ping = new SwimPacket(self, new SwimPacket.Ping(0, member.id()), List.of());
+                return SingleReplyExchange.ask(transport, member.address(), ping);
             }
         });
         this.links = new NeighbourLinks(

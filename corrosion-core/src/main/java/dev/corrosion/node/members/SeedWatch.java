@@ -258,6 +258,11 @@ final class SeedWatch implements SeedView {
     }
 
     @Override
+    public boolean hasAnswered() {
+        return connectivity.seedHasAnswered();
+    }
+
+    @Override
     public boolean areAllPresent() {
         return resolver.areAmong(context.transport().address(), members.records());
     }

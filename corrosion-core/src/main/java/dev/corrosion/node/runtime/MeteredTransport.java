@@ -116,8 +116,8 @@ public final class MeteredTransport implements Transport {
     }
 
     @Override
-    public CompletableFuture<Contact> probe(InetSocketAddress address) {
-        return transport.probe(address);
+    public CompletableFuture<Contact> probe(InetSocketAddress address, Duration patience) {
+        return transport.probe(address, patience);
     }
 
     @Override

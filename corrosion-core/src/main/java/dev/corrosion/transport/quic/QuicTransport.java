@@ -259,7 +259,7 @@ public final class QuicTransport implements Transport {
 
     @Override
     @SuppressWarnings("FutureReturnValueIgnored") // a probe does not fail
-    public CompletableFuture<Contact> probe(InetSocketAddress address) {
+    public CompletableFuture<Contact> probe(InetSocketAddress address, Duration patience) {
         LinkTable links = Objects.requireNonNull(table, "not started");
         CompletableFuture<Contact> found = new CompletableFuture<>();
         boolean submitted = EventLoops.submit(sockets.loop(), () -> {
@@ -269,7 +269,7 @@ public final class QuicTransport implements Transport {
                     || (options.loopbackOnly() && !address.getAddress().isLoopbackAddress())) {
                 found.complete(Contact.SILENT);
             } else {
-                probes.send(address)
+                probes.send(address, patience)
                         .thenAccept(contact ->
                                 found.complete(contact == Contact.ANSWERED ? links.answererAt(address) : contact));
             }

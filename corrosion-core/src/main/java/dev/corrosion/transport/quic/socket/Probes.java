@@ -8,7 +8,7 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.socket.DatagramPacket;
 import java.net.InetSocketAddress;
 import java.time.Duration;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -23,10 +23,7 @@ import org.jspecify.annotations.Nullable;
 public @ChannelHandler.Sharable // passes to the next socket when the address of the node changes
 final class Probes extends ChannelInboundHandlerAdapter {
 
-    /** Time to wait for an answer. */
-    static final Duration TIMEOUT = Duration.ofMillis(1500);
-
-    /** Maximum number of concurrent probes. Further ones fail as if there were no answer. */
+    /** Maximum number of concurrent probes. A further one ends the oldest, as if that had no answer. */
     private static final int MAX_OPEN = 1024;
 
     /** Minimum size of the first packet, since servers ignore smaller ones. */
@@ -49,7 +46,7 @@ final class Probes extends ChannelInboundHandlerAdapter {
     private record Probe(InetSocketAddress to, CompletableFuture<Contact> answer) {}
 
     private final RandomGenerator random;
-    private final Map<Long, Probe> open = new HashMap<>();
+    private final Map<Long, Probe> open = new LinkedHashMap<>();
     private @Nullable ChannelHandlerContext context;
 
     public Probes(RandomGenerator random) {
@@ -62,15 +59,18 @@ final class Probes extends ChannelInboundHandlerAdapter {
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // the timer runs unless the loop has stopped
-    public CompletableFuture<Contact> send(InetSocketAddress to) {
+    public CompletableFuture<Contact> send(InetSocketAddress to, Duration patience) {
         ChannelHandlerContext socket = context;
-        if (socket == null || open.size() >= MAX_OPEN) {
+        if (socket == null) {
             return CompletableFuture.completedFuture(Contact.SILENT);
+        }
+        if (open.size() >= MAX_OPEN) {
+            timedOut(open.keySet().iterator().next());
         }
         long id = random.nextLong();
         Probe probe = new Probe(to, new CompletableFuture<>());
         open.put(id, probe);
-        socket.executor().schedule(() -> timedOut(id), TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+        socket.executor().schedule(() -> timedOut(id), patience.toMillis(), TimeUnit.MILLISECONDS);
         ChannelOperations.logFailure(
                 "sending a probe", socket.writeAndFlush(new DatagramPacket(packet(socket, id), to)));
         return probe.answer();
