@@ -68,7 +68,7 @@ final class Faults {
 
     private void next() {
         world.time.in(Duration.ofMillis(300).plus(upTo(Duration.ofSeconds(4))), () -> {
-            if (!stopped) {
+            if (!stopped && !mix.isEmpty()) {
                 happen(mix.get(random.nextInt(mix.size())));
                 next();
             }

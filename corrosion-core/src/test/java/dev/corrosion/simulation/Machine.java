@@ -45,6 +45,10 @@ final class Machine {
     @Nullable Processor processor;
 
     Duration flushTime = Duration.ofMillis(2);
+
+    /** Time for which each transaction occupies the writer thread. */
+    Duration commitTime = Duration.ZERO;
+
     boolean diskFull;
 
     /** If false, writes on a full disk fail as for a cause that the node does not know. */

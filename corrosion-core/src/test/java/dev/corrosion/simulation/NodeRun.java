@@ -246,6 +246,8 @@ final class NodeRun implements SimulatedNode.Machine, SimulatedDatabase.Host {
         if (!starting) {
             if (world.settings().rowNanos() > 0) {
                 writer.busy(world.settings().rowNanos() * database().changedRows());
+            } else if (!machine.commitTime.isZero()) {
+                writer.busy(machine.commitTime.toNanos());
             }
             world.committed(this);
         }

@@ -63,6 +63,7 @@ class SameHistoryTest {
             selectMethod(RowExpiryTest.class, "oneNodeDeletesAndAnotherTakesOver"),
             selectMethod(NamedDatabaseTest.class, "scalingFromTwoToOneDoesNotStopExpiry"),
             selectMethod(TableMoveTest.class, "waitsForAnInstanceThatIgnores"),
+            selectMethod(QuietHistoryTest.class, "slowNodesWithDifferentSchemas"),
             selectClass(LongAbsenceTest.class),
             selectClass(WholeRowsTest.class));
 

@@ -67,6 +67,13 @@ final class Scenario {
         this.mix = Fault.mix(random);
     }
 
+    /** Returns the world of this seed without its faults. */
+    static Scenario withoutFaults(long seed) {
+        Scenario scenario = new Scenario(seed);
+        scenario.mix.clear();
+        return scenario;
+    }
+
     private static Settings settings(long seed, Random random) {
         int machines = random.nextInt(10) == 0 ? 18 : 2 + random.nextInt(5);
         int regions = 1 + random.nextInt(3);
