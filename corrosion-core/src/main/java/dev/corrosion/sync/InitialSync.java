@@ -58,7 +58,7 @@ public final class InitialSync {
      * @param refused whether this node and a seed node refuse each other
      * @param snapshot whether a snapshot is being fetched or installed
      * @param expectsRows whether rows of applied versions are about to become visible
-     * @param seedHasAnswered whether a seed node is known to run, even if it is no member yet
+     * @param seedMayRun whether a seed node has answered a probe, or has not been probed yet
      */
     public record Facts(
             Set<ActorId> members,
@@ -67,7 +67,7 @@ public final class InitialSync {
             boolean snapshot,
             boolean expectsRows,
             ReadyNodes ready,
-            boolean seedHasAnswered) {}
+            boolean seedMayRun) {}
 
     private record Goal(SyncPhase phase, boolean inService, Map<ActorId, RangeSet> missing) {
         boolean isSource() {
@@ -185,7 +185,7 @@ public final class InitialSync {
         if (timeout != null) {
             return elapsed >= patience(facts.ready(), timeout.toNanos()) && !(hasCluster && start != Start.MEMBER);
         }
-        boolean seedIsSlow = facts.seedHasAnswered() && facts.members().isEmpty();
+        boolean seedIsSlow = facts.seedMayRun() && facts.members().isEmpty();
         return elapsed >= (hasCluster || seedIsSlow ? SOURCE_TIMEOUT : SEARCH_TIMEOUT).toNanos();
     }
 

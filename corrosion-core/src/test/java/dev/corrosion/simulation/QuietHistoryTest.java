@@ -120,6 +120,20 @@ class QuietHistoryTest {
     }
 
     @Test
+    void nodeThatIsSlowToOpenStillLooksForItsSeedNodes() {
+        try (Crowd crowd = new Crowd(directory, 2, 1)) {
+            List<Machine> both = crowd.world.machines;
+            both.get(0).seeds = List.of();
+            both.get(0).start();
+            both.get(1).pausedUntil = Duration.ofSeconds(6).toNanos();
+            both.get(1).start();
+            crowd.awaitWhole(MINUTE);
+
+            assertThat(log.warnings()).isEmpty();
+        }
+    }
+
+    @Test
     void seedNodeThatAnswersLateIsNotCalledSilent() {
         try (Crowd crowd = new Crowd(directory, 2, 1)) {
             List<Machine> both = crowd.world.machines;

@@ -245,7 +245,7 @@ public final class SyncProgress {
                         snapshot.isPresent(),
                         applier.holdBack().expectsRows(),
                         members.seeds().readyNodes(),
-                        members.seeds().hasAnswered()),
+                        members.seeds().mayRun()),
                 members.seeds().others(),
                 context.options().cluster().bootstrap(),
                 snapshot,

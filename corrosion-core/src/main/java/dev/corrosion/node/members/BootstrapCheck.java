@@ -3,7 +3,7 @@ package dev.corrosion.node.members;
 import dev.corrosion.internal.AddressText;
 import dev.corrosion.node.runtime.ActiveWarnings;
 import dev.corrosion.node.runtime.EventLoop;
-import dev.corrosion.sync.InitialSync;
+import dev.corrosion.protocol.membership.MemberRecord;
 import dev.corrosion.transport.Contact;
 import dev.corrosion.transport.Transport;
 import java.net.InetSocketAddress;
@@ -20,8 +20,7 @@ final class BootstrapCheck {
     /** How long a node may be alone before it probes the seed nodes: others are often started at the same time. */
     private static final long PATIENCE = Duration.ofSeconds(8).toNanos();
 
-    /** A node that is still alone then asks whether the seed nodes are absent or slow, until its search would end. */
-    private static final long FIRST_PROBE = Duration.ofSeconds(2).toNanos();
+    private static final Duration START_STEP = Duration.ofMillis(1500);
 
     /** A seed node that many others dial at once answers late. */
     private static final long ANSWER = Duration.ofSeconds(5).toNanos();
@@ -37,11 +36,11 @@ final class BootstrapCheck {
     private final SeedResolver seeds;
     private final ActiveWarnings warnings;
     private final ConnectivityWarnings.Members members;
-    private final long started;
     private long aloneSince;
     private long lastAsked;
     private long lastAnswered;
     private volatile boolean isOnlySeed;
+    private volatile boolean askedAtStart;
     private volatile boolean answeredAtStart;
 
     BootstrapCheck(
@@ -55,8 +54,7 @@ final class BootstrapCheck {
         this.seeds = seeds;
         this.warnings = warnings;
         this.members = members;
-        this.started = loop.now();
-        this.aloneSince = started;
+        this.aloneSince = loop.now();
         this.lastAsked = aloneSince - INTERVAL;
         this.lastAnswered = aloneSince;
     }
@@ -75,25 +73,36 @@ final class BootstrapCheck {
         } else if (!seeds.isEmpty() && now - aloneSince >= PATIENCE && now - lastAsked >= INTERVAL) {
             lastAsked = now;
             ask(seeds.found(), now);
-        } else if (!answeredAtStart
-                && now - started >= FIRST_PROBE
-                && now - started < InitialSync.SEARCH_TIMEOUT.toNanos()) {
-            seeds.addresses().forEach(this::askAtStart);
         }
     }
 
-    @SuppressWarnings("FutureReturnValueIgnored") // a probe does not fail
-    private void askAtStart(InetSocketAddress seed) {
-        transport.probe(seed, Duration.ofNanos(ANSWER)).thenAccept(contact -> {
-            if (contact == Contact.ANSWERED) {
-                answeredAtStart = true;
-            }
+    /** Asks twice whether the seed nodes are absent or slow. Without load, that ends before the search of a new node does. */
+    void start() {
+        loop.schedule(START_STEP, () -> {
+            askAtStart();
+            loop.schedule(START_STEP, () -> {
+                askAtStart();
+                loop.schedule(START_STEP, () -> askedAtStart = true);
+            });
         });
     }
 
-    /** Returns whether a seed node answered while this node was looking for its first member. */
-    boolean answeredAtStart() {
-        return answeredAtStart;
+    @SuppressWarnings("FutureReturnValueIgnored") // a probe does not fail
+    private void askAtStart() {
+        if (!answeredAtStart && members.all().stream().noneMatch(MemberRecord::isPresent)) {
+            for (InetSocketAddress seed : seeds.addresses()) {
+                transport.probe(seed, Duration.ofNanos(ANSWER)).thenAccept(contact -> {
+                    if (contact == Contact.ANSWERED) {
+                        answeredAtStart = true;
+                    }
+                });
+            }
+        }
+    }
+
+    /** Returns whether a seed node answered while this node was looking for its first member, or has not had the time. */
+    boolean mayRun() {
+        return answeredAtStart || !askedAtStart;
     }
 
     /** Returns whether there are seed nodes that the last probe did not find to be this node. Any thread. */

@@ -77,7 +77,9 @@ public final class ConnectivityWarnings {
      * @param mayProbe whether the network has room for probes of members' addresses
      */
     public void notice(SwimEvent event, boolean mayProbe) {
-        if (event instanceof SwimEvent.PacketReceived received) {
+        if (event instanceof SwimEvent.Start) {
+            bootstrap.start();
+        } else if (event instanceof SwimEvent.PacketReceived received) {
             heard(received.packet());
         } else if (event instanceof SwimEvent.StreamPinged pinged) {
             heard(pinged.packet());
@@ -158,8 +160,8 @@ public final class ConnectivityWarnings {
         return !refusals.isEmpty();
     }
 
-    boolean seedHasAnswered() {
-        return bootstrap.answeredAtStart();
+    boolean seedMayRun() {
+        return bootstrap.mayRun();
     }
 
     boolean hasOtherSeeds() {

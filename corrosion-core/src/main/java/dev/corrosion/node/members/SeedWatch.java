@@ -258,8 +258,8 @@ final class SeedWatch implements SeedView {
     }
 
     @Override
-    public boolean hasAnswered() {
-        return connectivity.seedHasAnswered();
+    public boolean mayRun() {
+        return connectivity.seedMayRun();
     }
 
     @Override

@@ -19,8 +19,8 @@ public interface SeedView {
     /** Returns whether a seed node or member refuses this node. With a list of ready nodes, only {@link #readyNodes} tells of refusals. */
     boolean isRefused();
 
-    /** Returns whether a seed node has answered a probe in the first seconds, even if it was too slow for a link. */
-    boolean hasAnswered();
+    /** Returns whether a seed node has answered a probe in the first seconds, or this node has been too slow to find out. */
+    boolean mayRun();
 
     ReadyNodes readyNodes();
 
