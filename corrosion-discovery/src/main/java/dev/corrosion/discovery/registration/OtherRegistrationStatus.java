@@ -7,7 +7,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
@@ -17,6 +21,7 @@ import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
 import org.springframework.cloud.client.discovery.event.HeartbeatEvent;
+import org.springframework.cloud.client.discovery.event.InstancePreRegisteredEvent;
 import org.springframework.cloud.client.serviceregistry.Registration;
 import org.springframework.cloud.client.serviceregistry.ServiceRegistry;
 import org.springframework.context.event.EventListener;
@@ -31,14 +36,18 @@ public final class OtherRegistrationStatus {
 
     private static final String UP = ServiceStatus.UP.name();
     private static final String OUT = ServiceStatus.OUT_OF_SERVICE.name();
+    private static final Set<String> TAKE_OUT = Set.of(OUT, ServiceStatus.DOWN.name(), ServiceStatus.STARTING.name());
     private static final Logger log = LoggerFactory.getLogger(OtherRegistrationStatus.class);
+
+    /** The longest time for which the other registry may delay the registration. */
+    private static final Duration PATIENCE = Duration.ofSeconds(1);
 
     private record Other(ServiceRegistry<Registration> registry, Registration registration) {
 
         /** Consul returns a text, and Eureka a map. */
-        boolean hasStatus(String wanted) {
+        Map<?, ?> status() {
             Object status = registry.getStatus(registration);
-            return wanted.equals(status instanceof Map<?, ?> fields ? fields.get("status") : status);
+            return status instanceof Map<?, ?> fields ? fields : Map.of("status", String.valueOf(status));
         }
     }
 
@@ -51,8 +60,8 @@ public final class OtherRegistrationStatus {
     private volatile long nextCheckNanos = System.nanoTime();
     private volatile boolean wasListed;
 
-    /** Whether the other registry was last seen to have the instance out of service. */
-    private volatile boolean out;
+    /** The status with which the other registry was last seen to have the instance out of service. */
+    private volatile @Nullable String followed;
 
     /** The last status given to the endpoint, until the other registry returns the instance to service. */
     private volatile String requested = UP;
@@ -96,23 +105,44 @@ public final class OtherRegistrationStatus {
     @EventListener
     public void onHeartbeat(HeartbeatEvent event) {
         boolean own = event.getSource().getClass().getPackageName().equals(ServiceStatus.class.getPackageName());
-        if (!own && System.nanoTime() - nextCheckNanos >= 0 && checking.compareAndSet(false, true)) {
-            nextCheckNanos = System.nanoTime() + interval.toNanos();
-            Pool.scheduler("corrosion-registries", 1).schedule(() -> {
-                try {
-                    Optional.ofNullable(other()).ifPresent(this::check);
-                } catch (RuntimeException e) {
-                    log.debug("Failed to follow the status in the other registry; retrying after its next poll", e);
-                } finally {
-                    checking.set(false);
-                }
-            });
+        if (!own && System.nanoTime() - nextCheckNanos >= 0) {
+            startCheck(() -> {});
         }
     }
 
+    /** A status at the other registry outlasts a process that is killed, so its successor asks before callers find it. */
+    @EventListener
+    public void beforeRegistration(InstancePreRegisteredEvent event) {
+        if (registration.equals(event.getRegistration()) && other() != null) {
+            CompletableFuture<Boolean> done = new CompletableFuture<>();
+            startCheck(() -> done.complete(true));
+            done.completeOnTimeout(false, PATIENCE.toMillis(), TimeUnit.MILLISECONDS)
+                    .join();
+        }
+    }
+
+    private void startCheck(Runnable whenDone) {
+        if (!checking.compareAndSet(false, true)) {
+            whenDone.run();
+            return;
+        }
+        nextCheckNanos = System.nanoTime() + interval.toNanos();
+        Pool.scheduler("corrosion-registries", 1).schedule(() -> {
+            try {
+                Optional.ofNullable(other()).ifPresent(this::check);
+            } catch (RuntimeException e) {
+                log.debug("Failed to follow the status in the other registry; retrying after its next poll", e);
+            } finally {
+                checking.set(false);
+                whenDone.run();
+            }
+        });
+    }
+
     /**
-     * Follows a status that was set at the other registry's server. Its list alone may be old or incomplete, and Consul's status
-     * alone may be that of another instance with the same ID.
+     * Follows a status that was set at the other registry's server. Eureka's override and Consul's maintenance say that for
+     * certain. The list alone may be old or incomplete, and the status alone may be that of the instance's health, of its
+     * predecessor, or of another instance with the same ID.
      */
     private void check(Other other) {
         int before = requests.get();
@@ -121,29 +151,34 @@ public final class OtherRegistrationStatus {
                 .flatMap(client -> client.getInstances(other.registration().getServiceId()).stream())
                 .anyMatch(instance -> ProcessMarker.of(instance).equals(process));
         wasListed |= listed;
-        boolean changed = out
-                ? listed && (!requested.equals(OUT) || other.hasStatus(UP))
-                : wasListed
-                        && !listed
-                        && (other.hasStatus(OUT) || ConsulNodeMaintenance.covers(other.registration(), beans));
-        if (changed) {
-            follow(before);
+        Map<?, ?> status = other.status();
+        if (status.get("overriddenStatus") instanceof String override && TAKE_OUT.contains(override)) {
+            follow(before, override);
+        } else if (listed && (!requested.equals(OUT) || UP.equals(status.get("status")))) {
+            follow(before, null);
+        } else if (!listed
+                && followed == null
+                && ((wasListed && OUT.equals(status.get("status")))
+                        || ConsulMaintenance.covers(other.registration(), beans))) {
+            follow(before, OUT);
         }
     }
 
-    private synchronized void follow(int requestsBefore) {
-        if (requests.get() == requestsBefore) {
-            registry.setStatus(registration, out ? CorrosionServiceRegistry.CANCEL_OVERRIDE : OUT);
-            log.info("{} is {} service, as in the other registry", registration, out ? "back in" : "out of");
-            requested = out ? UP : requested;
-            out = !out;
+    /** @param status null if the instance is in service */
+    private synchronized void follow(int requestsBefore, @Nullable String status) {
+        if (requests.get() == requestsBefore && !Objects.equals(status, followed)) {
+            registry.expect(registration);
+            registry.setStatus(registration, status == null ? CorrosionServiceRegistry.CANCEL_OVERRIDE : status);
+            log.info("{} is {} service, as in the other registry", registration, status == null ? "back in" : "out of");
+            requested = status == null ? UP : requested;
+            followed = status;
         }
     }
 
     private synchronized void request(String status) {
         requests.incrementAndGet();
         requested = status;
-        out = false;
+        followed = null;
         registry.expect(registration); // the other registry may have registered first
         registry.setStatus(registration, status);
     }

@@ -17,6 +17,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.cloud.client.DefaultServiceInstance;
 import org.springframework.cloud.client.ServiceInstance;
@@ -144,6 +146,66 @@ class OtherRegistryTests {
         withHeartbeats.until(() -> applications.services("status").contains("UP"));
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"DOWN", "STARTING", "OUT_OF_SERVICE"})
+    @Tag("medium")
+    void followsEachOverrideAtEurekaButNotItsHealth(String override) {
+        var context = applications.run(
+                WebApplicationType.NONE, OtherRegistryConfiguration.class, "corrosion.discovery.health.interval=100ms");
+        OtherRegistry eureka = context.getBean(OtherRegistry.class);
+        ListedInstances listed = context.getBean(ListedInstances.class);
+        ConditionFactory withHeartbeats =
+                await().conditionEvaluationListener(condition -> context.publishEvent(new HeartbeatEvent(listed, 1)));
+        listed.instances.add(context.getBean(OtherRegistration.class));
+        listed.lookups.set(0);
+        withHeartbeats.until(() -> listed.lookups.get() > 1);
+
+        eureka.fields = Map.of("status", "DOWN", "overriddenStatus", "UNKNOWN");
+        ServiceInstance own = listed.instances.remove(0);
+        listed.lookups.set(0);
+        withHeartbeats.until(() -> listed.lookups.get() > 1);
+        assertThat(applications.services("status")).containsExactly("UP");
+
+        listed.instances.add(own); // the list is older than the status
+        eureka.fields = Map.of("status", override, "overriddenStatus", override);
+        withHeartbeats.until(() -> applications.services("status").contains(override));
+        listed.lookups.set(0);
+        withHeartbeats.until(() -> listed.lookups.get() > 1);
+        assertThat(applications.services("status")).containsExactly(override);
+
+        eureka.fields = Map.of("status", "UP", "overriddenStatus", "UNKNOWN");
+        withHeartbeats.until(() -> applications.services("status").contains("UP"));
+    }
+
+    @Test
+    @Tag("medium")
+    void overrideAtEurekaOutlastsARestart() {
+        applications.run(WebApplicationType.NONE, OverriddenAtEureka.class);
+
+        await().until(() -> applications.services("status").contains("OUT_OF_SERVICE"));
+    }
+
+    @Import(OtherRegistryConfiguration.class)
+    static class OverriddenAtEureka {
+        OverriddenAtEureka(OtherRegistry eureka) {
+            eureka.fields = Map.of("status", "OUT_OF_SERVICE", "overriddenStatus", "OUT_OF_SERVICE");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"_node_maintenance", "_service_maintenance:orders"})
+    @Tag("medium")
+    void maintenanceAtConsulOutlastsARestart(String check) {
+        var context = applications.run(
+                WebApplicationType.NONE, OtherRegistryConfiguration.class, "corrosion.discovery.health.interval=100ms");
+        Consul consul =
+                new Consul(context.getBean(OtherRegistration.class).getMetadata(), List.of(new Consul.Check(check)));
+        context.getBeanFactory().registerSingleton("coreConsulClient", consul);
+
+        await().conditionEvaluationListener(condition -> context.publishEvent(new HeartbeatEvent(consul, 1)))
+                .until(() -> applications.services("status").contains("OUT_OF_SERVICE"));
+    }
+
     /** Has the shape of Spring Cloud Consul's client and its answers. */
     public record Consul(Map<String, String> meta, List<Check> checks) {
         public record Check(String checkId) {}
@@ -226,6 +288,9 @@ class OtherRegistryTests {
         final List<String> statuses = new CopyOnWriteArrayList<>();
         volatile boolean fails;
 
+        /** The status in the form of Eureka, if it is set. */
+        volatile Map<String, String> fields;
+
         @Override
         public void register(OtherRegistration registration) {
             registered.add(registration.getServiceId());
@@ -250,7 +315,7 @@ class OtherRegistryTests {
         @Override
         @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"})
         public <T> T getStatus(OtherRegistration registration) {
-            return (T) (statuses.isEmpty() ? "UP" : statuses.get(statuses.size() - 1));
+            return (T) (fields != null ? fields : statuses.isEmpty() ? "UP" : statuses.get(statuses.size() - 1));
         }
     }
 

@@ -12,18 +12,21 @@ import org.springframework.expression.spel.SpelEvaluationException;
 import org.springframework.expression.spel.standard.SpelExpressionParser;
 import org.springframework.expression.spel.support.StandardEvaluationContext;
 
-/** Finds the maintenance of a whole Consul node, for which Spring Cloud Consul's registry still reports the status UP. */
-final class ConsulNodeMaintenance {
+/**
+ * Finds the maintenance of this process or of its node in Consul. Spring Cloud Consul's registry misses that of a node, and takes
+ * that of any instance with the same ID for its own.
+ */
+final class ConsulMaintenance {
 
     private static final String CLIENT = "coreConsulClient";
 
     /** An expression, since the client is no dependency of this module. */
     private static final Expression IS_COVERED = new SpelExpressionParser()
-            .parseExpression(
-                    "getHealthServices(#service, false, #token, null, #options).body"
-                            + ".?[service.meta?.containsValue(#process) == true and checks.![checkId].contains('_node_maintenance')].size() > 0");
+            .parseExpression("getHealthServices(#service, false, #token, null, #options).body"
+                    + ".?[service.meta?.containsValue(#process) == true and"
+                    + " checks.?[checkId matches '_node_maintenance|_service_maintenance:.*'].size() > 0].size() > 0");
 
-    private ConsulNodeMaintenance() {}
+    private ConsulMaintenance() {}
 
     static boolean covers(Registration registration, BeanFactory beans) {
         if (!beans.containsBean(CLIENT)) {
@@ -48,7 +51,7 @@ final class ConsulNodeMaintenance {
         try {
             return Boolean.TRUE.equals(IS_COVERED.getValue(call));
         } catch (SpelEvaluationException e) {
-            SpringBean.warn("following the maintenance of a Consul node", "its client of Consul differs (" + e + ")");
+            SpringBean.warn("following the maintenance in Consul", "its client of Consul differs (" + e + ")");
             return false;
         }
     }
