@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -55,6 +56,7 @@ final class AdaptiveLoadBalancer
 
     private final ClientSettings settings;
     private final Supplier<List<ServiceInstance>> registered;
+    private final Predicate<ServiceInstance> hasStopped;
     private final Duration moveWithin;
     private final long origin = System.nanoTime();
 
@@ -64,12 +66,20 @@ final class AdaptiveLoadBalancer
     private int budget = MAX_BUDGET;
     private volatile List<ServiceInstance> shown = List.of();
 
-    /** @param registered returns the instances in the catalogue without blocking */
+    /**
+     * @param registered returns the instances in the catalogue without blocking
+     * @param hasStopped tells whether an instance has withdrawn from the catalogue, as opposed to having crashed
+     */
     AdaptiveLoadBalancer(
-            String service, ClientSettings settings, Supplier<List<ServiceInstance>> registered, Duration moveWithin) {
+            String service,
+            ClientSettings settings,
+            Supplier<List<ServiceInstance>> registered,
+            Predicate<ServiceInstance> hasStopped,
+            Duration moveWithin) {
         this.service = service;
         this.settings = settings;
         this.registered = registered;
+        this.hasStopped = hasStopped;
         this.moveWithin = moveWithin;
         this.chooser = new Chooser(settings.zone(), new SplittableRandom(), this::onEjectedOrRestored, this::checkPort);
     }
@@ -92,7 +102,7 @@ final class AdaptiveLoadBalancer
                 log.warn("No servers available for service: {}", service);
                 return new EmptyResponse();
             } else if (attempts != null) {
-                attempts.chosen(this, instances, chosen);
+                attempts.chosen(this, request, instances, chosen);
             }
             return respond(chosen);
         });
@@ -144,7 +154,7 @@ final class AdaptiveLoadBalancer
         }
         Attempts attempts = Attempts.of(request);
         if (attempts != null && !attempts.reactive && response.getServer() != null) {
-            attempts.chosenIfUnknown(this, response.getServer());
+            attempts.chosenIfUnknown(this, request, response.getServer());
             attempts.retriedByApplication = request.getContext() instanceof RetryableRequestContext;
             attempts.start();
         }
@@ -176,6 +186,18 @@ final class AdaptiveLoadBalancer
         if (outcome == Outcome.SUCCESS || outcome == Outcome.REJECTED) {
             budget = Math.min(MAX_BUDGET, budget + 1);
         }
+    }
+
+    /**
+     * Returns whether a call begins anew, because its instance has stopped since it was chosen. The limits of {@link #move}
+     * do not apply: the failure is no sign of an outage or of a harmful request, and the call may have waited in the pool
+     * of its client for any time.
+     */
+    boolean beginsAnew(List<ServiceInstance> allowed, ServiceInstance tried) {
+        boolean anew =
+                settings.retries() && (allowed.size() > 1 || !registered.get().isEmpty()) && hasStopped.test(tried);
+        retries.addAndGet(anew ? 1 : 0);
+        return anew;
     }
 
     /** Returns the instance for a second attempt, or null if there is none. Sending a request again costs budget. */
@@ -216,7 +238,7 @@ final class AdaptiveLoadBalancer
         String address = InstanceView.address(state.instance);
         if (state.inUse()) {
             log.info("Instance {} of service {} answers again, and gets its share of calls back", address, service);
-        } else {
+        } else if (!hasStopped.test(state.instance)) {
             ejections.incrementAndGet();
             log.warn("Ejected instance {} of service {} until it answers again: {}", address, service, state.cause);
         }

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.net.URI;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
@@ -13,15 +14,14 @@ import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.client.loadbalancer.LoadBalancerUriTools;
 import org.springframework.cloud.client.loadbalancer.Request;
 import org.springframework.cloud.client.loadbalancer.RequestDataContext;
-import org.springframework.core.retry.RetryTemplate;
 import org.springframework.http.HttpHeaders;
 import org.springframework.http.HttpMethod;
 import reactor.core.publisher.Mono;
 import reactor.util.retry.Retry;
 
 /**
- * The one or two attempts of a call. A call <em>moves</em> when it gets a second attempt at another instance, and
- * {@link #move} has the rule for that. Thread-safe.
+ * The attempts of a call. A call <em>moves</em> when it gets another attempt at another instance, and {@link #move} has
+ * the rule for that. It moves once, apart from attempts at instances that have stopped. Thread-safe.
  *
  * <p>Only the HTTP client knows how an attempt has ended, and only the {@link AdaptiveLoadBalancer} knows the
  * instances. They share this object as an attribute of the request.
@@ -36,8 +36,8 @@ final class Attempts {
      */
     static final ThreadLocal<@Nullable Attempts> OF_NEXT_REQUEST = new ThreadLocal<>();
 
-    private static final List<String> RETRY_LIBRARIES = List.of(
-            "org.springframework.retry.", RetryTemplate.class.getPackageName() + ".", "io.github.resilience4j.retry.");
+    /** A request that never ends must not follow each deployment. */
+    private static final int MAX_STOPS = 3;
 
     interface BlockingAttempt<T> {
         T run(boolean second) throws IOException;
@@ -48,16 +48,22 @@ final class Attempts {
 
     volatile boolean retriedByApplication;
 
+    /** A blocking call fails on the stack on which it has begun. A reactive client notes that stack beforehand. */
+    volatile BooleanSupplier inRetryLoop;
+
     private @Nullable AdaptiveLoadBalancer balancer;
+    private @Nullable Request<?> request;
     private List<ServiceInstance> allowed = List.of();
     private @Nullable ServiceInstance target;
     private Chooser.@Nullable Call call;
     private long started;
     private boolean answered;
     private boolean moved;
+    private int stops;
 
     Attempts(boolean reactive) {
         this.reactive = reactive;
+        this.inRetryLoop = () -> !reactive && RetryLoops.aroundThisCode().getAsBoolean();
     }
 
     /** Returns null if the request is not one of HTTP, or if no client follows it. */
@@ -90,14 +96,23 @@ final class Attempts {
     }
 
     /** @param among the instances that the request may go to */
-    synchronized void chosen(AdaptiveLoadBalancer by, List<ServiceInstance> among, ServiceInstance instance) {
+    synchronized void chosen(
+            AdaptiveLoadBalancer by, Request<?> asked, List<ServiceInstance> among, ServiceInstance instance) {
         balancer = by;
+        request = asked;
         allowed = among;
         target = instance;
     }
 
-    synchronized void chosenIfUnknown(AdaptiveLoadBalancer by, ServiceInstance instance) {
-        chosen(by, allowed, Objects.requireNonNullElse(target, instance));
+    synchronized void chosenIfUnknown(AdaptiveLoadBalancer by, Request<?> asked, ServiceInstance instance) {
+        chosen(by, asked, allowed, Objects.requireNonNullElse(target, instance));
+    }
+
+    /** Completes when the next attempt has its instance, for clients that do not ask the load balancer again. */
+    synchronized Mono<Void> awaitTarget() {
+        return target == null && balancer != null && request != null
+                ? balancer.choose(request).then()
+                : Mono.empty();
     }
 
     /** Returns the instance of the second attempt, if there is one. */
@@ -145,7 +160,8 @@ final class Attempts {
     }
 
     /**
-     * Ends an attempt that has failed. Returns whether the call moves, and then makes another instance the target.
+     * Ends an attempt that has failed. Returns whether the call moves, and then makes another instance the target. After
+     * a stop, the call begins anew without a target, since it may have waited for a connection while its list got old.
      *
      * @param safe whether the request may be sent twice
      * @param unwritten whether the client has not even asked for the request, which Reactor Netty does once it is connected
@@ -153,11 +169,18 @@ final class Attempts {
     synchronized boolean move(Throwable thrown, boolean safe, boolean unwritten) {
         Causes causes = new Causes(thrown);
         end(causes.outcome());
-        if (moved || answered || balancer == null || target == null || !causes.isConnectionFailure()) {
+        if (answered || balancer == null || target == null || !causes.isConnectionFailure()) {
             return false;
         }
         boolean notSent = (unwritten || safe) && causes.isRefusalBy(target);
-        ServiceInstance other = notSent || (safe && !retriedByApplication && !isInRetryLoop())
+        if ((safe || notSent) && stops < MAX_STOPS && balancer.beginsAnew(allowed, target)) {
+            stops++;
+            target = null;
+            return true;
+        } else if (moved) {
+            return false;
+        }
+        ServiceInstance other = notSent || (safe && !retriedByApplication && !inRetryLoop.getAsBoolean())
                 ? balancer.move(allowed, target, System.nanoTime() - started, !notSent)
                 : null;
         moved = other != null;
@@ -200,12 +223,5 @@ final class Attempts {
                 same -> same.doOnNext(response -> answered(status.applyAsInt(response)))
                         .doOnError(thrown -> end(new Causes(thrown).outcome())),
                 same -> cancel());
-    }
-
-    /** Finds RetryTemplate, {@code @Retryable}, Resilience4j, and the retry filter of Gateway for Web MVC. */
-    private static boolean isInRetryLoop() {
-        return StackWalker.getInstance()
-                .walk(frames ->
-                        frames.anyMatch(frame -> RETRY_LIBRARIES.stream().anyMatch(frame.getClassName()::startsWith)));
     }
 }

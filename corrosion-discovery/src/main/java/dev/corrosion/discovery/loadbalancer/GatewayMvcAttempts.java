@@ -40,6 +40,7 @@ final class GatewayMvcAttempts extends ProxyExchangeHandlerFunction {
                     e, Attempts.isSafe(request.method(), request.headers().asHttpHeaders()), false)) {
                 throw e;
             }
+            attempts.awaitTarget().block();
             MvcUtils.setRequestUrl(request, attempts.atTarget(uri));
             attempts.start();
             return handle(request);

@@ -1,7 +1,10 @@
 package dev.corrosion.discovery.loadbalancer;
 
 import dev.corrosion.discovery.CorrosionDiscovery;
+import dev.corrosion.discovery.CorrosionServiceInstance;
 import dev.corrosion.discovery.ExplainedInstance;
+import dev.corrosion.discovery.ServiceStatus;
+import dev.corrosion.discovery.Standing;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -11,7 +14,9 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import org.springframework.cloud.client.ServiceInstance;
 
 /** The load balancers of an application: one for each name that it has called. Thread-safe. */
 public final class LoadBalancers {
@@ -39,10 +44,31 @@ public final class LoadBalancers {
 
     synchronized AdaptiveLoadBalancer create(String service, ClientSettings settings) {
         AdaptiveLoadBalancer balancer = new AdaptiveLoadBalancer(
-                service, settings, () -> discovery.isLoaded() ? discovery.instances(service) : List.of(), moveWithin);
+                service, settings, () -> registered(service), instance -> hasStopped(service, instance), moveWithin);
         byService.put(balancer.service, balancer);
         listeners.forEach(listener -> listener.accept(balancer));
         return balancer;
+    }
+
+    private List<ServiceInstance> registered(String service) {
+        return discovery.isLoaded() ? discovery.instances(service) : List.of();
+    }
+
+    /**
+     * Returns whether an instance of the catalogue has removed its row, or taken itself out by its status. The row of a
+     * crashed one keeps the status UP. Instances of other registries have no node.
+     */
+    private boolean hasStopped(String service, ServiceInstance instance) {
+        Predicate<ServiceInstance> same = other -> other.getPort() == instance.getPort()
+                && Objects.equals(other.getInstanceId(), instance.getInstanceId());
+        return instance instanceof CorrosionServiceInstance own
+                && !own.getNodeId().isEmpty()
+                && registered(service).stream().noneMatch(same)
+                && discovery.explain(service).stream()
+                        .map(ExplainedInstance::instance)
+                        .filter(same)
+                        .allMatch(row -> row.getStanding() == Standing.OUT
+                                && !row.getStatus().equals(ServiceStatus.UP.name()));
     }
 
     /** Tells a listener of each load balancer, now and later. */

@@ -40,9 +40,10 @@ final class WebSocketAttempts extends ReactorNettyWebSocketClient {
                     return handler.handle(session);
                 }
             };
+            Mono<Void> attempt = Mono.defer(
+                    () -> attempts.follow(client.execute(attempts.atTarget(url), headers, reporting), none -> 101));
             return Attempts.run(
-                    () -> attempts.follow(client.execute(attempts.atTarget(url), headers, reporting), none -> 101),
-                    failure -> attempts.move(failure, true, false));
+                    () -> attempts.awaitTarget().then(attempt), failure -> attempts.move(failure, true, false));
         });
     }
 }

@@ -43,10 +43,14 @@ final class Caller implements AutoCloseable {
     /** Registers instances with the IDs {@code <service>0}, {@code <service>1} and so on. */
     void register(String service, int... ports) {
         for (int i = 0; i < ports.length; i++) {
-            cluster.write(
-                    ServiceRows.instance(node, service, service + i, ports[i]),
-                    ServiceRows.set(service + i, "host = '127.0.0.1'"));
+            register(service, String.valueOf(i), ports[i]);
         }
+    }
+
+    void register(String service, String suffix, int port) {
+        cluster.write(
+                ServiceRows.instance(node, service, service + suffix, port),
+                ServiceRows.set(service + suffix, "host = '127.0.0.1'"));
     }
 
     /** Changes the host of the first instance of a service. */
