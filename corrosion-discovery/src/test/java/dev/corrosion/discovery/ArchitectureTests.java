@@ -53,6 +53,7 @@ class ArchitectureTests {
                     "javax.xml.stream",
                     "com.google.re2j..",
                     "feign",
+                    "org.aopalliance.intercept",
                     "io.micrometer..",
                     "io.netty..",
                     "jakarta.servlet..",
