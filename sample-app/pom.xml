@@ -167,6 +167,12 @@
           <version>${mybatis.version}</version>
           <scope>test</scope>
         </dependency>
+        <!-- compiles code that is generated ahead of time -->
+        <dependency>
+          <groupId>org.springframework</groupId>
+          <artifactId>spring-core-test</artifactId>
+          <scope>test</scope>
+        </dependency>
         <dependency>
           <groupId>com.tngtech.archunit</groupId>
           <artifactId>archunit-junit5</artifactId>

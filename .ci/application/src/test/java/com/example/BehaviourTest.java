@@ -8,6 +8,7 @@ import com.sun.net.httpserver.HttpServer;
 import dev.corrosion.Corrosion;
 import dev.corrosion.Statement;
 import dev.corrosion.discovery.registration.CorrosionServiceRegistry;
+import dev.corrosion.spring.backup.BackupSchedule;
 import dev.corrosion.spring.listener.OncePerCluster;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -39,10 +40,11 @@ import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.web.client.RestClient;
 import org.springframework.web.reactive.function.client.WebClient;
 
-/** The features for which Corrosion replaces beans of Spring. Each test fails with Spring's own bean. */
+/** The features for which Corrosion replaces beans of Spring, and which fail with Spring's own. Also runs {@link AheadOfTime}. */
 @ExtendWith(OutputCaptureExtension.class)
 class BehaviourTest {
 
+    private static final int MAX_SERVICES = 22;
     private static final AtomicInteger services = new AtomicInteger();
     private static final List<HttpServer> servers = new ArrayList<>();
 
@@ -87,17 +89,25 @@ class BehaviourTest {
         }
     }
 
+    static SpringApplicationBuilder application() {
+        return new SpringApplicationBuilder(GreeterApplication.class, Work.class, Limits.class).main(AheadOfTime.class);
+    }
+
     private static ConfigurableApplicationContext run(String name, String seed) {
-        return new SpringApplicationBuilder(GreeterApplication.class, Work.class, Limits.class)
+        return application()
                 .run(
                         "--server.port=0",
                         "--corrosion.node.data-directory=" + directory.resolve(name),
+                        "--corrosion.backup.directory=" + directory.resolve("backups"),
                         "--corrosion.cluster.port=0",
                         "--corrosion.cluster.bootstrap=" + seed);
     }
 
     @BeforeAll
-    static void start() {
+    static void start() throws IOException, InterruptedException {
+        if (Boolean.getBoolean("aot")) {
+            AheadOfTime.enable(MAX_SERVICES);
+        }
         Awaitility.setDefaultTimeout(Duration.ofMinutes(1));
         context = run("first", "");
     }
@@ -173,6 +183,14 @@ class BehaviourTest {
         } finally {
             node.write(Statement.of("DELETE FROM config"));
         }
+    }
+
+    /** Ahead-of-time processing does not know the directory. */
+    @Test
+    void settingOfTheDeploymentTakesEffect() {
+        BackupSchedule backups = context.getBean(BackupSchedule.class);
+
+        await().until(() -> !backups.report().backups().isEmpty());
     }
 
     @Test

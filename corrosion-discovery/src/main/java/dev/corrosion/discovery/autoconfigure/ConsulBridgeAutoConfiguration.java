@@ -6,13 +6,13 @@ import dev.corrosion.discovery.consul.ConsulBridge;
 import dev.corrosion.discovery.foreign.ForeignMirror;
 import dev.corrosion.spring.CorrosionDatabases;
 import dev.corrosion.spring.autoconfigure.ConditionalOnLocalNode;
+import dev.corrosion.spring.internal.ConditionalOnSetting;
 import dev.corrosion.spring.internal.Databases;
 import java.net.URI;
 import java.time.Clock;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.context.annotation.Bean;
 import org.springframework.core.env.Environment;
@@ -29,7 +29,7 @@ public final class ConsulBridgeAutoConfiguration {
 
     @Bean
     @ConditionalOnMissingBean
-    @ConditionalOnProperty("corrosion.discovery.consul.bridge.url")
+    @ConditionalOnSetting("corrosion.discovery.consul.bridge.url")
     ConsulBridge corrosionConsulBridge(
             Corrosion corrosion,
             ObjectProvider<CorrosionDatabases> databases,

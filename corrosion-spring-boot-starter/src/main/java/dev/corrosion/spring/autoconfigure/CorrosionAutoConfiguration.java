@@ -20,6 +20,7 @@ import dev.corrosion.spring.autoconfigure.settings.PropertyNames;
 import dev.corrosion.spring.autoconfigure.settings.SchemaFiles;
 import dev.corrosion.spring.backup.BackupProperties;
 import dev.corrosion.spring.backup.BackupSchedule;
+import dev.corrosion.spring.internal.ConditionalOnSetting;
 import dev.corrosion.spring.internal.Databases;
 import dev.corrosion.spring.observation.StatementObservations;
 import io.micrometer.observation.ObservationRegistry;
@@ -35,7 +36,6 @@ import org.springframework.boot.autoconfigure.availability.ApplicationAvailabili
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.autoconfigure.ssl.SslAutoConfiguration;
 import org.springframework.boot.availability.ApplicationAvailability;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
@@ -270,7 +270,7 @@ public final class CorrosionAutoConfiguration {
 
     @Bean
     @ConditionalOnMissingBean
-    @ConditionalOnProperty("corrosion.readiness.wait-for")
+    @ConditionalOnSetting("corrosion.readiness.wait-for")
     ReadinessGate corrosionReadinessGate(
             Corrosion corrosion,
             ObjectProvider<CorrosionOptions> options,
@@ -302,7 +302,7 @@ public final class CorrosionAutoConfiguration {
 
     @Bean
     @ConditionalOnMissingBean
-    @ConditionalOnProperty("corrosion.backup.directory")
+    @ConditionalOnSetting("corrosion.backup.directory")
     BackupSchedule corrosionBackupSchedule(
             Corrosion corrosion, BackupProperties properties, ObjectProvider<CorrosionDatabases> databases) {
         return new BackupSchedule(Databases.global(corrosion, databases), properties, Clock.systemUTC());
@@ -311,7 +311,7 @@ public final class CorrosionAutoConfiguration {
     @Bean
     @Conditional(OnNamedDatabaseCondition.class)
     @ConditionalOnMissingBean
-    @ConditionalOnProperty("corrosion.backup.directory")
+    @ConditionalOnSetting("corrosion.backup.directory")
     DatabaseBackups corrosionDatabaseBackups(CorrosionDatabases databases, BackupProperties properties) {
         return new DatabaseBackups(databases, properties);
     }

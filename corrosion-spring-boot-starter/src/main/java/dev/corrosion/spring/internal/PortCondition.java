@@ -1,11 +1,12 @@
 package dev.corrosion.spring.internal;
 
-import org.springframework.context.annotation.Condition;
+import org.springframework.boot.autoconfigure.condition.ConditionOutcome;
+import org.springframework.boot.autoconfigure.condition.SpringBootCondition;
 import org.springframework.context.annotation.ConditionContext;
 import org.springframework.core.type.AnnotatedTypeMetadata;
 
 /** Matches if the port of a server is set. As with the ports of Spring Boot, -1 disables the server. */
-public abstract class PortCondition implements Condition {
+public abstract class PortCondition extends SpringBootCondition {
 
     private final String property;
 
@@ -14,8 +15,9 @@ public abstract class PortCondition implements Condition {
     }
 
     @Override
-    public boolean matches(ConditionContext context, AnnotatedTypeMetadata metadata) {
+    public ConditionOutcome getMatchOutcome(ConditionContext context, AnnotatedTypeMetadata metadata) {
         String port = context.getEnvironment().getProperty(property, "").strip();
-        return !port.isEmpty() && !port.equals("-1") && !port.equalsIgnoreCase("false");
+        boolean set = !port.isEmpty() && !port.equals("-1") && !port.equalsIgnoreCase("false");
+        return new ConditionOutcome(set, property + (set ? " is set" : " is not set"));
     }
 }

@@ -36,6 +36,9 @@ public final class CorrosionFailureAnalyzer implements FailureAnalyzer {
         if (root instanceof BootVersionCheck.Refusal refusal) {
             return new FailureAnalysis(refusal.description, BootVersionCheck.ADVICE, refusal);
         }
+        if (root instanceof StartSettings.Refusal refusal) {
+            return new FailureAnalysis(refusal.getMessage(), StartSettings.Refusal.ADVICE, refusal);
+        }
         if (!BootVersionCheck.isSupported() && lacksLibrary(causes)) {
             return new FailureAnalysis(BootVersionCheck.requirement() + ": " + root, BootVersionCheck.ADVICE, failure);
         }

@@ -11,6 +11,7 @@ import dev.corrosion.spring.SchemaReloader;
 import dev.corrosion.spring.autoconfigure.BundlePasswords;
 import dev.corrosion.spring.autoconfigure.ConditionalOnLocalNode;
 import dev.corrosion.spring.autoconfigure.CorrosionAutoConfiguration;
+import dev.corrosion.spring.internal.ConditionalOnSetting;
 import dev.corrosion.spring.internal.Databases;
 import dev.corrosion.spring.internal.PortCondition;
 import dev.corrosion.spring.internal.ServerBundle;
@@ -24,7 +25,6 @@ import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.AnyNestedCondition;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.ssl.SslBundles;
@@ -55,7 +55,7 @@ public final class CorrosionHttpAutoConfiguration {
         @Conditional(HasPort.class)
         static final class OnItsOwnPort {}
 
-        @ConditionalOnProperty("corrosion.http.base-path")
+        @ConditionalOnSetting("corrosion.http.base-path")
         static final class InWebFlux {}
     }
 
@@ -121,7 +121,7 @@ public final class CorrosionHttpAutoConfiguration {
 
     /** Fails the start if {@code corrosion.http.base-path} is set and the application has no WebFlux server to serve it. */
     @Bean
-    @ConditionalOnProperty("corrosion.http.base-path")
+    @ConditionalOnSetting("corrosion.http.base-path")
     SmartInitializingSingleton corrosionHttpMountCheck(ListableBeanFactory beans) {
         return () -> {
             if (!beans.containsBean("corrosionHttpMount")) {

@@ -3,13 +3,13 @@ package dev.corrosion.http.autoconfigure;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.http.HttpApi;
 import dev.corrosion.http.webflux.WebFluxMount;
+import dev.corrosion.spring.internal.ConditionalOnSetting;
 import dev.corrosion.spring.internal.WebSecurity;
 import java.util.Map;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnWebApplication;
 import org.springframework.context.annotation.Bean;
 import org.springframework.core.Ordered;
@@ -21,7 +21,7 @@ import org.springframework.web.reactive.handler.SimpleUrlHandlerMapping;
 @ConditionalOnWebApplication(type = ConditionalOnWebApplication.Type.REACTIVE)
 @ConditionalOnClass(SimpleUrlHandlerMapping.class)
 @ConditionalOnBean(HttpApi.class)
-@ConditionalOnProperty("corrosion.http.base-path")
+@ConditionalOnSetting("corrosion.http.base-path")
 public final class CorrosionWebFluxAutoConfiguration {
 
     /** Bean that applies all filter chains, also the default one of Spring Boot. */
