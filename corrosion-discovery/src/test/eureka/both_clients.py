@@ -4,7 +4,7 @@
     both_clients.py server.jar application.jar corrosion-agent-exec.jar
 
 Two services of two instances go from Eureka to both clients to Corrosion, and one step is rolled back. Fails if a call does,
-or if an instance gets all calls. No agent runs: its archive only provides the libraries of this checkout.
+if an instance gets all calls, or if one is found against an override at Eureka. No agent runs: its archive only provides the libraries of this checkout.
 """
 import collections, json, os, pathlib, re, socket, sys, threading, time, zipfile
 
@@ -12,6 +12,7 @@ from processes import JAVA, Processes, free_port, send, url, wait_until
 
 SERVICES = ["orders", "stock"]
 ONLY_FOR_AGENTS = re.compile(r"corrosion-(cli|config|console|dns|http|postgres)-|.*prometheus")
+REGISTERED = re.compile(r"CorrosionServiceRegistry *: Registered")
 
 
 def libraries(archive, folder):
@@ -68,6 +69,7 @@ class Fleet:
             *JAVA, "-cp", self.paths[stage], "com.example.Application", f"--server.port={port}",
             f"--spring.application.name={self.services[port]}", f"--eureka.client.service-url.defaultZone={self.zone}",
             "--eureka.instance.hostname=localhost",  # Corrosion has the IP address
+            "--eureka.instance.lease-expiration-duration-in-seconds=600",  # an eviction would end an override
             "--corrosion.cluster.host=127.0.0.1", f"--corrosion.cluster.port={self.node_ports[port]}",
             f"--corrosion.cluster.bootstrap={seeds}", "--corrosion.security.secret=a-secret-for-tests-only-0123456789abcdef"], port)
 
@@ -102,6 +104,29 @@ class Fleet:
         self.start(port, stage)
         self.check(f"{self.services[port]} at {port} has {stage}")
 
+    def override(self, port, status, eureka):
+        """Takes an instance out at Eureka's server. That must hold for its successor after a kill."""
+        service = self.services[port]
+        listed = json.loads(send(eureka, "GET", f"/eureka/apps/{service}")[1])["application"]["instance"]
+        path = next(f"/eureka/apps/{service}/{one['instanceId']}/status" for one in listed if one["port"]["$"] == port)
+        with self.lock:
+            self.callers.remove(port)
+        process = self.running.pop(port)
+        assert send(eureka, "PUT", f"{path}?value={status}")[0] == 200
+        self.await_lookups()
+        wait_until("the caches have expired", lambda: all(str(port) not in self.shares(caller, service) for caller in self.callers))
+        process.kill()
+        process.wait()
+        process.log.unlink()
+        self.start(port, "both")
+        successor = self.running.pop(port)
+        wait_until("the successor has registered", lambda: REGISTERED.search(successor.log.read_text()))
+        wait_until("the successor finds the others", lambda: found(port, service) == found(self.callers[0], service))
+        self.await_lookups()
+        self.running[port] = successor
+        assert send(eureka, "DELETE", f"{path}?value=UP")[0] == 200
+        self.check(f"{service} at {port} was {status} at Eureka")
+
 
 def main(server, application, agent):
     with Processes() as processes:
@@ -117,6 +142,7 @@ def main(server, application, agent):
         fleet.move(ports[1], "Eureka")
         for port in ports[1:]:
             fleet.move(port, "both")
+        fleet.override(ports[0], "DOWN", eureka.port)
         for port in ports:
             fleet.move(port, "Corrosion")
         eureka.kill()
