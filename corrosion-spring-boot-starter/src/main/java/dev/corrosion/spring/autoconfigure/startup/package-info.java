@@ -1,4 +1,4 @@
-/** What Spring Boot calls before the beans exist, or when the start has failed. */
+/** What Spring Boot calls at the build, before the beans exist, or when the start has failed. */
 @Internal
 @NullMarked
 package dev.corrosion.spring.autoconfigure.startup;
