@@ -30,12 +30,15 @@ class InsertOfARowTest {
             site.merge(List.of(new Change("t", KEY, leftOfInsert, null, 1, 1, INSERTER, 1, 0, "100")));
             site.merge(List.of(new Change("t", KEY, "a", "y", 2, 2, UPDATER, 1, 0, "300")));
 
-            SiteStamp insert = site.database().read(connection -> {
+            StoredRow row = site.database().read(connection -> {
                 try (RowLookup lookup = new RowLookup(connection, site.replica().tables())) {
-                    return lookup.find("t", KEY).history().insert();
+                    return lookup.find("t", KEY);
                 }
             });
-            assertThat(insert).isNotNull().extracting(SiteStamp::site).isEqualTo(INSERTER);
+            assertThat(row.history().insert())
+                    .isNotNull()
+                    .extracting(SiteStamp::site)
+                    .isEqualTo(INSERTER);
         }
     }
 }
