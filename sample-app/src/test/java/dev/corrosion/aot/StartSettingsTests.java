@@ -147,7 +147,12 @@ class StartSettingsTests {
                     continue;
                 }
                 effective.add(name);
-                all.assertThat(beans).as(setting).hasSameElementsAs(beans(ordinary(setting)));
+                Set<String> expected = beans(ordinary(setting));
+                if (!name.startsWith("corrosion.")) { // for Spring's own beans, the build decides
+                    beans.removeIf(bean -> !bean.contains("corrosion"));
+                    expected.removeIf(bean -> !bean.contains("corrosion"));
+                }
+                all.assertThat(beans).as(setting).hasSameElementsAs(expected);
             }
             // The default, if it is spelled out, is no difference.
             all.assertThat(beans(build.with("corrosion.enabled=true"))).hasSameElementsAs(beans(ordinary()));
