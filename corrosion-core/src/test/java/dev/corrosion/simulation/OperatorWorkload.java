@@ -109,6 +109,9 @@ final class OperatorWorkload {
     }
 
     private void any(NodeRun process, String table, Consumer<RowKey> action) {
+        if (process.database().isDamaged()) {
+            return; // its queries may fail, and it refuses the write
+        }
         List<RowKey> keys = List.copyOf(OperatorOracle.rows(process, table).keySet());
         if (!keys.isEmpty()) {
             action.accept(keys.get(random.nextInt(keys.size())));
