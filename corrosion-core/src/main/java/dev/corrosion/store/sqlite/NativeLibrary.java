@@ -76,7 +76,7 @@ public final class NativeLibrary {
 
     /**
      * In a shared directory, the driver tries to delete the copies of other processes, and logs an error if they are faster. It deletes
-     * its own copy only at an orderly exit, although a loaded library needs its file no longer.
+     * its own copy only at an orderly exit, although a loaded library does not need its file.
      */
     private static void loadFromOwnDirectory(Path parent) throws Exception {
         File directory = Files.createTempDirectory(parent, "corrosion-sqlite-").toFile();
