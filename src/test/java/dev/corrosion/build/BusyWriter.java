@@ -9,8 +9,8 @@ public final class BusyWriter {
     private BusyWriter() {}
 
     /**
-     * Begins a transaction that keeps the writer until it ends. Without its open result, the node would suspend the
-     * transaction while the test waits for other threads.
+     * Begins a transaction that keeps the writer until it ends. Without its open result, the node would let harmless
+     * writes pass.
      */
     public static void occupy(Connection connection) throws SQLException {
         connection.setAutoCommit(false);

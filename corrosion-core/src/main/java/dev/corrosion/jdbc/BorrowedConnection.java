@@ -55,6 +55,7 @@ abstract class BorrowedConnection {
     private volatile long lastUse;
     private volatile Thread lastUser = Caller.current();
     private final AtomicLong uses = new AtomicLong();
+    private final AtomicLong busy = new AtomicLong();
 
     /**
      * Called once, under the permit, after all statements have been closed.
@@ -90,6 +91,9 @@ abstract class BorrowedConnection {
     StatementLog log() {
         return StatementLog.NONE;
     }
+
+    /** Called within {@link #use}, before a statement is prepared and run for the first time. */
+    void beginStatement(Connection driver, dev.corrosion.Statement statement, boolean writes) throws SQLException {}
 
     /** Notes a call of the template, and the version that it has reported, or 0. */
     void usedByTemplate(long version) {}
@@ -137,7 +141,12 @@ abstract class BorrowedConnection {
     /** Calls the driver for something quick, which needs neither a timeout nor cancellation. */
     final <T> @Nullable T use(Work<T> work) throws SQLException {
         noteUse();
-        return exclusively(work);
+        long started = System.nanoTime();
+        try {
+            return exclusively(work);
+        } finally {
+            busy.addAndGet(Math.max(0, lastUse - started));
+        }
     }
 
     /** Notes that the borrower is active, and on which thread. */
@@ -242,6 +251,11 @@ abstract class BorrowedConnection {
     /** Returns a number that grows with each call of the borrower. */
     final long uses() {
         return uses.get();
+    }
+
+    /** Returns the time that the calls of the borrower have taken. */
+    final long busyNanos() {
+        return busy.get();
     }
 
     /** Returns the time since the last call; 0 while one is running. */

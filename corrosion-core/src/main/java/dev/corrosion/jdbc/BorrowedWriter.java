@@ -3,19 +3,18 @@ package dev.corrosion.jdbc;
 import dev.corrosion.DataSourceOptions;
 import dev.corrosion.Statement;
 import dev.corrosion.WriteException;
-import dev.corrosion.internal.TransactionTimeoutException;
-import dev.corrosion.store.QueuedWrite;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.Lock;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -25,8 +24,8 @@ import org.sqlite.SQLiteConnection;
 
 /**
  * Writer connection borrowed for one transaction. The writer thread stays inside the transaction and waits for the
- * borrower to end it, so that begin, commit and all related steps are those of every other write. If the borrower
- * exceeds a timeout, the writer thread revokes the connection and rolls back.
+ * borrower to end it, so that begin, commit and all related steps are those of every other write. Meanwhile the writer
+ * thread runs the {@link TransactionSupervisor}.
  *
  * <p>A transaction that must give up the writer is <i>suspended</i>: it is rolled back, and its {@link StatementLog} is
  * replayed in a later {@link WriterTurn}. Its statements and savepoints keep referring to this object.
@@ -50,7 +49,7 @@ final class BorrowedWriter extends BorrowedConnection implements SQLiteCommitLis
             return new Mode(
                     false,
                     entries.stream()
-                            .map(entry -> new Statement(entry.sql().text(), entry.values(), Map.of()))
+                            .map(StatementExecution.BoundStatement::toStatement)
                             .toList());
         }
     }
@@ -64,6 +63,8 @@ final class BorrowedWriter extends BorrowedConnection implements SQLiteCommitLis
     private final Lock calls;
 
     private final StatementLog statements;
+    private final TransactionSupervisor supervisor;
+    private final AtomicInteger waitsForPeers = new AtomicInteger();
 
     /** The current or next turn; null while there is none. Changed under the permit, or while nothing is attached. */
     private volatile @Nullable WriterTurn turn;
@@ -83,15 +84,11 @@ final class BorrowedWriter extends BorrowedConnection implements SQLiteCommitLis
     private volatile boolean failedByConflict;
     private volatile boolean rolledBack;
 
-    // Writer thread only.
-    private long deadline;
-    private long checkedUses;
-    private long idleChecks;
+    /** Set from the idle timeout to the next statement. */
+    private volatile boolean timedOut;
 
-    private final Set<QueuedWrite> tried = new HashSet<>();
-
-    /** Value of {@link #uses} at which the transaction could not be suspended. */
-    private long refusedUses = -1;
+    /** Whether a trial has shown that the one write before the next replay is harmless. Writer thread only. */
+    private boolean passedTrial;
 
     BorrowedWriter(SharedWriter writer, TransactionRunner runner, DataSourceOptions options, Mode mode, Lock calls) {
         this.writer = writer;
@@ -101,11 +98,20 @@ final class BorrowedWriter extends BorrowedConnection implements SQLiteCommitLis
         this.calls = calls;
         this.statements =
                 mode.suspendable() ? new StatementLog(writer.functions(), StatementLog.MAX_BYTES) : StatementLog.NONE;
+        this.supervisor = new TransactionSupervisor(this, writer, options, mode.suspendable() ? calls : null);
     }
 
     @Override
     StatementLog log() {
         return statements;
+    }
+
+    @Override
+    void beginStatement(Connection driver, Statement statement, boolean writes) throws SQLException {
+        String sql = writes ? writer.cache().complete(driver, statement.sql()) : statement.sql();
+        writer.functions()
+                .beginStatement(
+                        driver, new Statement(sql, statement.parameters(), statement.named()), statements.isComplete());
     }
 
     @Override
@@ -121,6 +127,11 @@ final class BorrowedWriter extends BorrowedConnection implements SQLiteCommitLis
 
     private boolean hasConflict() {
         return !isOpen() && failedByConflict;
+    }
+
+    /** Returns whether the transaction holds the writer, or is queued for it. */
+    boolean hasTurn() {
+        return turn != null;
     }
 
     private boolean holdsWriter() {
@@ -151,6 +162,10 @@ final class BorrowedWriter extends BorrowedConnection implements SQLiteCommitLis
     boolean holdUnlessConflict(Wait wait) throws SQLException {
         try {
             acquire(wait);
+            if (timedOut) {
+                timedOut = false;
+                writer.outerOf(this).forEach(outer -> outer.timedOut = false);
+            }
             return true;
         } catch (SQLException e) {
             if (hasConflict()) {
@@ -164,11 +179,19 @@ final class BorrowedWriter extends BorrowedConnection implements SQLiteCommitLis
         noteUse();
         if (!holdsWriter()) {
             requireOpen();
-            writer.suspendLaterTransactions(this, wait);
+            writer.passLaterTransactions(this, wait, this::requeue);
             passedOthers = true;
             WriterTurn queued = turn;
             await(queued != null ? queued : writer.passEarlierTransactions(this, wait, null, this::enqueue), wait);
         }
+    }
+
+    private WriterTurn requeue() {
+        WriterTurn former = turn;
+        if (former != null) {
+            former.leaveQueue();
+        }
+        return enqueue(true);
     }
 
     private WriterTurn enqueue(boolean next) {
@@ -189,7 +212,7 @@ final class BorrowedWriter extends BorrowedConnection implements SQLiteCommitLis
     private void await(WriterTurn queued, Wait wait) throws SQLException {
         try {
             // A transaction that has begun would not notice an interrupt either if it had kept the writer.
-            Throwable refusal = queued.awaitGrant(wait, !wasSuspended);
+            Throwable refusal = queued.awaitGrant(wait, writer.database().deadlines(), !wasSuspended);
             if (refusal != null) {
                 revoke(() -> SqlExceptions.fromNode(refusal));
                 requireOpen();
@@ -233,25 +256,48 @@ final class BorrowedWriter extends BorrowedConnection implements SQLiteCommitLis
     }
 
     /**
-     * Suspends the transaction until its next call.
+     * Lets the changes of other nodes pass until the answer has come.
      *
-     * @throws SQLException if it keeps the writer
+     * @throws SQLException if the transaction holds the writer and cannot be suspended
      */
-    void release(Wait wait) throws SQLException {
-        locked(wait, () -> {
-            WriterTurn current = turn;
-            try {
-                if (current != null && isOpen()) {
-                    await(current, wait); // the replay that follows a write of the method must not see other writes
-                    suspend(null, () -> true);
-                }
-            } catch (SQLException e) {
-                if (isOpen()) {
-                    throw e;
-                }
-            }
-            return null;
+    @SuppressWarnings("FutureReturnValueIgnored") // the caller waits for the answer itself
+    void receiveUntil(CompletableFuture<?> answer) throws SQLException {
+        waitsForPeers.incrementAndGet();
+        answer.whenComplete((result, failure) -> waitsForPeers.decrementAndGet());
+        locked(Wait.upTo(options.waitTimeout()), () -> holdsWriter() ? exclusively(this::requireDraft) : null);
+    }
+
+    boolean awaitsPeers() {
+        return waitsForPeers.get() > 0;
+    }
+
+    /** Suspends the transaction, and gets the writer back directly after the tasks that {@code queueing} lets run next. */
+    void suspendFor(@Nullable Rehearsal rehearsal, Runnable queueing) throws SQLException {
+        suspend(rehearsal, () -> {
+            passedOthers = true;
+            enqueue(true);
+            queueing.run();
+            return true;
         });
+    }
+
+    /** Suspends the transaction until its next call. */
+    void giveUpWriter() throws SQLException {
+        suspend(null, () -> true);
+    }
+
+    /** Notes that this transaction or an inner one has been idle for so long that it has timed out. */
+    void noteTimeout(long idleNanos) {
+        timedOut = true;
+        supervisor.extend(idleNanos);
+    }
+
+    boolean hasTimedOut() {
+        return timedOut;
+    }
+
+    void notePassedTrial() {
+        passedTrial = true;
     }
 
     interface Step<T> {
@@ -275,22 +321,14 @@ final class BorrowedWriter extends BorrowedConnection implements SQLiteCommitLis
     }
 
     /** Runs another write on top of the transaction, before the rollback. */
-    private interface Rehearsal {
+    interface Rehearsal {
         void run(Connection connection, RunningTransaction.Draft written) throws SQLException;
     }
 
     /** Rolls back, after {@code queueing} has queued the tasks that follow. */
     private <T> @Nullable T suspend(@Nullable Rehearsal rehearsal, Step<T> queueing) throws SQLException {
         return exclusively(driver -> {
-            if (!mode.suspendable() || hasOpenStatements()) {
-                throw SqlExceptions.waitsForItself("has an open result. Close the result first");
-            }
-            RunningTransaction.Draft written =
-                    statements.isComplete() ? writer.running().draft(driver, StatementLog.MAX_BYTES) : null;
-            if (written == null) {
-                throw SqlExceptions.waitsForItself(
-                        "is too large for a replay. Split the transaction, or raise the heap (-Xmx)");
-            }
+            RunningTransaction.Draft written = requireDraft(driver);
             if (rehearsal != null) {
                 writer.functions().serve(null);
                 rehearsal.run(driver, written);
@@ -310,20 +348,33 @@ final class BorrowedWriter extends BorrowedConnection implements SQLiteCommitLis
         });
     }
 
+    private RunningTransaction.Draft requireDraft(Connection driver) throws SQLException {
+        if (!mode.suspendable() || hasOpenStatements()) {
+            throw SqlExceptions.waitsForItself("has an open result. Close the result first");
+        }
+        RunningTransaction.Draft written =
+                statements.isComplete() ? writer.running().draft(driver, StatementLog.MAX_BYTES) : null;
+        if (written == null) {
+            throw SqlExceptions.waitsForItself(
+                    "is too large for a replay. Split the transaction, or raise the heap (-Xmx)");
+        }
+        return written;
+    }
+
     /** Provides the connection and waits until the turn is over; runs on the writer thread. */
     private void serve(WriterTurn current, Connection connection) {
         SQLiteConnection sqlite = (SQLiteConnection) connection;
         rolledBack = false;
         sqlite.addCommitListener(this);
         try {
-            long started = System.nanoTime();
             if (attach(connection)) {
                 restore();
                 current.grant();
-                supervise(current, System.nanoTime() - started);
+                supervisor.supervise(current);
             }
         } finally {
             writer.functions().serve(null);
+            writer.functions().endStatement();
             sqlite.removeCommitListener(this);
         }
     }
@@ -332,19 +383,21 @@ final class BorrowedWriter extends BorrowedConnection implements SQLiteCommitLis
     private void restore() {
         RunningTransaction.Draft suspended = draft;
         boolean acceptReads = acceptsReads;
+        boolean harmless = passedTrial;
         acceptsReads = false;
+        passedTrial = false;
         draft = null;
         try {
             exclusively(driver -> {
                 if (suspended == null) {
-                    deadline = System.nanoTime() + options.transactionTimeout().toNanos();
+                    supervisor.begun();
                     if (mode.suspendable()) {
-                        writer.functions().install(driver);
+                        writer.functions().beginTransaction(driver);
                     }
                     return null;
                 }
                 String table = suspended.findLostWrite(driver, () -> statements.replay(this, driver, acceptReads));
-                if (table != null) {
+                if (table != null && !harmless) {
                     throw SqlExceptions.conflict("what the transaction writes to " + table);
                 }
                 return null;
@@ -358,104 +411,59 @@ final class BorrowedWriter extends BorrowedConnection implements SQLiteCommitLis
         }
     }
 
-    private void supervise(WriterTurn current, long replayNanos) {
-        long idleNanos = options.idleTimeout().toNanos();
-        long urgentNanos = options.urgentIdleTimeout().toNanos();
-        while (!current.isOver()) {
-            long idle = idleNanos();
-            if (!isOpen()) {
-                current.awaitEnd(Long.MAX_VALUE); // the thread that ends it waits for the running call
-            } else if (deadline - System.nanoTime() <= 0) {
-                String why = "it took longer than " + options.transactionTimeout()
-                        + " (DataSourceOptions.transactionTimeout)";
-                warn(revoke(() -> tookTooLong(why, false)), why);
-            } else if (idle >= idleNanos) {
-                String why = "it was idle for " + options.idleTimeout() + " (DataSourceOptions.idleTimeout)";
-                warn(revokeIfIdle(idleNanos, () -> tookTooLong(why, true)), why);
-            } else if (idle >= urgentNanos && writer.isUrgentWaiting()) {
-                String why = "it was idle for " + options.urgentIdleTimeout()
-                        + " and a change with priority, such as a registration of a service, was waiting";
-                warn(revokeIfIdle(urgentNanos, () -> tookTooLong(why, true)), why);
-            } else {
-                current.awaitEnd(SuspensionRule.CHECK_INTERVAL.toNanos());
-                if (mode.suspendable() && calls.tryLock()) {
-                    try {
-                        suspendIfAwaited(current, replayNanos);
-                    } finally {
-                        calls.unlock();
-                    }
-                }
+    /** Lets a task run next on the writer thread, in a turn of its own that is rolled back. */
+    void runNext(Consumer<Connection> task) {
+        BiConsumer<WriterTurn, Connection> body = (unused, connection) -> {
+            try {
+                task.accept(connection);
+            } finally {
+                writer.functions().serve(null);
             }
+        };
+        new WriterTurn(body, true, null).enqueue(runner, taskTimeout());
+    }
+
+    /** Replays the suspended transaction for a trial. Another result fails the trial, and not the transaction. */
+    void tryReplay(Connection connection) throws SQLException {
+        SQLException failure = !attach(connection)
+                ? null
+                : exclusively(driver -> {
+                    try {
+                        statements.replay(this, driver, false);
+                        return null;
+                    } catch (SQLException e) {
+                        return e;
+                    } finally {
+                        detach();
+                    }
+                });
+        if (failure != null) {
+            throw failure;
         }
     }
 
-    private void suspendIfAwaited(WriterTurn current, long replayNanos) {
-        idleChecks = uses() == checkedUses ? idleChecks + 1 : 0;
-        checkedUses = uses();
-        if (current.isOver() || refusedUses == checkedUses) {
+    /**
+     * Fails the suspended transaction if a write since its last replay conflicts with it.
+     *
+     * @param ownWrites whether these writes are those of its thread
+     */
+    void validate(Connection connection, boolean ownWrites) {
+        if (draft == null || !attach(connection)) {
             return;
         }
-        // An earlier transaction of the thread is next in the queue, and the trial does not cover it.
-        QueuedWrite candidate = idleNanos() < replayNanos || writer.hasEarlierTransaction(this)
-                ? null
-                : writer.database().firstQueuedWrite(tried);
-        SuspensionRule.Waiting waiting = new SuspensionRule.Waiting(
-                candidate != null,
-                writer.database().isLocalWriteWaiting(),
-                writer.database().isInternalWriteWaiting());
-        SuspensionRule.Action action =
-                SuspensionRule.decide(idleChecks, usesTemplate, () -> SuspensionRule.isBlocked(lastUser()), waiting);
+        boolean accepting = acceptsReads;
+        acceptsReads = accepting && ownWrites;
+        restore();
+        acceptsReads = accepting;
         try {
-            if (action == SuspensionRule.Action.RELEASE_WRITER) {
-                suspend(null, () -> true);
-            } else if (action == SuspensionRule.Action.TRY_WRITE && candidate != null) {
-                tried.add(candidate);
-                PassingTrial trial = new PassingTrial(writer, candidate);
-                suspend((driver, written) -> trial.runAfter(driver), () -> {
-                    enqueue(true);
-                    new WriterTurn((unused, connection) -> finish(trial, connection), true, null)
-                            .enqueue(runner, taskTimeout());
-                    return true;
-                });
-            }
-        } catch (SQLException e) {
-            refusedUses = checkedUses;
-            log.debug("The transaction keeps the writer: {}", e.getMessage());
+            exclusively(driver -> {
+                draft = requireDraft(driver);
+                detach();
+                return null;
+            });
+        } catch (SQLException | RuntimeException | Error e) {
+            revoke(() -> SqlExceptions.fromNode(e));
         }
-    }
-
-    /** Runs the second half of a trial, in a turn of its own that is rolled back. */
-    private void finish(PassingTrial trial, Connection connection) {
-        try {
-            if (attach(connection)) {
-                exclusively(driver -> {
-                    trial.runBefore(driver, this);
-                    detach();
-                    return null;
-                });
-            }
-        } catch (SQLException e) {
-            log.debug("The transaction has ended before the trial of another write: {}", e.getMessage());
-        } finally {
-            writer.functions().serve(null);
-        }
-    }
-
-    private void warn(boolean revoked, String why) {
-        if (revoked) {
-            log.warn(
-                    "Rolled back the JDBC transaction of thread {}, because {}",
-                    lastUser().getName(),
-                    why);
-        }
-    }
-
-    private static SQLException tookTooLong(String why, boolean idle) {
-        return new TransactionTimeoutException(
-                "the transaction was rolled back because " + why + "; none of its writes is stored. An open transaction"
-                        + " blocks all other writes and the changes of peers: keep slow work out of transactions,"
-                        + " and end each one",
-                idle);
     }
 
     @Override
@@ -470,6 +478,7 @@ final class BorrowedWriter extends BorrowedConnection implements SQLiteCommitLis
 
     @Override
     void ended(@Nullable Connection connection, boolean commit) {
+        supervisor.ended();
         if (!failedByConflict) {
             writer.remove(this);
         }

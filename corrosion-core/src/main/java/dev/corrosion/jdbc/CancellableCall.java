@@ -77,11 +77,15 @@ final class CancellableCall {
 
     /** Returns the exception to throw for a failure of the call: the timeout or cancellation if that caused it. */
     SQLException explain(SQLException failure) {
-        SQLException reason = SqlErrors.code(failure) == SQLITE_INTERRUPT ? interrupter.reason() : null;
+        SQLException reason = isInterrupt(failure) ? interrupter.reason() : null;
         if (reason == null) {
             return failure;
         }
         reason.initCause(failure);
         return reason;
+    }
+
+    static boolean isInterrupt(SQLException failure) {
+        return SqlErrors.code(failure) == SQLITE_INTERRUPT;
     }
 }

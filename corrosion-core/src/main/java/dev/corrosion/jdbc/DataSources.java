@@ -86,13 +86,13 @@ public final class DataSources implements AutoCloseable {
     }
 
     /**
-     * Suspends the caller's transactions until their next calls, because the caller waits for other nodes.
+     * Lets the changes of other nodes pass the caller's transactions, because the caller waits for other nodes.
      *
-     * @throws SQLException if one of them keeps the writer
+     * @throws SQLException if the transaction that holds the writer cannot be suspended
      */
-    public void releaseWriter() throws SQLException {
+    public void receiveUntil(CompletableFuture<?> answer) throws SQLException {
         for (BorrowedWriter open : writer.ofCaller()) {
-            open.release(Wait.upTo(timeouts.writeTimeout()));
+            open.receiveUntil(answer);
         }
     }
 

@@ -266,10 +266,11 @@ final class JdbcConnection extends ProxyHandler {
     }
 
     /** @param timeout shortens the timeout of the options for waiting; null to keep it */
-    BorrowedConnection borrowForTemplate(@Nullable Duration timeout, CompletableFuture<?> cancelled)
+    BorrowedConnection borrowForTemplate(@Nullable Duration timeout, OpenTransaction.Limits limits)
             throws SQLException {
         requireOpen();
-        return transaction(new Wait(waitTimeout(timeout), cancelled));
+        return transaction(
+                new Wait(Wait.shorter(options.waitTimeout(), timeout), limits.timeout(), limits.cancelled()));
     }
 
     private Savepoint setSavepoint(@Nullable String name) throws SQLException {
@@ -348,11 +349,8 @@ final class JdbcConnection extends ProxyHandler {
     }
 
     private Wait waitFor(int timeoutSeconds) {
-        return Wait.upTo(waitTimeout(timeoutSeconds == 0 ? null : Duration.ofSeconds(timeoutSeconds)));
-    }
-
-    private Duration waitTimeout(@Nullable Duration limit) {
-        return limit != null && limit.compareTo(options.waitTimeout()) < 0 ? limit : options.waitTimeout();
+        Duration limit = timeoutSeconds == 0 ? null : Duration.ofSeconds(timeoutSeconds);
+        return new Wait(options.waitTimeout(), limit, new CompletableFuture<>());
     }
 
     /** Returns the transaction, ready for a statement. */

@@ -58,10 +58,10 @@ final class JoinedTransaction implements OpenTransaction {
     @Override
     public WriteResult write(List<Statement> statements, Limits limits) {
         List<Statement> kept = statements.stream().map(JoinedTransaction::copy).toList();
-        Duration timeout = shorter(node.timeouts().writeTimeout(), limits.timeout());
+        Duration timeout = Wait.shorter(node.timeouts().writeTimeout(), limits.timeout());
         connection.lock().lock();
         try {
-            BorrowedConnection borrowed = borrow(timeout, limits);
+            BorrowedConnection borrowed = borrow(node.timeouts().writeTimeout(), limits);
             WriteResult result = Objects.requireNonNull(
                     call(borrowed, timeout, limits, driver -> write(borrowed, driver, kept, limits)));
             borrowed.usedByTemplate(result.version());
@@ -83,7 +83,7 @@ final class JoinedTransaction implements OpenTransaction {
         StatementLog.Entry entry = borrowed.log()
                 .add(StatementLog.Kind.WRITE, statements.get(0).sql(), sizeOf(statements), (again, result) -> {
                     try {
-                        note(running.write(again, statements), result);
+                        result.written(running.write(again, statements));
                     } catch (WriteException e) {
                         throw e.getCause() instanceof SQLException cause ? cause : new SQLException(e.getMessage(), e);
                     }
@@ -92,7 +92,7 @@ final class JoinedTransaction implements OpenTransaction {
             return Savepoints.atomically(driver, unused -> {
                 WriteResult result = running.write(driver, statements);
                 requireWanted(limits);
-                note(result, entry);
+                entry.written(result);
                 return result;
             });
         } catch (SQLException | RuntimeException | Error e) {
@@ -126,22 +126,17 @@ final class JoinedTransaction implements OpenTransaction {
         }
     }
 
-    private static void note(WriteResult result, StatementLog.Entry entry) {
-        result.rowsAffectedBy().forEach(entry::count);
-        result.returned().forEach(rows -> rows.forEach(entry::row));
-    }
-
     @Override
     public void query(Statement statement, Consumer<Row> rows, Limits limits) {
         Statement kept = copy(statement);
-        Duration timeout = shorter(node.timeouts().readTimeout(), limits.timeout());
+        Duration timeout = Wait.shorter(node.timeouts().readTimeout(), limits.timeout());
         connection.lock().lock();
         try {
             if (JdbcSql.parse(kept.sql()).writes()) { // unlike a reader, the writer would run WITH ... DELETE
                 throw new CorrosionException(
                         "the statement is not a query: use execute or returning for " + statement.sql());
             }
-            BorrowedConnection borrowed = borrow(limits.timeout(), limits);
+            BorrowedConnection borrowed = borrow(null, limits);
             call(borrowed, timeout, limits, driver -> read(borrowed, driver, kept, rows));
         } catch (SQLTimeoutException e) {
             throw new DeadlineException("the read did not finish within " + DatabaseOptions.seconds(timeout)
@@ -155,6 +150,7 @@ final class JoinedTransaction implements OpenTransaction {
 
     private static boolean read(BorrowedConnection borrowed, Connection driver, Statement query, Consumer<Row> rows)
             throws SQLException {
+        borrowed.beginStatement(driver, query, false);
         StatementLog.Entry entry = borrowed.log()
                 .add(
                         StatementLog.Kind.READ,
@@ -175,7 +171,7 @@ final class JoinedTransaction implements OpenTransaction {
             throw SqlExceptions.closed("transaction");
         }
         requireWanted(limits);
-        return connection.borrowForTemplate(timeout, limits.cancelled());
+        return connection.borrowForTemplate(timeout, limits);
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // cancel() does not fail
@@ -194,10 +190,6 @@ final class JoinedTransaction implements OpenTransaction {
         if (limits.cancelled().isDone()) {
             throw new CorrosionException("the call was cancelled by its subscriber");
         }
-    }
-
-    private static Duration shorter(Duration timeout, @Nullable Duration other) {
-        return other != null && other.compareTo(timeout) < 0 ? other : timeout;
     }
 
     private static Statement copy(Statement statement) {

@@ -5,14 +5,18 @@ import dev.corrosion.store.QueuedWrite;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Finds out whether a waiting write of another thread can pass a transaction without harm. The write is tried after the
- * transaction and before it, and both orders must give the same rows and the results that the transaction has seen. The
- * caller rolls back after each step, so no failure of the write matters. On the writer thread.
+ * transaction and before it, and both orders must give the same rows and results. The same must hold for all else that the
+ * write would pass: the outer transactions, and the writes that wait ahead of it. The caller rolls back after each step, so
+ * no failure of the write matters. On the writer thread.
  */
 final class PassingTrial {
 
@@ -21,58 +25,131 @@ final class PassingTrial {
     /** A slower write is not worth trying twice. */
     private static final Duration MAX_DURATION = Duration.ofSeconds(1);
 
+    private interface Statements {
+        void run(Connection connection) throws SQLException;
+    }
+
     private final SharedWriter writer;
-    private final QueuedWrite write;
-
-    /** Gives the write the same chance and time in both orders. */
-    private final StatementLog statements;
-
+    private final BorrowedWriter transaction;
+    private final QueuedWrite candidate;
+    private final Writes write;
+    private final Writes ahead;
     private RunningTransaction.@Nullable Draft expected;
 
-    PassingTrial(SharedWriter writer, QueuedWrite write) {
+    private PassingTrial(
+            SharedWriter writer, BorrowedWriter transaction, QueuedWrite candidate, List<QueuedWrite> ahead) {
         this.writer = writer;
-        this.write = write;
-        this.statements = new StatementLog(writer.functions(), StatementLog.MAX_BYTES);
+        this.transaction = transaction;
+        this.candidate = candidate;
+        this.write = new Writes(List.of(candidate));
+        this.ahead = new Writes(ahead);
+    }
+
+    /** Returns the trial of the first untried write whose thread has no earlier write waiting, or null. */
+    static @Nullable PassingTrial next(SharedWriter writer, BorrowedWriter transaction, Set<QueuedWrite> tried) {
+        List<QueuedWrite> waiting = writer.database().queuedWrites();
+        Set<Thread> threads = new HashSet<>();
+        for (int i = 0; i < waiting.size(); i++) {
+            QueuedWrite write = waiting.get(i);
+            if (threads.add(write.origin()) && !tried.contains(write)) {
+                return new PassingTrial(writer, transaction, write, waiting.subList(0, i));
+            }
+        }
+        return null;
+    }
+
+    QueuedWrite candidate() {
+        return candidate;
     }
 
     /** Runs the write on top of the transaction. */
     void runAfter(Connection connection) {
-        statements.add(StatementLog.Kind.READ, "", 0, (again, result) -> run(again));
         try {
-            run(connection);
+            write.run(connection);
             expected = writer.running().draft(connection, StatementLog.MAX_BYTES);
         } catch (SQLException | RuntimeException e) {
             log.debug("A write cannot pass the open transaction: {}", e.toString());
         }
     }
 
-    /** Runs the write and replays the transaction on top of it. If the order makes no difference, the write runs next. */
-    void runBefore(Connection connection, BorrowedConnection transaction) {
+    /** Runs the other orders while the transactions are suspended, and returns whether the write is harmless. */
+    boolean runBefore(Connection connection, List<BorrowedWriter> outer) {
         RunningTransaction.Draft after = expected;
         try {
-            if (after != null && statements.isComplete()) {
-                statements.replay(transaction, connection, true);
-                transaction.log().replay(transaction, connection, false);
-                if (after.hasSameValues(writer.running().draft(connection, StatementLog.MAX_BYTES))) {
-                    write.advance();
-                }
+            boolean harmless = after != null && after.hasSameValues(rows(connection, write, transaction::tryReplay));
+            for (BorrowedWriter passed : outer) {
+                harmless = harmless && commutes(connection, passed::tryReplay);
             }
+            return harmless && (ahead.writes.isEmpty() || commutes(connection, ahead));
         } catch (SQLException | RuntimeException e) {
             log.debug("A write cannot pass the open transaction: {}", e.toString());
+            return false;
         }
     }
 
-    private void run(Connection connection) throws SQLException {
-        CancellableCall call = new CancellableCall(writer.timer(), MAX_DURATION);
-        call.begin(connection);
-        try {
-            Savepoints.atomically(connection, driver -> writer.running().write(driver, write.statements()));
-        } catch (WriteException e) {
-            log.trace("A waiting write fails, and so changes nothing", e);
-        } catch (SQLException e) {
-            throw new SQLException("the write has ended the trial", e); // without a code, which a replay would accept
-        } finally {
-            call.end();
+    private boolean commutes(Connection connection, Statements passed) throws SQLException {
+        RunningTransaction.Draft after = rows(connection, passed, write);
+        return after != null && after.hasSameValues(rows(connection, write, passed));
+    }
+
+    private RunningTransaction.@Nullable Draft rows(Connection connection, Statements first, Statements second)
+            throws SQLException {
+        return Savepoints.withoutEffect(connection, driver -> {
+            first.run(driver);
+            second.run(driver);
+            return writer.running().draft(driver, StatementLog.MAX_BYTES);
+        });
+    }
+
+    /** Waiting writes. Each run gets the same chance and time, and fails unless it gives the results of the first. */
+    private final class Writes implements Statements {
+
+        private final List<QueuedWrite> writes;
+        private final StatementLog firstRun = new StatementLog(writer.functions(), StatementLog.MAX_BYTES);
+
+        Writes(List<QueuedWrite> writes) {
+            this.writes = writes;
+        }
+
+        @Override
+        public void run(Connection connection) throws SQLException {
+            if (firstRun.hasWrites()) {
+                firstRun.replay(transaction, connection, false);
+            } else {
+                runAll(connection, firstRun.add(StatementLog.Kind.WRITE, "", 0, this::runAll));
+            }
+            if (!firstRun.isComplete()) {
+                throw new SQLException("the write is too large for a trial");
+            }
+        }
+
+        private void runAll(Connection connection, StatementLog.Entry results) throws SQLException {
+            CancellableCall call = new CancellableCall(writer.timer(), MAX_DURATION);
+            call.begin(connection);
+            try {
+                for (QueuedWrite one : writes) {
+                    runOne(connection, one, results);
+                }
+            } catch (SQLException e) {
+                // Without a code, which a replay would accept.
+                throw new SQLException("the write has ended the trial", e);
+            } finally {
+                call.end();
+            }
+        }
+
+        private void runOne(Connection connection, QueuedWrite one, StatementLog.Entry results) throws SQLException {
+            try {
+                Savepoints.atomically(connection, driver -> {
+                    results.written(writer.running().write(driver, one.statements()));
+                    return true;
+                });
+            } catch (WriteException e) {
+                if (e.getCause() instanceof SQLException cause && CancellableCall.isInterrupt(cause)) {
+                    throw cause;
+                }
+                results.count(-1L - e.statementIndex());
+            }
         }
     }
 }

@@ -1,7 +1,10 @@
 package dev.corrosion.jdbc;
 
+import dev.corrosion.Statement;
 import dev.corrosion.internal.Quietly;
+import dev.corrosion.jdbc.VolatileCalls.Signature;
 import dev.corrosion.sql.SqlValues;
+import dev.corrosion.sql.TimeFunctions;
 import dev.corrosion.store.sqlite.NativeLibrary;
 import dev.corrosion.store.sqlite.PreparedStatements;
 import dev.corrosion.store.sqlite.SizeLimits;
@@ -11,8 +14,10 @@ import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -22,17 +27,29 @@ import org.sqlite.core.Codes;
 
 /**
  * Replaces SQLite's functions for chance and time on the writer connection, so that the replay of a statement gets the
- * values of its first run, such as generated keys and default timestamps. SQLite cannot restore a replaced function, so the
- * replacements also serve all other statements of that connection.
+ * values of its first run, such as generated keys and default timestamps.
+ *
+ * <p>SQLite cannot restore a replaced function, and even an empty function in Java takes several times as long as SQLite's
+ * own. So a function is replaced only when a statement that may be replayed needs that, and only for that number of
+ * arguments.
  */
-final class RepeatableFunctions implements AutoCloseable {
+public final class RepeatableFunctions implements AutoCloseable {
 
-    private static final int ANY_ARGUMENTS = -1;
+    /** Limit of the driver. */
+    private static final int MAX_ARGUMENTS = 127;
 
-    /** Modifiers that may stand in place of the time, which is then the present. */
-    private static final Set<String> SUBSECONDS = Set.of("subsec", "subsecond");
+    private final VolatileCalls finder = new VolatileCalls();
+    private final Set<Signature> replaced = new HashSet<>();
+    private boolean replacesClock;
 
-    private @Nullable Connection writer;
+    /** A replaced function whose original prepared statements may still call. */
+    private @Nullable Signature stale;
+
+    private boolean inStatement;
+
+    /** Time of a running statement that is not logged, once it has read the clock. */
+    private @Nullable String now;
+
     private @Nullable SecureRandom source;
     private StatementLog.@Nullable Entry statement;
 
@@ -42,23 +59,86 @@ final class RepeatableFunctions implements AutoCloseable {
     private @Nullable PreparedStatements calls;
     private boolean closed;
 
-    void install(Connection connection) throws SQLException {
-        if (connection.equals(writer)) {
+    /** Called when a transaction begins that may be replayed. */
+    void beginTransaction(Connection connection) throws SQLException {
+        finder.readSchema(connection);
+    }
+
+    /** Called before a statement is prepared. All its calls get one time, until {@link #endStatement}. */
+    public void beginStatement(Connection connection, Statement next) throws SQLException {
+        beginStatement(connection, next, statement != null);
+    }
+
+    void beginStatement(Connection connection, Statement next, boolean replayable) throws SQLException {
+        inStatement = true;
+        now = null;
+        if (!replayable && !replacesClock) {
             return;
         }
-        Function.create(connection, "random", new RandomNumber(), 0, 0);
-        Function.create(connection, "randomblob", new RandomBlob(), 1, 0);
-        // As for SQLite's own, the flag permits indexes, and gives all rows of a statement one time.
-        int constant = Function.FLAG_DETERMINISTIC;
-        for (String name : List.of("date", "time", "datetime", "julianday", "unixepoch")) {
-            Function.create(connection, name, new TimeFunction(name, 0), ANY_ARGUMENTS, constant);
+        VolatileCalls.Calls found = finder.of(next.sql());
+        Set<Signature> used = !found.withNow().isEmpty() && hasNow(next) ? found.withNow() : found.always();
+        // A replacement does not know the time of SQLite's own functions, so a statement must not use both.
+        if (replayable || used.stream().anyMatch(call -> !call.isRandom() && replaced.contains(call))) {
+            for (Signature call : used) {
+                if ((replayable || !call.isRandom()) && !replaced.contains(call) && call.arguments() <= MAX_ARGUMENTS) {
+                    create(connection, call);
+                    replaced.add(call);
+                    replacesClock |= !call.isRandom();
+                    stale = call;
+                }
+            }
         }
-        Function.create(connection, "strftime", new TimeFunction("strftime", 1), ANY_ARGUMENTS, constant);
-        Function.create(connection, "timediff", new TimeFunction("timediff", 0, 1), 2, constant);
-        Function.create(connection, "current_date", new TimeFunction("date", 0), 0, constant);
-        Function.create(connection, "current_time", new TimeFunction("time", 0), 0, constant);
-        Function.create(connection, "current_timestamp", new TimeFunction("datetime", 0), 0, constant);
-        writer = connection;
+        expirePreparedStatements(connection);
+    }
+
+    public void endStatement() {
+        inStatement = false;
+    }
+
+    private static boolean hasNow(Statement statement) {
+        return statement.parameters().stream().anyMatch(TimeFunctions::isNow)
+                || statement.named().values().stream().anyMatch(TimeFunctions::isNow);
+    }
+
+    private void create(Connection connection, Signature call) throws SQLException {
+        String name = call.name();
+        Function function =
+                switch (name) {
+                    case "random" -> new RandomNumber();
+                    case "randomblob" -> new RandomBlob();
+                    default -> new TimeFunction(TimeFunctions.KEYWORDS.getOrDefault(name, name));
+                };
+        // As for SQLite's own, the flag permits indexes, and saves a call for each row.
+        Function.create(
+                connection, name, function, call.arguments(), call.isRandom() ? 0 : Function.FLAG_DETERMINISTIC);
+    }
+
+    /** SQLite prepares its statements again when a function is created for the second time. */
+    private void expirePreparedStatements(Connection connection) {
+        Signature call = stale;
+        if (call != null) {
+            try {
+                create(connection, call);
+                stale = null;
+            } catch (SQLException e) {
+                // SQLite refuses that while a result is open. The next statement tries again.
+            }
+        }
+    }
+
+    /** Returns the present, as SQLite reads it. */
+    static String readClock() {
+        return Instant.ofEpochMilli(System.currentTimeMillis()).toString();
+    }
+
+    private String now() {
+        if (statement != null) {
+            return statement.now();
+        }
+        if (now == null || !inStatement) {
+            now = readClock();
+        }
+        return now;
     }
 
     /** Sets the statement that keeps or repeats the values from now on; null for none. */
@@ -132,12 +212,11 @@ final class RepeatableFunctions implements AutoCloseable {
     private final class TimeFunction extends Function {
 
         private final String name;
-        private final int[] times;
+        private final List<Integer> times;
 
-        /** @param times the indexes of the arguments that are times */
-        TimeFunction(String name, int... times) {
+        TimeFunction(String name) {
             this.name = name;
-            this.times = times;
+            this.times = TimeFunctions.timeArguments(name);
         }
 
         @Override
@@ -146,9 +225,8 @@ final class RepeatableFunctions implements AutoCloseable {
             for (int i = 0; i < args(); i++) {
                 arguments.add(argument(i));
             }
-            StatementLog.Entry running = statement;
-            for (int i = 0; running != null && i < times.length; i++) {
-                fixTime(arguments, times[i], running);
+            for (int index : times) {
+                fixTime(arguments, index);
             }
             Object value = callOriginal(name, arguments);
             if (value instanceof Long number) {
@@ -162,14 +240,14 @@ final class RepeatableFunctions implements AutoCloseable {
             }
         }
 
-        private void fixTime(List<@Nullable Object> arguments, int index, StatementLog.Entry running) {
+        private void fixTime(List<@Nullable Object> arguments, int index) {
             if (index == arguments.size()) {
-                arguments.add(running.now());
+                arguments.add(now());
             } else if (index < arguments.size() && arguments.get(index) instanceof String text) {
                 if (text.equalsIgnoreCase("now")) {
-                    arguments.set(index, running.now());
-                } else if (times.length == 1 && SUBSECONDS.stream().anyMatch(text::equalsIgnoreCase)) {
-                    arguments.add(index, running.now());
+                    arguments.set(index, now());
+                } else if (times.size() == 1 && TimeFunctions.isNow(text)) { // a modifier in place of the time
+                    arguments.add(index, now());
                 }
             }
         }

@@ -14,6 +14,8 @@ public interface RunningTransaction {
     /** Runs statements. After a failure, the caller undoes them. */
     WriteResult write(Connection connection, List<Statement> statements);
 
+    RepeatableFunctions functions();
+
     /** Returns what the transaction has written so far; null if that would take more memory. */
     @Nullable Draft draft(Connection connection, long maxBytes) throws SQLException;
 

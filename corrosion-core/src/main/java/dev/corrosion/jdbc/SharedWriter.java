@@ -26,7 +26,6 @@ final class SharedWriter {
     private final BooleanSupplier urgent;
     private final Scheduler timer;
     private final WriterStatementCache cache = new WriterStatementCache();
-    private final RepeatableFunctions functions = new RepeatableFunctions();
 
     /** In the order of their beginning. One that has failed by a conflict stays until its thread knows of that. */
     private final Queue<BorrowedWriter> borrowers = new ConcurrentLinkedQueue<>();
@@ -52,7 +51,7 @@ final class SharedWriter {
     }
 
     RepeatableFunctions functions() {
-        return functions;
+        return running.functions();
     }
 
     Scheduler timer() {
@@ -90,16 +89,32 @@ final class SharedWriter {
         return found;
     }
 
-    boolean hasEarlierTransaction(BorrowedWriter borrower) {
+    /** Returns the transactions that the thread of a transaction has begun before it, the latest first. */
+    List<BorrowedWriter> outerOf(BorrowedWriter borrower) {
         List<BorrowedWriter> own = of(borrower.lastUser());
-        return own.indexOf(borrower) < own.size() - 1;
+        return own.subList(own.indexOf(borrower) + 1, own.size());
     }
 
-    /** Suspends the transactions that the caller has begun after this one. */
-    void suspendLaterTransactions(BorrowedWriter borrower, Wait wait) throws SQLException {
+    /**
+     * Makes a transaction the latest of the caller, if the caller has begun others after it.
+     *
+     * @param requeue queues the transaction so that it runs next
+     */
+    void passLaterTransactions(BorrowedWriter borrower, Wait wait, Supplier<WriterTurn> requeue) throws SQLException {
         List<BorrowedWriter> own = ofCaller();
         for (BorrowedWriter later : own.subList(0, Math.max(0, own.indexOf(borrower)))) {
-            later.release(wait);
+            if (!later.hasTurn()) {
+                continue;
+            }
+            WriterTurn queued = later.letPass(wait, null, () -> {
+                if (borrowers.remove(borrower)) {
+                    borrowers.add(borrower);
+                }
+                return requeue.get();
+            });
+            if (queued != null) {
+                return;
+            }
         }
     }
 

@@ -10,6 +10,7 @@ import java.sql.SQLDataException;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -25,6 +26,10 @@ final class StatementExecution implements JdbcResultSet.Owner {
 
     /** Statement with its parameters. */
     record BoundStatement(JdbcSql sql, List<@Nullable Object> values) {
+
+        dev.corrosion.Statement toStatement() {
+            return new dev.corrosion.Statement(sql.text(), values, Map.of());
+        }
 
         void bind(PreparedStatement prepared) throws SQLException {
             try {
@@ -113,6 +118,7 @@ final class StatementExecution implements JdbcResultSet.Owner {
     private @Nullable ResultSet run(
             BorrowedConnection current, Connection driver, BoundStatement entry, Kind kind, GeneratedKeys keys)
             throws SQLException {
+        current.beginStatement(driver, entry.toStatement(), entry.sql().writes());
         String text = keys.complete(driver, entry.sql());
         PreparedStatement prepared = current.prepare(driver, text);
         open = prepared;
@@ -177,6 +183,7 @@ final class StatementExecution implements JdbcResultSet.Owner {
 
     private long runOne(BorrowedConnection current, Connection driver, BoundStatement entry, GeneratedKeys keys)
             throws SQLException {
+        current.beginStatement(driver, entry.toStatement(), entry.sql().writes());
         // The entries of a prepared statement mostly have the same text, which is prepared once.
         String own = entry.sql().text();
         boolean same = entry.sql().equals(sql);

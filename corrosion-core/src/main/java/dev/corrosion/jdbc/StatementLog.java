@@ -1,6 +1,7 @@
 package dev.corrosion.jdbc;
 
 import dev.corrosion.Row;
+import dev.corrosion.WriteResult;
 import dev.corrosion.memory.Heap;
 import dev.corrosion.memory.HeapMeter;
 import dev.corrosion.store.sqlite.SqlErrors;
@@ -8,7 +9,6 @@ import dev.corrosion.store.sqlite.ValueHash;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -46,6 +46,8 @@ final class StatementLog {
     private final List<Entry> entries = new ArrayList<>();
     private long bytesLeft;
     private volatile boolean writes;
+    private volatile boolean interleaved;
+    private int entriesAtLastWrite;
 
     StatementLog(RepeatableFunctions functions, long maxBytes) {
         this.functions = functions;
@@ -59,6 +61,11 @@ final class StatementLog {
     /** Returns whether a commit has something to store. */
     boolean hasWrites() {
         return writes;
+    }
+
+    /** Returns whether a result was read after a later write. A replay reads it before that write, and may see other rows. */
+    boolean isInterleaved() {
+        return interleaved;
     }
 
     /** Returns a value that the application cannot change before the replay. */
@@ -80,6 +87,7 @@ final class StatementLog {
         Entry entry = new Entry(kind, sql, rerun);
         if (kind == Kind.WRITE) {
             writes = true;
+            entriesAtLastWrite = entries.size();
         }
         if (isComplete()) {
             entries.add(entry);
@@ -134,6 +142,7 @@ final class StatementLog {
 
         private final String sql;
         private final List<byte[]> drawn = new ArrayList<>(0);
+        private final int index = entries.size();
         private Kind kind;
         private Rerun rerun;
         private long hash = ValueHash.EMPTY;
@@ -160,8 +169,23 @@ final class StatementLog {
             }
         }
 
+        void written(WriteResult result) {
+            result.rowsAffectedBy().forEach(this::count);
+            result.returned().forEach(rows -> rows.forEach(this::row));
+        }
+
         /** Moves a result to its next row, and notes that row. */
         boolean next(ResultSet rows) throws SQLException {
+            if (isComplete()) {
+                functions.serve(this);
+                if (entriesAtLastWrite > index) {
+                    interleaved = true;
+                }
+            }
+            return read(rows);
+        }
+
+        private boolean read(ResultSet rows) throws SQLException {
             boolean found = rows.next();
             rowsRead = found ? rowsRead + 1 : Long.MAX_VALUE;
             int columns = found && isComplete() ? rows.getMetaData().getColumnCount() : 0;
@@ -177,7 +201,7 @@ final class StatementLog {
             rowsRead = 0;
             boolean more = true;
             while (more && rowsRead < wanted) {
-                more = next(rows);
+                more = read(rows);
             }
         }
 
@@ -205,7 +229,7 @@ final class StatementLog {
         /** Returns the time of the first run, as SQLite reads it. */
         String now() {
             if (now == null) {
-                now = Instant.ofEpochMilli(System.currentTimeMillis()).toString();
+                now = RepeatableFunctions.readClock();
             }
             return now;
         }

@@ -29,7 +29,12 @@ final class WriterStatementCache {
             connection = writer;
         }
         PreparedStatement known = idle.remove(sql);
-        return known != null ? known : writer.prepareStatement(ids.complete(writer, sql));
+        return known != null ? known : writer.prepareStatement(complete(writer, sql));
+    }
+
+    /** Returns the text that {@link #take} prepares. */
+    String complete(Connection writer, String sql) throws SQLException {
+        return ids.complete(writer, sql);
     }
 
     /** Returns a statement that has succeeded and has no open result to the cache. */

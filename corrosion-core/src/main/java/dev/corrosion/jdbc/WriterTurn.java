@@ -1,6 +1,7 @@
 package dev.corrosion.jdbc;
 
 import dev.corrosion.Statement;
+import dev.corrosion.store.WriteDeadlines;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -87,15 +88,20 @@ final class WriterTurn implements TransactionRunner.Body {
      *
      * @return the reason why the turn will not come, or null
      */
-    @Nullable Throwable awaitGrant(Wait wait, boolean interruptible) throws InterruptedException, TimeoutException {
+    @Nullable Throwable awaitGrant(Wait wait, WriteDeadlines deadlines, boolean interruptible)
+            throws InterruptedException, TimeoutException {
         CompletableFuture<?> either = CompletableFuture.anyOf(granted, wait.cancelled());
-        long deadline = System.nanoTime() + wait.timeout().toNanos();
+        long started = System.nanoTime();
         boolean interrupted = false;
         try {
             while (true) {
                 try {
-                    either.get(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
+                    either.get(wait.nanosLeft(started, deadlines), TimeUnit.NANOSECONDS);
                     return null;
+                } catch (TimeoutException e) {
+                    if (wait.nanosLeft(started, deadlines) == 0) {
+                        throw e;
+                    }
                 } catch (InterruptedException e) {
                     if (interruptible) {
                         throw e;

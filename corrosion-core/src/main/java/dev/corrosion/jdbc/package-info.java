@@ -6,8 +6,8 @@
  * suspended: rolled back, and replayed when it goes on. It is never committed early.
  *
  * <ul>
- *   <li>{@code SharedWriter} suspends a transaction for writes of its own thread, and {@code SuspensionRule} decides when
- *       that happens for other threads.
+ *   <li>{@code SharedWriter} suspends a transaction for writes of its own thread, and {@code TransactionSupervisor} decides
+ *       when that happens for other work.
  *   <li>{@code PassingTrial} lets a write of another thread pass early only if that cannot fail the transaction.
  *   <li>{@code StatementLog} replays the statements, and fails the transaction if a result differs.
  *   <li>{@code RunningTransaction.Draft} and {@code SeparateWrite} check what results do not show: that the changed order

@@ -29,6 +29,7 @@ import dev.corrosion.internal.NodeInternals;
 import dev.corrosion.internal.OpenTransaction;
 import dev.corrosion.internal.SeedRegistry;
 import dev.corrosion.internal.SpooledRows;
+import dev.corrosion.internal.TransactionHook;
 import dev.corrosion.jdbc.DataSources;
 import dev.corrosion.node.antientropy.AntiEntropy;
 import dev.corrosion.node.antientropy.SyncServer;
@@ -284,7 +285,7 @@ final class CorrosionNode implements Corrosion, NodeInternals, SpooledRows.Sourc
     public AcknowledgedWrite write(Acknowledgement wanted, Statement... statements) {
         CompletableFuture<AcknowledgedWrite> answers = acknowledged(write(statements), wanted);
         try {
-            dataSources.releaseWriter(); // the peers may be waiting for an acknowledgement of this node
+            dataSources.receiveUntil(answers); // the peers may be waiting for an acknowledgement of this node
         } catch (SQLException e) {
             log.debug("Waiting for acknowledgements while a transaction holds the writer: {}", e.getMessage());
         }
@@ -300,7 +301,7 @@ final class CorrosionNode implements Corrosion, NodeInternals, SpooledRows.Sourc
         CompletableFuture<Void> applied = awaited(actorId, version, timeout);
         if (!applied.isDone() && !timeout.isZero()) {
             try {
-                dataSources.releaseWriter(); // the node applies no version while a transaction holds the writer
+                dataSources.receiveUntil(applied); // the node applies no version while a transaction holds the writer
             } catch (SQLException e) {
                 throw new AwaitTimeoutException(String.valueOf(e.getMessage()));
             }
@@ -319,6 +320,13 @@ final class CorrosionNode implements Corrosion, NodeInternals, SpooledRows.Sourc
 
     @Override
     public DataSource dataSource(DataSourceOptions options) {
+        DataSource source = serverDataSource(options);
+        TransactionHook.acquire(this);
+        return source;
+    }
+
+    @Override
+    public DataSource serverDataSource(DataSourceOptions options) {
         requireOpen();
         return dataSources.create(options);
     }
@@ -457,6 +465,7 @@ final class CorrosionNode implements Corrosion, NodeInternals, SpooledRows.Sourc
             return;
         }
         dataSources.close();
+        TransactionHook.release(this);
         leaveCluster();
         release();
     }

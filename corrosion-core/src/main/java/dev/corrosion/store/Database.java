@@ -15,10 +15,9 @@ import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import org.jspecify.annotations.Nullable;
 
 /** SQLite database with one writer and any number of readers. Thread-safe, unless stated otherwise. */
 public interface Database extends AutoCloseable {
@@ -76,14 +75,16 @@ public interface Database extends AutoCloseable {
      */
     <T> CompletableFuture<T> maintain(WriteTask<T> task);
 
-    /** Returns whether a task of {@link #write} waits for the writer. */
-    boolean isLocalWriteWaiting();
-
-    /** Returns whether a task of {@link #writeInternal} waits for the writer. */
+    /** Returns whether a task of {@link #writeInternal} or {@link #maintain} waits for the writer. */
     boolean isInternalWriteWaiting();
 
-    /** Returns the first waiting write with {@link WriteTask#statements} that is not among these, or null. */
-    @Nullable QueuedWrite firstQueuedWrite(Set<QueuedWrite> except);
+    /** Lets the waiting tasks of {@link #writeInternal} and {@link #maintain} run next. */
+    void advanceInternalWrites();
+
+    /** Returns the waiting writes that have {@link WriteTask#statements}, those with priority first. */
+    List<QueuedWrite> queuedWrites();
+
+    WriteDeadlines deadlines();
 
     /** Reads with the timeout of the options; see {@link #read(ReadTask, Duration)}. */
     <T> T read(ReadTask<T> task);

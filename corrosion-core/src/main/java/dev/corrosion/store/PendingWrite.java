@@ -3,6 +3,7 @@ package dev.corrosion.store;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.OverloadedException;
 import dev.corrosion.Statement;
+import dev.corrosion.internal.Caller;
 import dev.corrosion.store.sqlite.DatabaseClosedException;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -40,7 +41,8 @@ final class PendingWrite<T> implements Watchdog.Watched, QueuedWrite {
     private final WriteTask<T> task;
     private final WriteLane lane;
     private final @Nullable Duration timeout;
-    private final long deadline;
+    private final long submitted = System.nanoTime();
+    private final Thread origin = Caller.origin();
     private final WriteQueue queue;
     private final Watchdog watchdog;
     private final CompletableFuture<T> future = new WriteFuture<>();
@@ -65,7 +67,6 @@ final class PendingWrite<T> implements Watchdog.Watched, QueuedWrite {
         this.task = task;
         this.lane = lane;
         this.timeout = timeout;
-        this.deadline = timeout == null ? 0 : System.nanoTime() + timeout.toNanos();
         this.queue = queue;
         this.watchdog = watchdog;
         this.alone = (lane != WriteLane.LOCAL && lane != WriteLane.URGENT) || task.needsOwnTransaction();
@@ -86,6 +87,11 @@ final class PendingWrite<T> implements Watchdog.Watched, QueuedWrite {
     @Override
     public List<Statement> statements() {
         return Objects.requireNonNull(task.statements());
+    }
+
+    @Override
+    public Thread origin() {
+        return origin;
     }
 
     @Override
@@ -228,7 +234,7 @@ final class PendingWrite<T> implements Watchdog.Watched, QueuedWrite {
         if (interrupter.isPending()) {
             return 0;
         }
-        long left = timeout == null ? Watchdog.NEVER : Math.max(0, deadline - now);
+        long left = nanosLeft(now);
         return maxDelay == Watchdog.NEVER ? left : Math.min(left, Math.max(0, started + maxDelay - now));
     }
 
@@ -243,7 +249,11 @@ final class PendingWrite<T> implements Watchdog.Watched, QueuedWrite {
     }
 
     private boolean isLate(long now) {
-        return timeout != null && now - deadline >= 0;
+        return nanosLeft(now) == 0;
+    }
+
+    private long nanosLeft(long now) {
+        return timeout == null ? Watchdog.NEVER : queue.deadlines().left(submitted, timeout.toNanos(), now);
     }
 
     private String seconds() {

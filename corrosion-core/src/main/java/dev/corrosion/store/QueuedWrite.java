@@ -8,6 +8,9 @@ public interface QueuedWrite {
 
     List<Statement> statements();
 
+    /** Returns the thread of the application that has submitted the write. */
+    Thread origin();
+
     /** Lets the write run next and alone, unless it has left the queue. */
     void advance();
 }

@@ -20,8 +20,8 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
@@ -183,18 +183,24 @@ final class SqliteDatabase implements Database {
     }
 
     @Override
-    public boolean isLocalWriteWaiting() {
-        return writer.queue().waiting(WriteLane.LOCAL) + writer.queue().waiting(WriteLane.URGENT) > 0;
-    }
-
-    @Override
     public boolean isInternalWriteWaiting() {
-        return writer.queue().waiting(WriteLane.APPLY) > 0;
+        return writer.queue().waiting(WriteLane.APPLY) + writer.queue().waiting(WriteLane.MAINTENANCE) > 0;
     }
 
     @Override
-    public @Nullable QueuedWrite firstQueuedWrite(Set<QueuedWrite> except) {
-        return writer.queue().firstQueued(except);
+    public void advanceInternalWrites() {
+        writer.queue().advance(WriteLane.MAINTENANCE);
+        writer.queue().advance(WriteLane.APPLY);
+    }
+
+    @Override
+    public List<QueuedWrite> queuedWrites() {
+        return writer.queue().queuedWrites();
+    }
+
+    @Override
+    public WriteDeadlines deadlines() {
+        return writer.queue().deadlines();
     }
 
     @Override

@@ -7,7 +7,6 @@ import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -36,6 +35,8 @@ final class WriteQueue {
 
     /** Tasks that run before those of all lanes; see {@link WriteTask#runsNext}. */
     private final ArrayDeque<PendingWrite<?>> ahead = new ArrayDeque<>();
+
+    private final WriteDeadlines deadlines = new WriteDeadlines();
 
     /** Time used by the lane that is being served, when its turn began. */
     private long virtualTime;
@@ -112,11 +113,23 @@ final class WriteQueue {
         }
     }
 
-    synchronized @Nullable QueuedWrite firstQueued(Set<QueuedWrite> except) {
+    /** Lets all waiting tasks of a lane run next, in their order. */
+    synchronized void advance(WriteLane lane) {
+        ArrayDeque<PendingWrite<?>> writes = of(lane).writes;
+        while (!writes.isEmpty()) {
+            ahead.addFirst(writes.removeLast());
+        }
+    }
+
+    synchronized List<QueuedWrite> queuedWrites() {
         return Stream.concat(of(WriteLane.URGENT).writes.stream(), of(WriteLane.LOCAL).writes.stream())
-                .filter(write -> write.hasStatements() && !except.contains(write))
-                .findFirst()
-                .orElse(null);
+                .filter(PendingWrite::hasStatements)
+                .map(QueuedWrite.class::cast)
+                .toList();
+    }
+
+    WriteDeadlines deadlines() {
+        return deadlines;
     }
 
     /** Waits for the next task. Returns null after {@link #stop}, or after {@link #close} when the queue is empty. */

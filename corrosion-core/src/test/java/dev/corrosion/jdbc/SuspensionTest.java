@@ -10,6 +10,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.corrosion.Statement;
 import dev.corrosion.WriteException;
+import dev.corrosion.internal.NodeInternals;
 import dev.corrosion.internal.OpenTransaction;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -182,6 +183,11 @@ class SuspensionTest {
         try (Connection writing = node.begin();
                 Connection reading = node.connect()) {
             for (String call : calls) {
+                // With the parameter 'now', the writer replaces all functions of the statement.
+                try (PreparedStatement replacing = writing.prepareStatement("SELECT ?, " + call)) {
+                    replacing.setString(1, "now");
+                    replacing.executeQuery().close();
+                }
                 String sql = "SELECT quote(" + call + ")";
                 assertThat(query(writing, sql)).as(call).isEqualTo(query(reading, sql));
             }
@@ -268,6 +274,20 @@ class SuspensionTest {
                         }
                     })
                     .hasMessageContaining("DataSourceOptions.transactionTimeout");
+        }
+    }
+
+    @Test
+    void aForgottenTransactionEndsAtItsDeadline() throws SQLException {
+        Duration idle = Duration.ofMillis(50);
+        try (Connection connection =
+                node.begin(TestNode.PATIENT.withIdleTimeout(idle).withTransactionTimeout(idle.multipliedBy(20)))) {
+            add(connection, "lost");
+
+            await().pollInSameThread()
+                    .until(() -> !NodeInternals.of(node.corrosion).callerHasTransaction());
+
+            assertThatThrownBy(connection::commit).hasMessageContaining("DataSourceOptions.transactionTimeout");
         }
     }
 }

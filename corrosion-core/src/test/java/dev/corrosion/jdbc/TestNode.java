@@ -32,6 +32,11 @@ final class TestNode implements AutoCloseable {
         }
 
         @Override
+        public RepeatableFunctions functions() {
+            return new RepeatableFunctions();
+        }
+
+        @Override
         public Draft draft(Connection connection, long maxBytes) {
             throw new AssertionError("no suspension is expected");
         }

@@ -17,8 +17,8 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -224,17 +224,22 @@ public final class SimulatedDatabase implements Database {
     }
 
     @Override
-    public boolean isLocalWriteWaiting() {
-        throw new AssertionError("the simulation has no JDBC transactions");
-    }
-
-    @Override
     public boolean isInternalWriteWaiting() {
         throw new AssertionError("the simulation has no JDBC transactions");
     }
 
     @Override
-    public QueuedWrite firstQueuedWrite(Set<QueuedWrite> except) {
+    public void advanceInternalWrites() {
+        throw new AssertionError("the simulation has no JDBC transactions");
+    }
+
+    @Override
+    public List<QueuedWrite> queuedWrites() {
+        throw new AssertionError("the simulation has no JDBC transactions");
+    }
+
+    @Override
+    public WriteDeadlines deadlines() {
         throw new AssertionError("the simulation has no JDBC transactions");
     }
 

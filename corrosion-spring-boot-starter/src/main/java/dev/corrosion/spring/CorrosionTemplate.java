@@ -12,6 +12,7 @@ import dev.corrosion.SubscriptionEvent;
 import dev.corrosion.SubscriptionOptions;
 import dev.corrosion.TableUpdate;
 import dev.corrosion.WriteResult;
+import dev.corrosion.internal.Caller;
 import dev.corrosion.internal.Errors;
 import dev.corrosion.internal.Pool;
 import dev.corrosion.internal.Threads;
@@ -54,15 +55,16 @@ import reactor.util.context.ContextView;
  * threads of this template, and events of live streams are delivered on threads that may block. Live streams do not end
  * by themselves; they complete when the application begins to stop.
  *
- * <p>A call joins the transaction of the node's DataSource that is open on the subscribing thread, unless it is a write
+ * <p>A call joins the transaction of the node's DataSource if it is subscribed on the thread of that transaction, or belongs
+ * to a chain on which that thread blocks, unless it is a write
  * with an {@link Acknowledgement} or a write in a read-only transaction. Any other write is a transaction of its own. If a
  * transaction conflicts with such a write, it fails with Spring's {@code ConcurrencyFailureException}. Live streams show
  * only what is committed.
  */
 public final class CorrosionTemplate implements AutoCloseable {
 
-    private static final int MAX_THREADS = Schedulers.DEFAULT_BOUNDED_ELASTIC_SIZE;
-    private static final int MAX_QUEUED_CALLS =
+    static final int MAX_THREADS = Schedulers.DEFAULT_BOUNDED_ELASTIC_SIZE;
+    static final int MAX_QUEUED_CALLS =
             (int) Math.min(Integer.MAX_VALUE, (long) MAX_THREADS * Schedulers.DEFAULT_BOUNDED_ELASTIC_QUEUESIZE);
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(10);
 
@@ -365,8 +367,12 @@ public final class CorrosionTemplate implements AutoCloseable {
                     if (created != null && joined == null) {
                         transactions.escaped(created, List.of(statements));
                     }
+                    Thread origin = Caller.current();
                     return observations.observed(
-                            CorrosionObservation.WRITE, List.of(statements), subscriber, () -> work.apply(joined));
+                            CorrosionObservation.WRITE,
+                            List.of(statements),
+                            subscriber,
+                            () -> Caller.withOrigin(origin, () -> work.apply(joined)));
                 })
                 .onErrorMap(ConstraintViolationException::translate);
     }
@@ -380,14 +386,19 @@ public final class CorrosionTemplate implements AutoCloseable {
         return ConcurrencyFailures.translated(call);
     }
 
-    /** Runs a call on a thread of the template, unless the subscribing thread has a transaction. */
+    /** Runs a call on a thread of the template, unless the subscribing or a blocked thread has a transaction. */
     private <T> Mono<T> run(BiFunction<ContextView, @Nullable Joined, Callable<T>> call) {
         return Mono.deferContextual(subscriber -> {
             Joined joined = transactions.current();
-            Callable<T> work = signallingErrors(call.apply(subscriber, joined));
-            return transactions.concernsSubscriber(joined)
-                    ? transactions.onSubscriber(joined, work)
-                    : Mono.fromCallable(work).subscribeOn(calls).transform(SubscriberErrors::signalled);
+            BlockedChain chain = BlockedChain.of(subscriber);
+            Function<@Nullable Joined, Callable<T>> work = in -> signallingErrors(call.apply(subscriber, in));
+            if (transactions.concernsSubscriber(joined)) {
+                return transactions.onSubscriber(joined, chain, work.apply(joined));
+            }
+            Mono<T> blocked = chain == null ? null : transactions.inChain(chain, work);
+            return blocked != null
+                    ? blocked
+                    : Mono.fromCallable(work.apply(null)).subscribeOn(calls).transform(SubscriberErrors::signalled);
         });
     }
 

@@ -5,13 +5,16 @@ import dev.corrosion.internal.Pool;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.stream.Stream;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
+import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
 
@@ -21,6 +24,9 @@ import reactor.core.scheduler.Schedulers;
  * <p>Reactor starts that timeout only when the subscription has returned, so the call cannot run on the blocking thread.
  * It runs on another thread instead, to which Spring's transaction is bound meanwhile. Whatever follows from its result
  * is therefore still in the transaction. Each transaction has one instance, which runs the calls in their order.
+ *
+ * <p>A call within a plain {@code block()} stays on its thread, since the operators behind it may need thread locals. Reactor
+ * subscribes to both in the same way, so only the stack tells them apart. It does not decide whether a call joins.
  */
 final class TimedBlock implements TransactionSynchronization {
 
@@ -43,7 +49,7 @@ final class TimedBlock implements TransactionSynchronization {
      * @param cancelled completes when the subscriber cancels
      */
     static <T> Mono<T> supported(Mono<T> call, CompletableFuture<?> cancelled) {
-        if (!TransactionSynchronizationManager.isSynchronizationActive() || !isSubscribing()) {
+        if (!TransactionSynchronizationManager.isSynchronizationActive() || !STACK.walk(TimedBlock::startsTimerLate)) {
             return call;
         }
         TimedBlock block = ofTransaction();
@@ -56,21 +62,22 @@ final class TimedBlock implements TransactionSynchronization {
         }));
     }
 
-    /** Looks at the frames of Reactor between the template and the code of the application. */
-    private static boolean isSubscribing() {
-        List<StackWalker.StackFrame> operators = STACK.walk(frames -> frames.dropWhile(frame -> !isReactor(frame))
-                .takeWhile(TimedBlock::isReactor)
-                .toList());
-        // Behind a synchronous source, the operator timeout() starts its timer late too.
-        boolean hasTimeout =
-                operators.stream().anyMatch(frame -> frame.getClassName().contains("FluxTimeout"));
-        return operators.stream()
-                .anyMatch(frame -> frame.getMethodName().startsWith("block")
-                        && (hasTimeout || frame.getMethodType().parameterList().contains(Duration.class)));
-    }
-
-    private static boolean isReactor(StackWalker.StackFrame frame) {
-        return frame.getClassName().startsWith("reactor.");
+    /** Looks at the frames of Reactor up to the blocking operator. */
+    private static boolean startsTimerLate(Stream<StackWalker.StackFrame> frames) {
+        for (Iterator<StackWalker.StackFrame> callers = frames.iterator(); callers.hasNext(); ) {
+            StackWalker.StackFrame frame = callers.next();
+            Class<?> type = frame.getDeclaringClass();
+            if ((type == Mono.class || type == Flux.class)
+                    && frame.getMethodName().startsWith("block")) {
+                return frame.getMethodType().parameterList().contains(Duration.class);
+            }
+            // Behind a synchronous source, the operator timeout() starts its timer late too.
+            if (type.getName().startsWith("reactor.core.publisher.FluxTimeout")
+                    && frame.getMethodName().equals("onSubscribe")) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private static TimedBlock ofTransaction() {

@@ -4,14 +4,18 @@ import dev.corrosion.Corrosion;
 import dev.corrosion.Row;
 import dev.corrosion.Statement;
 import dev.corrosion.WriteResult;
+import dev.corrosion.internal.Caller;
 import dev.corrosion.internal.NodeInternals;
 import dev.corrosion.internal.OpenTransaction;
 import dev.corrosion.internal.Texts;
+import dev.corrosion.internal.TransactionHook;
 import dev.corrosion.spring.internal.ConcurrencyFailures;
+import dev.corrosion.spring.internal.SubscriberErrors;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
@@ -19,20 +23,28 @@ import java.util.function.Function;
 import java.util.function.LongSupplier;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
+import org.reactivestreams.Publisher;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.jdbc.datasource.ConnectionHolder;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.util.ClassUtils;
+import reactor.core.Exceptions;
 import reactor.core.publisher.Mono;
 
-/** Runs the calls of a template in the transaction that Spring has bound to the subscribing thread. */
+/** Runs the calls of a template in the transaction that Spring has bound to the subscribing or the blocked thread. */
 final class TransactionParticipation {
 
     private static final Logger log = LoggerFactory.getLogger(CorrosionTemplate.class);
 
     private static final boolean HAS_JDBC = ClassUtils.isPresent(
             "org.springframework.jdbc.datasource.ConnectionHolder", TransactionParticipation.class.getClassLoader());
+
+    static {
+        if (HAS_JDBC) {
+            TransactionHook.define(SpringJdbc::lastOperator);
+        }
+    }
 
     private final NodeInternals node;
     private final AtomicBoolean warned = new AtomicBoolean();
@@ -82,7 +94,7 @@ final class TransactionParticipation {
 
     /** Returns the open transaction of this thread. */
     @Nullable Joined current() {
-        return HAS_JDBC ? SpringJdbc.current(node) : null;
+        return HAS_JDBC ? SpringJdbc.find(node, SpringJdbc.resources()) : null;
     }
 
     /**
@@ -94,10 +106,49 @@ final class TransactionParticipation {
     }
 
     /** Runs a call for the subscribing thread, so that the calls which follow from its result are in the transaction too. */
-    <T> Mono<T> onSubscriber(@Nullable Joined current, Callable<T> call) {
+    <T> Mono<T> onSubscriber(@Nullable Joined current, @Nullable BlockedChain chain, Callable<T> call) {
         CompletableFuture<Boolean> cancelled = current == null ? new CompletableFuture<>() : current.cancelled();
+        Mono<T> work = cancellable(call, cancelled);
+        return (chain != null && chain.isSubscribing() ? TimedBlock.supported(work, cancelled) : work)
+                .doOnCancel(() -> cancelled.complete(true));
+    }
+
+    /**
+     * Runs a call for the blocked thread. The subscribing thread may be an event loop, so the call runs on a third one.
+     *
+     * @return null if the blocked thread has no transaction of this node
+     */
+    <T> @Nullable Mono<T> inChain(BlockedChain chain, Function<@Nullable Joined, Callable<T>> call) {
+        Joined blocked = SpringJdbc.find(node, chain.resources());
+        if (blocked == null && !Caller.represent(chain.caller(), node::callerHasTransaction)) {
+            return null;
+        }
+        CompletableFuture<Boolean> cancelled = blocked == null ? new CompletableFuture<>() : blocked.cancelled();
+        Callable<T> joined = call.apply(blocked);
+        Callable<T> work = () -> {
+            if (!chain.isBlocked()) {
+                if (cancelled.isDone()) {
+                    throw new CancellationException();
+                }
+                return call.apply(null).call(); // the call has outlived its block
+            }
+            return Caller.represent(chain.caller(), () -> {
+                try {
+                    return joined.call();
+                } catch (Exception e) {
+                    throw Exceptions.propagate(e);
+                }
+            });
+        };
+        return cancellable(work, cancelled)
+                .subscribeOn(chain.scheduler())
+                .doOnCancel(() -> cancelled.complete(true))
+                .transform(SubscriberErrors::signalled);
+    }
+
+    private static <T> Mono<T> cancellable(Callable<T> call, CompletableFuture<?> cancelled) {
         // With fromCallable, the call would run before the operator timeout() has started its timer.
-        Mono<T> work = Mono.create(sink -> {
+        return Mono.create(sink -> {
             T result;
             try {
                 result = call.call();
@@ -109,7 +160,6 @@ final class TransactionParticipation {
             }
             sink.success(result);
         });
-        return (HAS_JDBC ? TimedBlock.supported(work, cancelled) : work).doOnCancel(() -> cancelled.complete(true));
     }
 
     /** Notes a write that was created in a transaction and is subscribed outside of it, which is mostly a mistake. */
@@ -117,8 +167,8 @@ final class TransactionParticipation {
         created.transaction().markOutdated();
         if (!statements.isEmpty() && warned.compareAndSet(false, true)) {
             log.warn(
-                    "A write of CorrosionTemplate was created in a transaction, but is subscribed after its end or on"
-                            + " another thread, as when a @Transactional method returns the Mono. So it is a transaction of"
+                    "A write of CorrosionTemplate was created in a transaction, but is subscribed after its end or in the"
+                            + " background, as when a @Transactional method returns the Mono. So it is a transaction of"
                             + " its own. To write several statements atomically, pass them to one execute(statements...), or"
                             + " call block() on the thread of the method. Further such writes are not logged. Statement: {}",
                     Texts.oneLine(Texts.shortened(statements.get(0).sql(), 1000)));
@@ -128,16 +178,28 @@ final class TransactionParticipation {
     /** Loaded only with spring-jdbc. */
     private static final class SpringJdbc {
 
-        static @Nullable Joined current(NodeInternals node) {
-            if (!TransactionSynchronizationManager.isActualTransactionActive()) {
-                return null;
-            }
-            for (Map.Entry<Object, Object> bound :
-                    TransactionSynchronizationManager.getResourceMap().entrySet()) {
+        static Publisher<Object> lastOperator(Publisher<Object> chain) {
+            // Within NOT_SUPPORTED only the synchronization is active, but writes must pass the outer transaction.
+            return TransactionSynchronizationManager.isSynchronizationActive()
+                    ? BlockedChain.marked(chain, resources())
+                    : chain;
+        }
+
+        static Map<Object, Object> resources() {
+            return TransactionSynchronizationManager.isActualTransactionActive()
+                    ? TransactionSynchronizationManager.getResourceMap()
+                    : Map.of();
+        }
+
+        static @Nullable Joined find(NodeInternals node, Map<Object, Object> resources) {
+            for (Map.Entry<Object, Object> bound : resources.entrySet()) {
                 if (bound.getKey() instanceof DataSource source
                         && bound.getValue() instanceof ConnectionHolder holder
                         && holder.getConnectionHandle() != null) {
-                    OpenTransaction transaction = node.transaction(source, holder::getConnection);
+                    OpenTransaction transaction;
+                    synchronized (holder) { // for the calls of a zip, a lazy proxy would open two connections
+                        transaction = node.transaction(source, holder::getConnection);
+                    }
                     if (transaction != null) {
                         return new Joined(
                                 transaction,

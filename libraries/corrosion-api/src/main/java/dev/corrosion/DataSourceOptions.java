@@ -5,8 +5,9 @@ import java.time.Duration;
 /**
  * Timeouts of a {@link javax.sql.DataSource} of the node, in real time.
  *
- * @param idleTimeout how long a transaction or an open result may be unused before it is rolled back or closed, which
- *     frees the writer for others. With a longer timeout, a caller that forgets to commit blocks all writes, including
+ * @param idleTimeout how long a transaction or an open result may be unused before it frees the writer for others.
+ *     The transaction is suspended, or rolled back if it cannot be replayed, and the result is closed.
+ *     With a longer timeout, a caller that forgets to commit blocks all writes, including
  *     those received from other nodes, for longer
  * @param transactionTimeout total duration of a writing transaction, whether busy or idle; a running statement is
  *     interrupted

@@ -11,6 +11,7 @@ import dev.corrosion.crdt.LocalTransaction;
 import dev.corrosion.crdt.replica.Replica;
 import dev.corrosion.internal.Texts;
 import dev.corrosion.internal.access.ApplicationWrites;
+import dev.corrosion.jdbc.RepeatableFunctions;
 import dev.corrosion.jdbc.RolledBackException;
 import dev.corrosion.jdbc.RunningTransaction;
 import dev.corrosion.jdbc.TransactionRunner;
@@ -77,6 +78,7 @@ public final class LocalWriter implements RunningTransaction {
     private final PriorityTables priority;
     private final Listener listener;
     private final GeneratedIds ids = new GeneratedIds();
+    private final RepeatableFunctions functions = new RepeatableFunctions();
     private final Runnable beforeWrite;
     private final AtomicInteger unfinished = new AtomicInteger();
     private volatile @Nullable String refusal;
@@ -223,6 +225,11 @@ public final class LocalWriter implements RunningTransaction {
     }
 
     @Override
+    public RepeatableFunctions functions() {
+        return functions;
+    }
+
+    @Override
     public @Nullable Draft draft(Connection connection, long maxBytes) throws SQLException {
         return WrittenCells.of(replica, connection, maxBytes);
     }
@@ -276,8 +283,13 @@ public final class LocalWriter implements RunningTransaction {
             return new Executed(0, List.of());
         }
         String sql = ids.complete(connection, statement.sql());
-        return Statements.execute(
-                replica.statements(), new Statement(sql, statement.parameters(), statement.named()), mayReturn);
+        Statement complete = new Statement(sql, statement.parameters(), statement.named());
+        try {
+            functions.beginStatement(connection, complete);
+            return Statements.execute(replica.statements(), complete, mayReturn);
+        } finally {
+            functions.endStatement();
+        }
     }
 
     private final class Transaction implements WriteTask<Committed> {

@@ -7,9 +7,9 @@ import dev.corrosion.sql.SqlNames;
 import dev.corrosion.sql.SqlToken;
 import dev.corrosion.sql.SqlToken.Kind;
 import dev.corrosion.sql.SqlTokenizer;
+import dev.corrosion.sql.TimeFunctions;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 
@@ -31,13 +31,6 @@ final class Determinism {
             "current_timestamp",
             "load_extension");
 
-    /** Date and time functions with the number of arguments before the first time value. */
-    private static final Map<String, Integer> TIMES =
-            Map.of("date", 0, "time", 0, "datetime", 0, "julianday", 0, "unixepoch", 0, "timediff", 0, "strftime", 1);
-
-    /** Values that these functions interpret as the current time. */
-    private static final Set<String> NOW = Set.of("now", "subsec", "subsecond");
-
     private final String sql;
     private final Program program;
 
@@ -52,7 +45,7 @@ final class Determinism {
     }
 
     static boolean isNow(Object value) {
-        return value instanceof String text && NOW.contains(SqlNames.lower(text));
+        return TimeFunctions.isNow(value);
     }
 
     /**
@@ -85,23 +78,24 @@ final class Determinism {
     }
 
     private static boolean isTime(Instruction step) {
-        return step.is("Function", "PureFunc") && TIMES.containsKey(SqlNames.lower(step.function()));
+        return step.is("Function", "PureFunc")
+                && !TimeFunctions.timeArguments(SqlNames.lower(step.function())).isEmpty();
     }
 
     private static boolean usesPresent(Instruction call, Set<Long> present) {
-        String function = SqlNames.lower(call.function());
-        long first = call.p2() + Objects.requireNonNull(TIMES.get(function));
-        return present.contains(first) || (function.equals("timediff") && present.contains(first + 1));
+        return TimeFunctions.timeArguments(SqlNames.lower(call.function())).stream()
+                .anyMatch(index -> present.contains(call.p2() + index));
     }
 
     /** Without a time value, these functions use the current time. */
     private void requireTimes(String text) {
         List<SqlToken> tokens = SqlTokenizer.tokenizeStored(text);
         for (int i = 0; i + 1 < tokens.size(); i++) {
-            Integer before = TIMES.get(SqlNames.lower(tokens.get(i).name()));
+            List<Integer> times =
+                    TimeFunctions.timeArguments(SqlNames.lower(tokens.get(i).name()));
             boolean call =
                     tokens.get(i).kind() != Kind.LITERAL && tokens.get(i + 1).is("(");
-            if (before != null && call && Nesting.items(tokens, i + 1).size() <= before) {
+            if (!times.isEmpty() && call && Nesting.items(tokens, i + 1).size() <= times.get(0)) {
                 throw refuse(tokens.get(i).name());
             }
         }

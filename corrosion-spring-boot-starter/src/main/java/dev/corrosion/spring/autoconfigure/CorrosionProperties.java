@@ -434,7 +434,7 @@ public record CorrosionProperties(
      * JDBC access to the database of the node.
      *
      * @param mode JDBC beans to create for the database of the node.
-     * @param idleTimeout Time without any call after which an open transaction is rolled back or an open result set is
+     * @param idleTimeout Time without any call after which an open transaction gives up its lock or an open result set is
      *     closed.
      * @param transactionTimeout Maximum duration of a transaction that writes. A transaction that takes longer is
      *     rolled back.

@@ -12,6 +12,11 @@ final class GeneratedMethod {
     enum Kind {
         WRITE(6),
         TIMED_WRITE(1),
+        DELAYED_WRITE(2),
+        DELAYED_READ(1),
+        DELAYED_COUNT(1),
+        SLOW_CALL(2),
+        VERY_SLOW_CALL(1),
         FAILING_WRITE(1),
         READ(4),
         INCREMENT(2),
@@ -56,6 +61,11 @@ final class GeneratedMethod {
 
     static List<Step> of(Random random) {
         return body(random, 0);
+    }
+
+    /** Returns whether a method waits for another thread, and so may have a deadlock. */
+    static boolean awaitsOtherThread(List<Step> body) {
+        return body.stream().anyMatch(step -> step.kind() == Kind.OTHER_THREAD || awaitsOtherThread(step.body()));
     }
 
     private static List<Step> body(Random random, int depth) {

@@ -13,10 +13,12 @@ import jakarta.persistence.EnumType;
 import jakarta.persistence.Enumerated;
 import jakarta.persistence.Id;
 import jakarta.persistence.Lob;
+import jakarta.persistence.LockModeType;
 import jakarta.persistence.Table;
 import jakarta.persistence.Version;
 import java.math.BigDecimal;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
@@ -24,6 +26,8 @@ import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -40,12 +44,14 @@ import org.springframework.data.domain.ScrollPosition;
 import org.springframework.data.domain.Sort;
 import org.springframework.data.domain.Window;
 import org.springframework.data.jpa.repository.JpaRepository;
+import org.springframework.data.jpa.repository.Lock;
 import org.springframework.data.jpa.repository.Modifying;
 import org.springframework.data.jpa.repository.Query;
 import org.springframework.data.jpa.repository.config.EnableJpaRepositories;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.annotation.Transactional;
 import org.springframework.transaction.support.TransactionTemplate;
+import reactor.core.publisher.Mono;
 
 /** Tests JPA with Hibernate and its community dialect for SQLite. */
 @Tag("medium")
@@ -111,6 +117,9 @@ class JpaTests {
 
         List<Todo> findByDoneOrderByTitle(boolean done);
 
+        @Lock(LockModeType.PESSIMISTIC_WRITE)
+        Todo findByTitle(String title);
+
         @Modifying
         @Query("update Todo t set t.done = true where t.title = :title")
         int finish(String title);
@@ -134,6 +143,15 @@ class JpaTests {
         @Transactional
         public void rename(String from, String to) {
             todos.findById("id of " + from).orElseThrow().title = to;
+        }
+
+        @Transactional
+        public void payOnce(String title, Runnable payment) {
+            Todo locked = todos.findByTitle(title);
+            if (!locked.done) {
+                payment.run();
+                locked.done = true;
+            }
         }
 
         @Transactional
@@ -192,6 +210,25 @@ class JpaTests {
                     .containsExactly("c");
             todos.deleteById("id of b");
             assertThat(titles(context)).containsExactly("A", "c");
+        });
+    }
+
+    @Test
+    @Tag("long")
+    void aPessimisticLockHoldsDuringASlowCall(@TempDir Path directory) {
+        in(directory).run(context -> {
+            Service service = context.getBean(Service.class);
+            service.add("a");
+            AtomicInteger payments = new AtomicInteger();
+            Runnable request = () -> service.payOnce("a", () -> {
+                payments.incrementAndGet();
+                Mono.delay(Duration.ofSeconds(5)).block();
+            });
+
+            CompletableFuture.allOf(TransactionFixture.inThread(request), TransactionFixture.inThread(request))
+                    .join();
+
+            assertThat(payments).hasValue(1);
         });
     }
 

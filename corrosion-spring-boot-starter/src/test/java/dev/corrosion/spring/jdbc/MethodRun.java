@@ -28,6 +28,7 @@ import reactor.core.scheduler.Schedulers;
 final class MethodRun {
 
     private static final Acknowledgement BRIEFLY = Acknowledgement.byNodes(1).within(Duration.ofMillis(1));
+    private static final Mono<Long> DELAY = Mono.delay(Duration.ofMillis(1));
     private static final String ROWS = "SELECT id FROM t WHERE id LIKE 'method %' ORDER BY id";
 
     /** The exception that a generated method throws. */
@@ -59,6 +60,9 @@ final class MethodRun {
 
         boolean mayFail;
 
+        /** Payments of other methods when the transaction took the lock; null before. */
+        Integer payments;
+
         Writes pending() {
             Writes all = new Writes();
             levels.forEach(all::add);
@@ -76,6 +80,7 @@ final class MethodRun {
     private final Writes stored = new Writes();
     private final List<Open> open = new ArrayList<>();
     private final List<CompletableFuture<?>> background = new ArrayList<>();
+    private boolean mayTimeOut;
     private int rows;
     private boolean conflicted;
 
@@ -87,6 +92,7 @@ final class MethodRun {
 
     /** Runs the method, checks its rows, and returns whether a transaction has failed by a conflict. */
     boolean run(List<Step> method) {
+        mayTimeOut = GeneratedMethod.awaitsOtherThread(method);
         catching(() -> transaction(method));
         background.forEach(CompletableFuture::join);
         assertThat(node.committed(ROWS)).containsExactlyElementsOf(stored.rows);
@@ -168,6 +174,13 @@ final class MethodRun {
             }
             // Rules 1 and 2: no row is stored early, and each separate write at once.
             assertThat(node.committed(ROWS)).as("after %s", step).containsExactlyElementsOf(stored.rows);
+            for (Open locked : open) {
+                if (locked.payments != null && !mayTimeOut && !locked.mayFail && !conflicted) {
+                    assertThat(node.payments)
+                            .as("payments of others within the lock, after %s", step)
+                            .hasValue(locked.payments);
+                }
+            }
         }
     }
 
@@ -177,6 +190,14 @@ final class MethodRun {
             case WRITE -> insert(usingTemplate(current), row -> execute(row).block());
             case TIMED_WRITE ->
                 insert(usingTemplate(current), row -> execute(row).block(OracleNode.TIMEOUT));
+            case DELAYED_WRITE -> insert(usingTemplate(current), this::delayed);
+            case DELAYED_READ ->
+                read(
+                        usingTemplate(current),
+                        DELAY.thenMany(node.template.query(String.class, ROWS)).collectList()::block);
+            case DELAYED_COUNT -> count(current, current, this::delayed);
+            case SLOW_CALL -> slowCall(current, Duration.ofMillis(50));
+            case VERY_SLOW_CALL -> slowCall(current, Duration.ofMillis(contended ? 1500 : 50));
             case FAILING_WRITE -> failingWrite(usingTemplate(current));
             case READ ->
                 read(usingTemplate(current), () -> node.template
@@ -238,6 +259,28 @@ final class MethodRun {
         return node.template.execute(statement);
     }
 
+    private void delayed(Statement statement) {
+        DELAY.flatMap(tick -> execute(statement)).block();
+    }
+
+    /** Takes the lock, and calls another service. */
+    private void slowCall(Open current, Duration duration) {
+        if (current != null) {
+            lockCounter(current);
+        }
+        Mono.delay(duration).block();
+    }
+
+    private long lockCounter(Open current) {
+        long read = node.template.queryOne(Long.class, OracleNode.COUNT).block();
+        usingTemplate(current).hasReadCount = true;
+        current.mayFail |= contended && mayTimeOut;
+        if (current.payments == null) {
+            current.payments = node.payments.get();
+        }
+        return read;
+    }
+
     private void acknowledged(Statement statement) {
         node.template.execute(BRIEFLY, statement).block();
     }
@@ -275,9 +318,7 @@ final class MethodRun {
         if (current == null || (joined == null && current.pending().counts > 0)) {
             return; // no database keeps such a count right
         }
-        long read = node.template.queryOne(Long.class, OracleNode.COUNT).block();
-        usingTemplate(current).hasReadCount = true;
-        current.mayFail |= contended;
+        long read = lockCounter(current);
         write.accept(OracleNode.setCount(read + 1));
         written(joined, writes -> writes.counts++);
     }

@@ -1,6 +1,7 @@
 package dev.corrosion.spring.jdbc;
 
 import dev.corrosion.Corrosion;
+import dev.corrosion.DataSourceOptions;
 import dev.corrosion.Statement;
 import dev.corrosion.spring.CorrosionTemplate;
 import dev.corrosion.spring.entity.Item;
@@ -9,10 +10,12 @@ import jakarta.persistence.EntityManagerFactory;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.NullUnmarked;
 import org.springframework.context.ApplicationContext;
 import org.springframework.dao.support.DataAccessUtils;
 import org.springframework.jdbc.core.simple.JdbcClient;
+import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.orm.jpa.EntityManagerFactoryUtils;
 import org.springframework.orm.jpa.JpaTransactionManager;
 import org.springframework.transaction.PlatformTransactionManager;
@@ -32,7 +35,13 @@ final class OracleNode {
     final JdbcClient jdbc;
     final PlatformTransactionManager manager;
 
+    /** An effect outside the database, which other methods have while they hold the lock of the counter. */
+    final AtomicInteger payments = new AtomicInteger();
+
+    private final DelegatingDataSource source;
+
     OracleNode(ApplicationContext context) {
+        source = context.getBean(DelegatingDataSource.class);
         corrosion = context.getBean(Corrosion.class);
         template = context.getBean(CorrosionTemplate.class);
         jdbc = context.getBean(JdbcClient.class);
@@ -47,7 +56,9 @@ final class OracleNode {
         return Statement.of("UPDATE t SET n = ? WHERE id = 'count'", count);
     }
 
-    void reset() {
+    void reset(Duration idleTimeout) {
+        source.setTargetDataSource(
+                corrosion.dataSource(DataSourceOptions.defaults().withIdleTimeout(idleTimeout)));
         corrosion.write(Statement.of("DELETE FROM t"), row("sum"), row("count"));
     }
 

@@ -39,6 +39,8 @@ class SeparateWriteTests extends TransactionFixture {
 
     private static final Acknowledgement BRIEFLY = Acknowledgement.byNodes(1).within(Duration.ofMillis(1));
 
+    private static final Duration DEADLOCK = Duration.ofMillis(100);
+
     /** The ways to write without joining. */
     enum Way {
         BEAN,
@@ -120,6 +122,7 @@ class SeparateWriteTests extends TransactionFixture {
 
     @Test
     void aBackgroundWriteSurvivesTheRollback() {
+        endDeadlocksAfter(DEADLOCK);
         rolledBack(() -> {
             assertThat(ids()).isEmpty();
             insert("a").subscribeOn(Schedulers.boundedElastic()).toFuture().join();
@@ -157,6 +160,7 @@ class SeparateWriteTests extends TransactionFixture {
     @ParameterizedTest
     @EnumSource
     void theTransactionDoesNotOverwriteALaterWrite(Way way) {
+        endDeadlocksAfter(DEADLOCK);
         insert("a").block();
         for (Statement earlier : List.of(set("a", 1), set("a", 0), Statement.of("DELETE FROM t"))) {
             template.execute(set("a", 0)).block();
@@ -202,6 +206,7 @@ class SeparateWriteTests extends TransactionFixture {
     @ParameterizedTest
     @EnumSource
     void theTransactionDoesNotCopyAValueThatWasWrittenLater(Way way) {
+        endDeadlocksAfter(DEADLOCK);
         template.execute(row("a", 5)).block();
 
         assertThatThrownBy(() -> committed(() -> {
@@ -268,6 +273,7 @@ class SeparateWriteTests extends TransactionFixture {
 
     @Test
     void aFailingWriteOfAnotherThreadDoesNotHarmTheTransaction() {
+        endDeadlocksAfter(DEADLOCK); // OR ROLLBACK ends the trial of the write
         committed(() -> {
             insert("a").block();
             assertThatThrownBy(
@@ -324,8 +330,8 @@ class SeparateWriteTests extends TransactionFixture {
     }
 
     @Test
-    @Tag("long")
     void whatDependsOnAnOutdatedReadIsNotStored() {
+        endDeadlocksAfter(DEADLOCK);
         insert("a").block();
         List<Consumer<Statement>> writes = List.of(
                 statement -> template.execute(statement).block(),
@@ -363,6 +369,7 @@ class SeparateWriteTests extends TransactionFixture {
 
     @Test
     void aConflictWithinASavepointIsAConcurrencyFailure() {
+        endDeadlocksAfter(DEADLOCK);
         assertThatThrownBy(() -> committed(() -> within(PROPAGATION_NESTED, () -> {
                     assertThat(ids()).isEmpty();
                     write(Way.OTHER_THREAD, row("a", 0));
@@ -375,6 +382,7 @@ class SeparateWriteTests extends TransactionFixture {
 
     @Test
     void aSeparateWriteSucceedsAfterAConcurrencyFailure() {
+        endDeadlocksAfter(DEADLOCK);
         assertThatThrownBy(() -> committed(() -> {
                     insert("a").block();
                     assertThat(ids()).isEqualTo("a");
@@ -504,20 +512,43 @@ class SeparateWriteTests extends TransactionFixture {
                 insert("c").block();
                 template.await(peer.write(row("d", 0)), FOR_EVER).block();
                 insert("e").block();
-                WriteResult remote = peer.write(row("f", 0));
-                onOtherThread(() -> template.await(remote, FOR_EVER).block());
+                within(PROPAGATION_REQUIRES_NEW, () -> {
+                    insert("h").block();
+                    template.await(peer.write(row("f", 0)), FOR_EVER)
+                            .subscribeOn(Schedulers.parallel())
+                            .block();
+                    template.execute("DELETE FROM t WHERE id = 'h'").block();
+                });
                 assertThat(peer.query(Statement.of("SELECT id FROM t"))).hasSize(3);
                 return insert("g").block();
             });
 
             peer.await(last.actorId(), last.version(), FOR_EVER);
             assertThat(peer.query(Statement.of("SELECT id FROM t"))).hasSize(7);
+
+            // The outer transaction does not take a received change for a write of its own thread.
+            assertThatThrownBy(() -> committed(() -> {
+                        long read = n("a");
+                        within(PROPAGATION_REQUIRES_NEW, () -> {
+                            insert("i").block();
+                            template.await(peer.write(set("a", 10)), FOR_EVER).block();
+                        });
+                        template.execute(set("a", read + 1)).block();
+                    }))
+                    .isInstanceOf(ConcurrencyFailureException.class);
+
+            endDeadlocksAfter(DEADLOCK);
+            committed(() -> {
+                insert("j").block();
+                onOtherThread(template.await(peer.write(row("k", 0)), FOR_EVER)::block);
+                assertThat(ids()).endsWith("jk");
+            });
         }
     }
 
     @Test
-    @Tag("long")
-    void aTransactionOfAnotherThreadDoesNotWaitForTheMethod() {
+    void anAwaitedTransactionOfAnotherThreadRunsAtTheIdleTimeout() {
+        endDeadlocksAfter(DEADLOCK);
         committed(() -> {
             jdbc.sql("INSERT INTO t VALUES ('a', 0)").update();
             onOtherThread(() -> committed(() -> insert("b").block()));
@@ -528,7 +559,6 @@ class SeparateWriteTests extends TransactionFixture {
 
     /** The thread of a method that calls its own application by HTTP is runnable in the same way. */
     @Test
-    @Tag("long")
     void aMethodThatPollsDoesNotWaitForItself() {
         committed(() -> {
             insert("a").block();

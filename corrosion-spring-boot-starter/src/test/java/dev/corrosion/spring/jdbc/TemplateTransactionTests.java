@@ -79,14 +79,6 @@ class TemplateTransactionTests extends TransactionFixture {
     }
 
     @Test
-    void aCallAfterAChangeOfThreadDoesNotJoin() {
-        rolledBack(() ->
-                insert("a").publishOn(Schedulers.parallel()).then(insert("b")).block());
-
-        assertThat(ids()).isEqualTo("b");
-    }
-
-    @Test
     void readModifyWriteLosesNoUpdate() {
         insert("a").block();
         Runnable increment = () -> transaction.execute(status -> template.queryOne(Long.class, "SELECT n FROM t")

@@ -68,6 +68,18 @@ abstract class TransactionFixture {
         transaction = new TransactionTemplate(new JdbcTransactionManager(source));
     }
 
+    void endDeadlocksAfter(Duration idleTimeout) {
+        use(node.dataSource(new DataSourceOptions(idleTimeout, FOR_EVER, FOR_EVER)));
+    }
+
+    int waitingWrites() {
+        return (int) node.status().activity().queues().stream()
+                .filter(queue -> queue.name().equals("writes"))
+                .findFirst()
+                .orElseThrow()
+                .length();
+    }
+
     static Statement row(String id, int n) {
         return Statement.of("INSERT INTO t VALUES (?, ?)", id, n);
     }
@@ -114,6 +126,10 @@ abstract class TransactionFixture {
     }
 
     static void onOtherThread(Runnable work) {
-        CompletableFuture.runAsync(work, task -> new Thread(task).start()).join();
+        inThread(work).join();
+    }
+
+    static CompletableFuture<?> inThread(Runnable work) {
+        return CompletableFuture.runAsync(work, task -> new Thread(task).start());
     }
 }

@@ -83,6 +83,19 @@ class TransactionTimeoutTests extends TransactionFixture {
     }
 
     @Test
+    void theWriteTimeoutEndsASeparateWriteOfTheMethod() {
+        stop();
+        start(options("node").writeTimeout(SHORT));
+        endDeadlocksAfter(SHORT);
+
+        committed(() -> {
+            assertThat(ids()).isEmpty();
+            assertThatThrownBy(() -> node.write(Statement.of("INSERT INTO t (id) " + ENDLESS)))
+                    .hasMessageContaining("timeout");
+        });
+    }
+
+    @Test
     void theCallersTimeoutEndsAWaitingWrite() {
         whileAnotherWrites(() -> committed(() -> {
             assertThatThrownBy(() -> insert("a").block(SHORT)).hasMessageContaining("Timeout on blocking read");

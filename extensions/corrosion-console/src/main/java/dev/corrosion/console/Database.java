@@ -3,6 +3,7 @@ package dev.corrosion.console;
 import dev.corrosion.Corrosion;
 import dev.corrosion.DataSourceOptions;
 import dev.corrosion.http.ApiException;
+import dev.corrosion.internal.NodeInternals;
 import dev.corrosion.sql.PlainSql;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -24,7 +25,8 @@ final class Database {
     private final DataSource source;
 
     Database(Corrosion corrosion) {
-        source = corrosion.dataSource(DataSourceOptions.defaults().withWaitTimeout(Duration.ofSeconds(SECONDS)));
+        source = NodeInternals.serverDataSource(
+                corrosion, DataSourceOptions.defaults().withWaitTimeout(Duration.ofSeconds(SECONDS)));
     }
 
     Connection connect() throws SQLException {

@@ -7,6 +7,7 @@ import dev.corrosion.Internal;
 import dev.corrosion.OverloadedException;
 import dev.corrosion.client.protocol.SessionCodec;
 import dev.corrosion.internal.DatabaseNames;
+import dev.corrosion.internal.NodeInternals;
 import dev.corrosion.internal.access.Caller;
 import dev.corrosion.internal.access.ReadAccess;
 import dev.corrosion.internal.access.RefusedException;
@@ -123,7 +124,8 @@ public final class HttpApi implements ApiHandler, AutoCloseable {
         Gate probes = new Gate(MAX_SLOW, "max concurrency limit reached");
         Gate expensive = new Gate(MAX_SLOW, "max concurrency limit reached");
         Gate streams = new Gate(limits.streams(), "limit of " + limits.streams() + " open streams reached");
-        DataSource database = corrosion.dataSource(DataSourceOptions.defaults().withWaitTimeout(WAIT_FOR_READER));
+        DataSource database = NodeInternals.serverDataSource(
+                corrosion, DataSourceOptions.defaults().withWaitTimeout(WAIT_FOR_READER));
         ReadAccess authorizer = new ReadAccess(corrosion, database);
         subscriptions = new Subscriptions(corrosion, authorizer, workers, streams, options);
         updates = new Updates(corrosion, workers, streams);

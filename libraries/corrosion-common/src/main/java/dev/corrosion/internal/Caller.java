@@ -2,12 +2,15 @@ package dev.corrosion.internal;
 
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 
 /** The thread of the application on whose behalf code runs. Open transactions belong to such threads. */
 public final class Caller {
 
     /** Unlike a ThreadLocal, this leaves nothing on the threads of a servlet container. */
     private static final Map<Thread, Thread> REPRESENTED = new ConcurrentHashMap<>();
+
+    private static final Map<Thread, Thread> ORIGINS = new ConcurrentHashMap<>();
 
     private Caller() {}
 
@@ -16,13 +19,27 @@ public final class Caller {
         return REPRESENTED.getOrDefault(running, running);
     }
 
+    /** Returns the thread that has asked for the running write, even if that thread does not wait for it. */
+    public static Thread origin() {
+        return ORIGINS.getOrDefault(Thread.currentThread(), current());
+    }
+
     /** Runs a task for a thread that waits for it. */
-    public static void represent(Thread waiting, Runnable task) {
-        REPRESENTED.put(Thread.currentThread(), waiting);
+    public static <T> T represent(Thread waiting, Supplier<T> task) {
+        return with(REPRESENTED, waiting, task);
+    }
+
+    /** Runs a write that another thread has asked for. */
+    public static <T> T withOrigin(Thread origin, Supplier<T> write) {
+        return with(ORIGINS, origin, write);
+    }
+
+    private static <T> T with(Map<Thread, Thread> threads, Thread other, Supplier<T> task) {
+        Thread former = threads.put(Thread.currentThread(), other);
         try {
-            task.run();
+            return task.get();
         } finally {
-            REPRESENTED.remove(Thread.currentThread());
+            threads.compute(Thread.currentThread(), (running, unused) -> former);
         }
     }
 }

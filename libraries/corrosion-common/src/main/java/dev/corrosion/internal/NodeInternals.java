@@ -1,6 +1,7 @@
 package dev.corrosion.internal;
 
 import dev.corrosion.Corrosion;
+import dev.corrosion.DataSourceOptions;
 import dev.corrosion.Statement;
 import dev.corrosion.WriteResult;
 import java.sql.Connection;
@@ -26,6 +27,16 @@ public interface NodeInternals {
 
     static boolean offeredBy(Corrosion node) {
         return !NONE.equals(of(node));
+    }
+
+    /** Returns a DataSource that the application does not get, and that therefore needs no {@link TransactionHook}. */
+    static DataSource serverDataSource(Corrosion node, DataSourceOptions options) {
+        DataSource source = of(node).serverDataSource(options);
+        return source != null ? source : node.dataSource(options);
+    }
+
+    default @Nullable DataSource serverDataSource(DataSourceOptions options) {
+        return null;
     }
 
     /**

@@ -27,6 +27,7 @@ import dev.corrosion.internal.NodeInternals;
 import dev.corrosion.internal.OpenTransaction;
 import dev.corrosion.internal.Pool;
 import dev.corrosion.internal.SpooledRows;
+import dev.corrosion.internal.TransactionHook;
 import dev.corrosion.spring.LiveStreams;
 import dev.corrosion.spring.internal.ConcurrencyFailures;
 import dev.corrosion.spring.internal.SubscriberErrors;
@@ -50,6 +51,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.core.env.StandardEnvironment;
 import reactor.core.publisher.Flux;
@@ -68,7 +70,8 @@ import reactor.core.publisher.Sinks;
  * continue with the next one. Subscriptions and updates publish individual changes. They continue too if {@link
  * LiveStreams} ends them. Otherwise they complete when the node is closed, or fail if that is for a new actor ID.
  */
-public final class RestartableCorrosion implements Corrosion, NodeInternals, SpooledRows.Source, SmartLifecycle {
+public final class RestartableCorrosion
+        implements Corrosion, NodeInternals, SpooledRows.Source, SmartLifecycle, SmartInitializingSingleton {
 
     private final Supplier<Corrosion> opener;
     private final BooleanSupplier endsForGood;
@@ -155,6 +158,11 @@ public final class RestartableCorrosion implements Corrosion, NodeInternals, Spo
         named.forEach(RestartableCorrosion::start);
     }
 
+    @Override
+    public void afterSingletonsInstantiated() {
+        TransactionHook.reinstall(); // other beans may have added hooks
+    }
+
     public boolean needsNewId() {
         return needsNewId;
     }
@@ -207,6 +215,7 @@ public final class RestartableCorrosion implements Corrosion, NodeInternals, Spo
     public synchronized void close() {
         if (!closed) {
             closed = true;
+            TransactionHook.release(this);
             closeNode();
             nodes.tryEmitComplete().orThrow();
         }
@@ -393,6 +402,13 @@ public final class RestartableCorrosion implements Corrosion, NodeInternals, Spo
 
     @Override
     public DataSource dataSource(DataSourceOptions options) {
+        DataSource source = serverDataSource(options);
+        TransactionHook.acquire(this);
+        return source;
+    }
+
+    @Override
+    public DataSource serverDataSource(DataSourceOptions options) {
         return new RestartableDataSource(this, options);
     }
 

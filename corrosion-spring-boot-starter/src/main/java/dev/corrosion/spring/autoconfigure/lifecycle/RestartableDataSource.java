@@ -3,6 +3,7 @@ package dev.corrosion.spring.autoconfigure.lifecycle;
 import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.DataSourceOptions;
+import dev.corrosion.internal.NodeInternals;
 import java.io.PrintWriter;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -29,7 +30,7 @@ final class RestartableDataSource implements DataSource {
     private record NodeDataSource(Corrosion node, DataSource dataSource) {}
 
     private NodeDataSource of(Corrosion node) {
-        return new NodeDataSource(node, node.dataSource(options));
+        return new NodeDataSource(node, NodeInternals.serverDataSource(node, options));
     }
 
     private DataSource current() throws SQLException {

@@ -4,6 +4,7 @@ import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.DataSourceOptions;
 import dev.corrosion.internal.Errors;
+import dev.corrosion.internal.NodeInternals;
 import dev.corrosion.internal.Quietly;
 import dev.corrosion.internal.access.Token;
 import dev.corrosion.postgres.catalog.Catalog;
@@ -52,9 +53,11 @@ public final class PostgresServer implements AutoCloseable {
     }
 
     private static Backend backend(Corrosion corrosion, PostgresOptions options) {
-        DataSource database = corrosion.dataSource(DataSourceOptions.defaults()
-                .withIdleTimeout(options.limits().idleTimeout())
-                .withUrgentIdleTimeout(options.limits().idleTimeout().dividedBy(URGENT_DIVISOR)));
+        DataSource database = NodeInternals.serverDataSource(
+                corrosion,
+                DataSourceOptions.defaults()
+                        .withIdleTimeout(options.limits().idleTimeout())
+                        .withUrgentIdleTimeout(options.limits().idleTimeout().dividedBy(URGENT_DIVISOR)));
         return new Backend(corrosion, database, new Catalog(database), new Translators(database), options.limits());
     }
 
