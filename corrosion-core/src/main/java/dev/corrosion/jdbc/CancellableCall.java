@@ -59,6 +59,11 @@ final class CancellableCall {
         interrupt(() -> new SQLException("the statement was cancelled", CANCELLED, SQLITE_INTERRUPT));
     }
 
+    /** Interrupts the call if it is still running after this time. */
+    void cancelAfter(Duration grace) {
+        timer.schedule(this::cancel, grace.toNanos(), TimeUnit.NANOSECONDS);
+    }
+
     private synchronized void interrupt(Supplier<SQLException> reason) {
         if (interrupter.interrupt(reason)) {
             if (next != null) {

@@ -23,6 +23,9 @@ import org.jspecify.annotations.Nullable;
 /** Runs statements of the template in one transaction of a JDBC connection, under the lock of that connection. */
 final class JoinedTransaction implements OpenTransaction {
 
+    /** An interrupted write ends its transaction, whereas one that finishes after its cancellation is undone alone. */
+    private static final Duration CANCELLED_WRITE_GRACE = Duration.ofSeconds(1);
+
     private final JdbcConnection connection;
     private final DataSources node;
     private final boolean readOnly;
@@ -62,8 +65,8 @@ final class JoinedTransaction implements OpenTransaction {
         connection.lock().lock();
         try {
             BorrowedConnection borrowed = borrow(node.timeouts().writeTimeout(), limits);
-            WriteResult result = Objects.requireNonNull(
-                    call(borrowed, timeout, limits, driver -> write(borrowed, driver, kept, limits)));
+            WriteResult result = Objects.requireNonNull(call(
+                    borrowed, timeout, limits, CANCELLED_WRITE_GRACE, driver -> write(borrowed, driver, kept, limits)));
             borrowed.usedByTemplate(result.version());
             return result;
         } catch (SQLTimeoutException e) {
@@ -137,7 +140,7 @@ final class JoinedTransaction implements OpenTransaction {
                         "the statement is not a query: use execute or returning for " + statement.sql());
             }
             BorrowedConnection borrowed = borrow(null, limits);
-            call(borrowed, timeout, limits, driver -> read(borrowed, driver, kept, rows));
+            call(borrowed, timeout, limits, Duration.ZERO, driver -> read(borrowed, driver, kept, rows));
         } catch (SQLTimeoutException e) {
             throw new DeadlineException("the read did not finish within " + DatabaseOptions.seconds(timeout)
                     + " and was cancelled. Make the query cheaper, by an index or a LIMIT, or raise the query timeout");
@@ -174,12 +177,16 @@ final class JoinedTransaction implements OpenTransaction {
         return connection.borrowForTemplate(timeout, limits);
     }
 
-    @SuppressWarnings("FutureReturnValueIgnored") // cancel() does not fail
+    @SuppressWarnings("FutureReturnValueIgnored") // cancelling does not fail
     private <T> @Nullable T call(
-            BorrowedConnection borrowed, Duration timeout, Limits limits, BorrowedConnection.Work<T> work)
+            BorrowedConnection borrowed,
+            Duration timeout,
+            Limits limits,
+            Duration grace,
+            BorrowedConnection.Work<T> work)
             throws SQLException {
         CancellableCall call = node.newCall(timeout);
-        limits.cancelled().thenRun(call::cancel);
+        limits.cancelled().thenRun(() -> call.cancelAfter(grace));
         return borrowed.use(call, driver -> {
             requireWanted(limits); // the call ignores a cancellation that comes before its start
             return work.run(driver);

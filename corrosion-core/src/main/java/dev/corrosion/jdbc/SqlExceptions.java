@@ -118,7 +118,8 @@ final class SqlExceptions {
     static SQLException writerUnavailable(Duration waited) {
         return unavailable("the writer was not available for " + waited
                 + " (DataSourceOptions.waitTimeout, or the timeout of the call or its transaction): another"
-                + " transaction is open for too long, or too many are waiting");
+                + " transaction is open for too long, or too many are waiting. If that transaction waits for this call, as"
+                + " with @Async, let it wait after its commit");
     }
 
     /** @param obstacle what keeps the caller's transaction from being suspended, and a remedy */

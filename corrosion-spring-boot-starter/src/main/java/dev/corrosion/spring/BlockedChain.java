@@ -62,6 +62,16 @@ final class BlockedChain implements CoreSubscriber<Object>, Subscription {
         return chain != null && chain.isBlocked() ? chain : null;
     }
 
+    /** Returns whether a subscriber leads to a {@code subscribe()} of its own, to which the application has passed the context. */
+    static boolean isDetached(Object subscriber) {
+        return Scannable.from(subscriber)
+                .actuals()
+                .map(Scannable.class::cast)
+                .reduce(Scannable.from(subscriber), (earlier, later) -> later)
+                .stepName()
+                .startsWith("lambda");
+    }
+
     boolean isBlocked() {
         return resources != null;
     }

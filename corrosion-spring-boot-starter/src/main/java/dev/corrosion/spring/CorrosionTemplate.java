@@ -395,11 +395,19 @@ public final class CorrosionTemplate implements AutoCloseable {
             if (transactions.concernsSubscriber(joined)) {
                 return transactions.onSubscriber(joined, chain, work.apply(joined));
             }
-            Mono<T> blocked = chain == null ? null : transactions.inChain(chain, work);
-            return blocked != null
-                    ? blocked
-                    : Mono.fromCallable(work.apply(null)).subscribeOn(calls).transform(SubscriberErrors::signalled);
+            if (chain == null) {
+                return onOwnThread(work.apply(null));
+            }
+            return Mono.fromDirect(actual -> Mono.defer(() -> {
+                        Mono<T> blocked = BlockedChain.isDetached(actual) ? null : transactions.inChain(chain, work);
+                        return blocked != null ? blocked : onOwnThread(work.apply(null));
+                    })
+                    .subscribe(actual));
         });
+    }
+
+    private <T> Mono<T> onOwnThread(Callable<T> call) {
+        return Mono.fromCallable(call).subscribeOn(calls).transform(SubscriberErrors::signalled);
     }
 
     /** Reactor throws these errors instead of signalling them, so the caller would wait for ever. */

@@ -2,6 +2,7 @@ package dev.corrosion.spring.internal;
 
 import dev.corrosion.CorrosionException;
 import dev.corrosion.internal.Errors;
+import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Publisher;
 import org.reactivestreams.Subscription;
 import reactor.core.CoreSubscriber;
@@ -10,7 +11,7 @@ import reactor.core.publisher.Operators;
 import reactor.util.context.Context;
 
 /** Fails a stream with an {@link Error} of its own operators. Reactor would throw that into the thread of Corrosion, and signal nothing. */
-public final class SubscriberErrors<T> implements CoreSubscriber<T> {
+public final class SubscriberErrors<T> implements CoreSubscriber<T>, Scannable {
 
     private final CoreSubscriber<? super T> subscriber;
     private Subscription subscription = Operators.emptySubscription();
@@ -23,6 +24,12 @@ public final class SubscriberErrors<T> implements CoreSubscriber<T> {
     public static <T> Publisher<T> signalled(Publisher<T> stream) {
         return Operators.<T, T>liftPublisher((source, subscriber) -> new SubscriberErrors<>(subscriber))
                 .apply(stream);
+    }
+
+    @Override
+    @SuppressWarnings("rawtypes")
+    public @Nullable Object scanUnsafe(Attr key) {
+        return key == Attr.ACTUAL ? subscriber : null;
     }
 
     @Override

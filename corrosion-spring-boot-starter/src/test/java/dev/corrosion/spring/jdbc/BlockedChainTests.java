@@ -6,6 +6,7 @@ import static org.springframework.transaction.TransactionDefinition.PROPAGATION_
 import static org.springframework.transaction.TransactionDefinition.PROPAGATION_REQUIRES_NEW;
 
 import dev.corrosion.Acknowledgement;
+import dev.corrosion.Statement;
 import dev.corrosion.spring.internal.SubscriberErrors;
 import java.time.Duration;
 import java.util.List;
@@ -13,6 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.jspecify.annotations.NullUnmarked;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.InitializingBean;
 import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
@@ -106,6 +108,23 @@ class BlockedChainTests extends TransactionFixture {
     }
 
     @Test
+    @Tag("long")
+    void cancellingAShortWriteDoesNotEndTheTransaction() {
+        Mono<?> write = template.execute("REPLACE INTO numbered WITH RECURSIVE n (i) AS"
+                + " (VALUES (1) UNION ALL SELECT i + 1 FROM n LIMIT 20000) SELECT 1, count(*) FROM n");
+        write.block();
+
+        committed(() -> {
+            insert("a").block();
+            for (int i = 0; i < 20; i++) {
+                DELAY.then(write.take(Duration.ofMillis(2))).block();
+            }
+        });
+
+        assertThat(ids()).isEqualTo("a");
+    }
+
+    @Test
     void aCallThatOutlivesItsBlockIsATransactionOfItsOwn() {
         Sinks.Many<String> ids = Sinks.many().unicast().onBackpressureBuffer();
         Flux<?> inserts =
@@ -121,6 +140,18 @@ class BlockedChainTests extends TransactionFixture {
         inserts.elementAt(2).block();
 
         assertThat(ids()).isEqualTo("bc");
+    }
+
+    @Test
+    void aBackgroundWriteWithTheContextOfTheChainDoesNotJoin() {
+        Flux<String> audit =
+                template.returning(String.class, Statement.of("INSERT INTO t VALUES ('a', 0) RETURNING id"));
+
+        rolledBack(Mono.create(done -> audit.subscribeOn(Schedulers.parallel())
+                .contextWrite(done.contextView())
+                .subscribe(done::success, done::error))::block);
+
+        assertThat(ids()).isEqualTo("a");
     }
 
     @Test
