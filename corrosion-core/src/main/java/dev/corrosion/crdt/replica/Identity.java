@@ -4,10 +4,12 @@ import dev.corrosion.ActorId;
 import dev.corrosion.crdt.PreviousIdentity;
 import dev.corrosion.sql.PlainSql;
 import dev.corrosion.store.sqlite.SqlErrors;
+import java.math.BigInteger;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.UUID;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -32,7 +34,8 @@ record Identity(ActorId actorId, long number, @Nullable PreviousIdentity previou
     private static final String PREVIOUS_ACTOR = "previous_actor";
     private static final String PREVIOUS_VERSION = "previous_version";
 
-    private static final int MAX_DRAWS = 10_000;
+    private static final BigInteger LARGEST_ID =
+            BigInteger.ONE.shiftLeft(Byte.SIZE * ActorId.BYTES).subtract(BigInteger.ONE);
 
     /** Returns the identity of the database, or null if it has none yet. */
     static @Nullable ActorId current(Connection connection) throws SQLException {
@@ -141,7 +144,8 @@ record Identity(ActorId actorId, long number, @Nullable PreviousIdentity previou
     private static long replace(Connection connection, long self, long fork, Supplier<ActorId> newActor)
             throws SQLException {
         long last = lastVersion(connection);
-        long next = insert(connection, last > fork ? above(actor(connection, self), newActor) : newActor.get());
+        ActorId drawn = newActor.get();
+        long next = insert(connection, last > fork ? above(actor(connection, self), drawn) : drawn);
         List<String> records = new ArrayList<>(clocks(connection));
         records.add(ParkedChanges.TABLE);
         for (String table : records) {
@@ -158,15 +162,17 @@ record Identity(ActorId actorId, long number, @Nullable PreviousIdentity previou
     }
 
     /**
-     * Draws a larger ID, whose records replace those of the old one with the same value on all nodes (rule D8). If none is found, only the
-     * records differ until verification repairs them.
+     * Maps a random ID into those above the old one, so that its records replace those of the old one with the same value on all nodes
+     * (rule D8). Otherwise the old records would come back and empty the new versions, and a peer that has the copy's versions under
+     * the old numbers would never get the values.
      */
-    private static ActorId above(ActorId old, Supplier<ActorId> newActor) {
-        ActorId drawn = newActor.get();
-        for (int i = 0; i < MAX_DRAWS && drawn.compareTo(old) < 0; i++) {
-            drawn = newActor.get();
+    private static ActorId above(ActorId old, ActorId drawn) {
+        BigInteger room = LARGEST_ID.subtract(new BigInteger(1, old.bytes()));
+        if (drawn.compareTo(old) > 0 || room.signum() == 0) {
+            return drawn;
         }
-        return drawn;
+        BigInteger id = LARGEST_ID.subtract(new BigInteger(1, drawn.bytes()).mod(room));
+        return new ActorId(new UUID(id.shiftRight(Long.SIZE).longValue(), id.longValue()));
     }
 
     private static long insert(Connection connection, ActorId actor) throws SQLException {

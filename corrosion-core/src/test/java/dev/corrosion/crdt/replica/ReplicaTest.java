@@ -509,6 +509,24 @@ class ReplicaTest {
     }
 
     @Test
+    void keepsWritesUnderNewIdentityAlthoughOnlySmallerIdsAreDrawn() {
+        write("INSERT INTO t VALUES ('x', 1, 2)");
+        List<Change> onPeers = changes();
+        database.write(c -> {
+                    replica.own().renewIdentityAtNextOpen(c, 0);
+                    return true;
+                })
+                .join();
+        database.close();
+        replica = new Replica(() -> new ActorId(new UUID(0, 1)));
+        database = Database.open(file, DatabaseOptions.DEFAULTS, replica);
+
+        database.write(c -> replica.merges().merge(c, onPeers)).join();
+
+        assertThat(page(1, 0, 9999, replica.own().id())).extracting(Change::val).containsExactly(1L, 2L);
+    }
+
+    @Test
     void mergesLaterVersionsOfPreviousIdentity() {
         write("INSERT INTO t VALUES ('x', 1, 2)");
         Change lost = new Change("t", PackedKey.pack(List.of("x")), "a", 3L, 2, 2, SELF, 1, 0, "9");
