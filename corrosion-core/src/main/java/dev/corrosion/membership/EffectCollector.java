@@ -138,14 +138,22 @@ final class EffectCollector {
         return config.maxPacketBytes() - SwimCodec.MAX_PACKET_OVERHEAD - self.bytes();
     }
 
-    /** Creates a packet. It tells the receiver its own state if the receiver should refute that. */
+    /** Creates a packet. It tells the receiver its own state if the receiver should know that. */
     SwimPacket packet(@Nullable MemberRecord to, SwimPacket.Body body) {
         MemberRecord held = to == null ? null : members.get(to.id());
         return new SwimPacket(
                 self.record(),
                 body,
-                to != null && held != null && (held.state() != Member.State.ALIVE || held.supersedes(to))
-                        ? List.of(new Rumor(held))
-                        : List.of());
+                to != null && held != null && contradicts(held, to) ? List.of(new Rumor(held)) : List.of());
+    }
+
+    /**
+     * Copies of a database may have the same incarnation. Then neither record supersedes the other, the digests of all views
+     * agree, and only the address shows that there are two (V9).
+     */
+    private static boolean contradicts(MemberRecord held, MemberRecord own) {
+        return held.state() != Member.State.ALIVE
+                || held.supersedes(own)
+                || !held.address().equals(own.address());
     }
 }

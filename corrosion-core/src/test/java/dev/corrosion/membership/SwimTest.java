@@ -202,6 +202,26 @@ class SwimTest {
         assertThat(nodes.get(0).conflicts).isEmpty();
     }
 
+    /** Each peer keeps the record that it has heard first, and all digests agree. */
+    @Test
+    void reportsTwoNodesWithSameIdentityAndIncarnation() {
+        SwimWorld world = new SwimWorld(9);
+        List<Node> peers = world.cluster(2);
+        Node original = world.start(peers.get(0));
+        Node copy = world.start(original.id(), List.of(), peers.get(1));
+        assertThat(copy.swim.self().incarnation())
+                .isEqualTo(original.swim.self().incarnation());
+        List<Node> side = List.of(original, peers.get(0));
+        world.cut((from, to) -> side.contains(from) != side.contains(to));
+        world.run(Duration.ofMillis(200));
+
+        world.heal();
+        world.run(Duration.ofSeconds(3));
+
+        assertThat(original.conflicts).isNotEmpty();
+        assertThat(copy.conflicts).isNotEmpty();
+    }
+
     @Test
     void findsSeedThatStartsLater() {
         SwimWorld world = new SwimWorld(10);

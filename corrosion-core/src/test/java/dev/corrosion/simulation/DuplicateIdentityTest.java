@@ -53,7 +53,7 @@ class DuplicateIdentityTest {
     }
 
     static LongStream seeds() {
-        return Seeds.upTo("identity", 10, 100);
+        return Seeds.many("identity", 10, 100);
     }
 
     @Tag("nightly")
@@ -147,7 +147,11 @@ class DuplicateIdentityTest {
     /** Leaves the last two machines stopped, with the same files. */
     private void cloneMember(long seed, int machines) throws IOException {
         world = new World(
-                seed, ScriptedCluster.settings(machines, Duration.ofHours(1)), directory, PlantedBug.NONE, null);
+                seed,
+                ScriptedCluster.settings(machines, Duration.ofHours(1)),
+                directory,
+                PlantedBug.NONE,
+                Boolean.getBoolean("simulation.trace") ? System.out::println : null);
         original = machine(machines - 2);
         copy = machine(machines - 1);
         for (Machine machine : world.machines) {
