@@ -36,6 +36,7 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.dao.DataIntegrityViolationException;
 import org.springframework.data.domain.KeysetScrollPosition;
 import org.springframework.data.domain.PageRequest;
+import org.springframework.data.domain.Pageable;
 import org.springframework.data.domain.ScrollPosition;
 import org.springframework.data.domain.Sort;
 import org.springframework.data.domain.Window;
@@ -93,6 +94,9 @@ class JpaTests {
         Double ratio;
         byte[] bytes;
 
+        @Column(columnDefinition = "TEXT")
+        BigDecimal total;
+
         @Lob
         String text;
 
@@ -105,6 +109,10 @@ class JpaTests {
         Window<Sample> findFirst2ByOrderByInstantAscIdAsc(ScrollPosition position);
 
         Window<Sample> findFirst2By(ScrollPosition position, Sort sort);
+
+        List<Sample> findByTotalGreaterThan(BigDecimal total, Pageable page);
+
+        Window<Sample> findFirst1ByTotalGreaterThanEqualOrderByTotal(BigDecimal total, ScrollPosition position);
     }
 
     interface Todos extends JpaRepository<Todo, String> {
@@ -169,7 +177,7 @@ class JpaTests {
                 .withBean("samples", CorrosionSchema.class, () -> new CorrosionSchema("samples", """
                                 CREATE TABLE samples (
                                     id BLOB NOT NULL PRIMARY KEY, version BIGINT, instant TIMESTAMP, day DATE,
-                                    time TIMESTAMP, price NUMERIC, ratio REAL, bytes BLOB, text CLOB, colour TEXT
+                                    time TIMESTAMP, price NUMERIC, ratio REAL, bytes BLOB, text CLOB, colour TEXT, total TEXT
                                 );"""))
                 .withPropertyValues("spring.jpa.hibernate.ddl-auto=validate");
     }
@@ -266,6 +274,33 @@ class JpaTests {
                     }
                 }
             }
+        });
+    }
+
+    @Test
+    void filtersPagesOfDecimalsInATextColumnByValue(@TempDir Path directory) {
+        in(directory).run(context -> {
+            Samples samples = context.getBean(Samples.class);
+            List<UUID> ids = new ArrayList<>();
+            for (String total : List.of("5.00", "9.99", "100.00", "250.00")) {
+                Sample sample = new Sample();
+                sample.id = new UUID(0, ids.size());
+                sample.total = new BigDecimal(total);
+                ids.add(samples.save(sample).id);
+            }
+            BigDecimal hundred = new BigDecimal("100.00");
+            Pageable page = PageRequest.of(0, 20, Sort.by("total"));
+
+            assertThat(samples.findByTotalGreaterThan(hundred, page))
+                    .map(sample -> sample.id)
+                    .isEqualTo(ids.subList(3, 4));
+            assertThat(samples.findByTotalGreaterThan(new BigDecimal("9.99"), page))
+                    .map(sample -> sample.id)
+                    .isEqualTo(ids.subList(2, 4));
+            assertThat(scroll(
+                            position -> samples.findFirst1ByTotalGreaterThanEqualOrderByTotal(hundred, position),
+                            ScrollPosition.keyset()))
+                    .isEqualTo(ids.subList(2, 4));
         });
     }
 

@@ -23,6 +23,7 @@ import java.util.Set;
 import java.util.StringJoiner;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -35,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>{@code id = ?} becomes {@code id IN (?, ?)} if rows may have the value in {@link StoredForms#second two forms}.
  *   <li>{@code at >= ?} with an instant becomes one range for the index, and an exact one of {@link StoredForms#timeKey keys}.
  *   <li>A compared decimal becomes {@code CAST(? AS NUMERIC)}, with which SQLite reads a TEXT column as numbers.
- *   <li>The {@link PageStart start of a page} is a place in the order of the query, and so compares stored forms.
+ *   <li>A {@link Keyset} is a place in the order of the query, and so compares stored forms.
  * </ul>
  */
 final class Binding {
@@ -65,6 +66,12 @@ final class Binding {
 
     /** New numbers of the parameters that have one value, by their given numbers. */
     private final Map<Integer, Integer> renumbered = new HashMap<>();
+
+    /** Keysets by the filter that they are in. */
+    private final Map<Span, Keyset> keysets = new HashMap<>();
+
+    /** Parameters of the bounds of keysets by their values. SQLite merges the ranges of an OR only if they have one parameter. */
+    private final Map<Object, String> indexBounds = new HashMap<>();
 
     private boolean rewritten;
     private int depth;
@@ -231,14 +238,23 @@ final class Binding {
     private boolean needsRewrite(Comparison comparison) {
         Object value = value(comparison.right());
         boolean own = comparison.isRange() ? value instanceof Instant : needsTwoForms(value);
-        return own || isOptionalDecimal(comparison.right()) || pageStart(comparison) != null;
+        return own || isOptionalDecimal(comparison.right()) || pagedQuery(comparison) != null;
     }
 
     private boolean isOptionalDecimal(Span operand) {
         return value(operand) instanceof BigDecimal
                 && uses.parameters(operand.first()).stream()
                         .map(uses::place)
-                        .allMatch(place -> !place.operand().equals(operand) || place.optional());
+                        .allMatch(place -> !place.operand().equals(operand) || place.optional())
+                && IntStream.rangeClosed(operand.first(), operand.last()).anyMatch(this::mayBeText);
+    }
+
+    private boolean mayBeText(int token) {
+        if (uses.number(token) == 0) {
+            return !ValuePath.isNumeric(tokens, token);
+        }
+        Object value = value(uses.number(token));
+        return !(value == null || value instanceof Number || value instanceof Boolean);
     }
 
     private boolean needsTwoForms(@Nullable Object value) {
@@ -257,14 +273,23 @@ final class Binding {
         return false;
     }
 
-    private @Nullable PageStart pageStart(Comparison comparison) {
+    /** Returns the query of a comparison that belongs to a keyset, if its stored forms compare otherwise than its values. */
+    private @Nullable SortedSelect pagedQuery(Comparison comparison) {
         List<Span> row = tokens.columns(comparison.right());
         boolean matters = !seeking
                 && row.size() == tokens.columns(comparison.left()).size()
                 && row.stream()
                         .map(this::value)
-                        .anyMatch(value -> value instanceof Instant || value instanceof BigDecimal);
-        return matters ? PageStart.of(comparison, uses, this::value) : null;
+                        .anyMatch(value -> value instanceof Instant
+                                || value instanceof BigDecimal
+                                || (!comparison.isRange() && needsTwoForms(value)));
+        SortedSelect query =
+                matters ? SortedSelect.around(tokens, comparison.left().first()) : null;
+        if (query == null) {
+            return null;
+        }
+        Keyset keyset = keysets.computeIfAbsent(query.filter(), filter -> new Keyset(query, uses, this::value));
+        return keyset.contains(comparison) ? query : null;
     }
 
     private String condition(Condition condition) {
@@ -277,9 +302,9 @@ final class Binding {
     }
 
     private String comparison(Comparison comparison) {
-        PageStart start = pageStart(comparison);
-        if (start != null && start.certain()) {
-            return fromRow(comparison, start);
+        SortedSelect paged = pagedQuery(comparison);
+        if (paged != null) {
+            return inKeyset(comparison, paged);
         }
         String operator = comparison.operator();
         Object value = value(comparison.right());
@@ -287,28 +312,23 @@ final class Binding {
             return inBothForms(comparison);
         }
         String left = copy(comparison.left());
-        String indexed = "";
-        String exact;
         if (comparison.isRange() && value instanceof Instant) {
             String right = copy(comparison.right(), Form.FIRST);
-            indexed = StoredForms.indexedRange(left, operator, right) + " AND ";
-            exact = StoredForms.timeKey(left) + " " + operator + " " + StoredForms.timeKey(right);
-        } else if (isOptionalDecimal(comparison.right())) {
+            String indexed = StoredForms.indexedRange(left, operator, right);
+            SortedSelect query = SortedSelect.around(tokens, comparison.left().first());
+            if (query != null && query.sortsByTime(comparison.left())) {
+                indexed += " AND " + StoredForms.indexedRange("rtrim(" + left + ", 'Z')", operator, right);
+            }
+            return indexed + " AND " + StoredForms.timeKey(left) + " " + operator + " " + StoredForms.timeKey(right);
+        }
+        String begin = left + " " + operator + " ";
+        if (isOptionalDecimal(comparison.right())) {
             // The other value may be a text, of which CAST would make 0.
             String right = copy(comparison.right(), Form.FIRST);
-            String begin = left + " " + operator + " ";
-            exact = "iif(" + isNumber(right) + ", " + begin + numeric(right) + ", " + begin + right + ")";
-        } else {
-            exact = left + " " + operator + " " + copy(comparison.right());
+            return "(" + isNumber(right) + " AND " + begin + numeric(right) + " OR NOT " + isNumber(right) + " AND "
+                    + begin + right + ")";
         }
-        if (start == null) {
-            return indexed + exact;
-        }
-        // The search for the row is needed only where the two orders differ, which is rare.
-        String stored = asStored(comparison, Form.FIRST);
-        String named = exists(start, comparison.left(), comparison.right(), Form.FIRST);
-        return indexed + "CASE WHEN (" + stored + ") <> (" + exact + ") AND " + named + " THEN " + stored + " ELSE "
-                + exact + " END";
+        return begin + copy(comparison.right());
     }
 
     private String inBothForms(Comparison equality) {
@@ -316,23 +336,69 @@ final class Binding {
                 + copy(equality.right(), Form.FIRST) + ", " + copy(equality.right(), Form.SECOND) + ")";
     }
 
+    /** The exact comparison depends on the form in each row, so the index gets a wider one that does not. */
+    private String inKeyset(Comparison comparison, SortedSelect query) {
+        String forward =
+                query.forward(query.term(tokens.columns(comparison.left()).get(0)));
+        String exact = fromRow(comparison, query, forward);
+        boolean equality = comparison.operator().startsWith("=");
+        if (!equality && !comparison.isRange()) {
+            return exact;
+        }
+        String operator = equality ? forward + "=" : comparison.operator();
+        List<String> bounds = new ArrayList<>();
+        for (Span item : tokens.columns(comparison.right())) {
+            String limit = indexBound(item, operator.startsWith(">"));
+            if (limit == null) {
+                operator = operator.charAt(0) + "=";
+                break;
+            }
+            bounds.add(limit);
+        }
+        String columns = tokens.columns(comparison.left()).stream()
+                .limit(bounds.size())
+                .map(column -> copy(column, Form.FIRST))
+                .collect(Collectors.joining(", ", "(", ") "));
+        return bounds.isEmpty() ? exact : columns + operator + " (" + String.join(", ", bounds) + ") AND " + exact;
+    }
+
+    /** Returns SQL for a lower or upper bound of all stored forms of an operand; null if there is none. */
+    private @Nullable String indexBound(Span operand, boolean lower) {
+        Object value = value(operand);
+        if (value instanceof BigDecimal decimal) {
+            List<Place> places =
+                    uses.parameters(operand.first()).stream().map(uses::place).toList();
+            boolean certain = places.size() == 1
+                    && !places.get(0).optional()
+                    && !places.get(0).calculated();
+            Object limit = lower ? StoredForms.lowerBound(decimal) : StoredForms.upperBound(decimal);
+            return certain && limit != null ? indexBounds.computeIfAbsent(limit, this::add) : null;
+        }
+        if (value instanceof Instant instant
+                && uses.number(operand) > 0
+                && instant.equals(StoredForms.sortable(instant))) {
+            Object second = lower ? second(instant) : null;
+            return indexBounds.computeIfAbsent(second == null ? instant.toString() : second, this::add);
+        }
+        return copy(operand, lower && value instanceof Instant ? Form.SECOND : Form.FIRST);
+    }
+
     /**
      * Compares stored forms. A whole second has two, and the fractions of that second sort between them. The page starts at
      * the later form if a row has it, and else at the earlier one, so that no row is lost after a deletion.
      */
-    private String fromRow(Comparison comparison, PageStart start) {
+    private String fromRow(Comparison comparison, SortedSelect query, String forward) {
         List<Span> row = tokens.columns(comparison.right());
         for (int i = 0; i < row.size(); i++) {
             if (value(row.get(i)) instanceof Instant instant && second(instant) != null) {
-                Form earlier = start.forward().equals(">") ? Form.SECOND : Form.FIRST;
+                Form earlier = forward.equals(">") ? Form.SECOND : Form.FIRST;
                 Form later = earlier == Form.FIRST ? Form.SECOND : Form.FIRST;
                 Span column = tokens.columns(comparison.left()).get(i);
                 String ifEarlier = asStored(comparison, earlier);
                 String ifLater = asStored(comparison, later);
-                String indexed = comparison.operator().startsWith(start.forward()) ? ifEarlier : ifLater;
                 String isLater = asStored(new Comparison(column, "=", row.get(i)), later);
-                return (comparison.isRange() ? indexed : inBothForms(comparison)) + " AND CASE WHEN (" + ifEarlier
-                        + ") = (" + ifLater + ") OR " + isLater + " OR " + exists(start, column, row.get(i), later)
+                return "CASE WHEN (" + ifEarlier
+                        + ") = (" + ifLater + ") OR " + isLater + " OR " + exists(query, column, row.get(i), later)
                         + " THEN " + ifLater + " ELSE " + ifEarlier + " END";
             }
         }
@@ -357,9 +423,9 @@ final class Binding {
     }
 
     /** Returns SQL that tells whether the query, without its filter, has a row with this stored value. */
-    private String exists(PageStart start, Span column, Span value, Form form) {
-        Span select = start.query().select();
-        Span filter = start.query().filter();
+    private String exists(SortedSelect query, Span column, Span value, Form form) {
+        Span select = query.select();
+        Span filter = query.filter();
         seeking = true;
         String text = "EXISTS (" + copy(new Span(select.first(), filter.first() - 1)) + " "
                 + asStored(new Comparison(column, "=", value), form)
@@ -379,11 +445,10 @@ final class Binding {
             int end = tokens.token(operand.last()).end();
             return left + sql.substring(end, tokens.token(list.open()).start()) + items(list, true);
         }
-        // A list ignores a CAST of its items, so texts that are numbers are cast instead. No number is at least '', so
-        // the
-        // index of a numeric column is still used.
-        return (list.negated() ? "(NOT (" : "((") + left + " IN " + items(list, false) + " OR " + left + " >= '' AND "
-                + isNumber(left) + " AND " + numeric(left) + " IN " + items(list, false) + "))";
+        // A list ignores a CAST of its items, so texts that are numbers are cast instead. No number is at least '',
+        // and with the hint SQLite knows that, and searches the index of a numeric column.
+        return (list.negated() ? "(NOT (" : "((") + left + " IN " + items(list, false) + " OR likelihood(" + left
+                + " >= '', 0.0) AND " + isNumber(left) + " AND " + numeric(left) + " IN " + items(list, false) + "))";
     }
 
     /** Returns whether the list has decimals, and SQLite has a number for each of them. */

@@ -55,7 +55,7 @@ final class Operands {
         link();
     }
 
-    private static Set<String> words(String text) {
+    static Set<String> words(String text) {
         return Set.of(text.split(" ", -1));
     }
 
@@ -270,10 +270,14 @@ final class Operands {
 
     /** Divides the tokens before {@code end} at their commas. Empty if a part is. */
     List<Span> split(int start, int end) {
+        return split(start, end, Set.of(","));
+    }
+
+    List<Span> split(int start, int end, Set<String> separators) {
         List<Span> items = new ArrayList<>();
         int first = start;
         for (int i = first; i <= end; i = skip(i)) {
-            if (i == end || is(i, ",")) {
+            if (i == end || separators.contains(word(i))) {
                 if (i == first) {
                     return List.of();
                 }
@@ -304,7 +308,7 @@ final class Operands {
     }
 
     /** Returns the index after a token, or after all that it opens. */
-    private int skip(int index) {
+    int skip(int index) {
         return Math.max(index, partner(index)) + 1;
     }
 

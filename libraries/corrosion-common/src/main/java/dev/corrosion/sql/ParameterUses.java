@@ -6,8 +6,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** What a statement does with each of its parameters, as far as the tokens around it show. Immutable. */
@@ -44,7 +42,7 @@ final class ParameterUses {
     /** The tokens of parameters by the first token of their operand. */
     private final Map<Integer, List<Integer>> operands = new HashMap<>();
 
-    private final NavigableMap<Integer, Condition> conditions = new TreeMap<>();
+    private final Map<Integer, Condition> conditions = new HashMap<>();
     private final Map<Integer, InList> lists = new HashMap<>();
 
     static ParameterUses of(String sql) {
@@ -106,14 +104,6 @@ final class ParameterUses {
     /** Returns the condition that begins with a token. */
     @Nullable Condition condition(int token) {
         return conditions.get(token);
-    }
-
-    /** Returns the comparisons within a part of the statement, each in both directions. */
-    List<Comparison> comparisons(Span part) {
-        return conditions.subMap(part.first(), true, part.last(), true).values().stream()
-                .flatMap(condition -> condition.comparisons().stream())
-                .flatMap(one -> List.of(one, one.reversed()).stream())
-                .toList();
     }
 
     /** Returns the list of an IN by the first token of its left operand, or else by its opening parenthesis. */

@@ -24,7 +24,6 @@ final class SortedSelect {
     private final Span select;
     private final Span filter;
     private final List<Term> terms = new ArrayList<>();
-    private final boolean limited;
 
     /** Returns the SELECT in whose filter a token stands; null if there is none, or its rows are not sorted. */
     static @Nullable SortedSelect around(Operands tokens, int token) {
@@ -63,7 +62,6 @@ final class SortedSelect {
         select = new Span(start, tokens.next(keyword, AFTER_SELECT) - 1);
         filter = new Span(keyword + 1, Math.min(tokens.next(keyword + 1, AFTER_FILTER) - 1, select.last()));
         int end = tokens.next(order, Set.of("LIMIT", ";"));
-        limited = tokens.is(end, "LIMIT");
         List<Span> results = tokens.results(start);
         for (Span term : tokens.split(order + 2, end)) {
             int last = tokens.is(term.last() - 1, "NULLS") ? term.last() - 2 : term.last();
@@ -102,8 +100,15 @@ final class SortedSelect {
         return filter;
     }
 
-    boolean limited() {
-        return limited;
+    /** Returns whether a term of ORDER BY is {@code rtrim(column, 'Z')}, the exact order of instants. */
+    boolean sortsByTime(Span column) {
+        return terms.stream()
+                .flatMap(term -> term.spellings().stream())
+                .filter(term -> tokens.is(term.first(), "RTRIM"))
+                .map(term -> tokens.items(term.first() + 1))
+                .anyMatch(items -> items.size() == 2
+                        && same(items.get(0), column)
+                        && tokens.is(items.get(1).first(), "'Z'"));
     }
 
     /** Returns the index of the term of ORDER BY that sorts by this expression, or NONE. */

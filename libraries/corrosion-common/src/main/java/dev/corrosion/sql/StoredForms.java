@@ -1,6 +1,8 @@
 package dev.corrosion.sql;
 
 import java.math.BigDecimal;
+import java.math.MathContext;
+import java.math.RoundingMode;
 import java.nio.ByteBuffer;
 import java.nio.charset.Charset;
 import java.time.Instant;
@@ -66,6 +68,30 @@ final class StoredForms {
         boolean kept =
                 number instanceof Long || (decimal.precision() <= REAL_DIGITS && text.equals(String.valueOf(number)));
         return kept ? null : text;
+    }
+
+    /** Returns a value that sorts at or after a stored decimal in each column. Numeric ones convert it, and others sort texts last. */
+    static String upperBound(BigDecimal decimal) {
+        String digits = digits(decimal);
+        return digits == null ? String.valueOf(SqlValues.stored(decimal)) : digits;
+    }
+
+    /**
+     * Returns a number that sorts at or before a stored decimal, also when a TEXT column turns it into text. Null for a
+     * negative decimal whose digits SQLite would not repeat, since the texts of smaller numbers sort after it.
+     */
+    static @Nullable Object lowerBound(BigDecimal decimal) {
+        if (digits(decimal) == null) {
+            return SqlValues.stored(decimal);
+        }
+        BigDecimal floor =
+                decimal.round(new MathContext(REAL_DIGITS, RoundingMode.FLOOR)).stripTrailingZeros();
+        double size = Math.abs(floor.doubleValue());
+        boolean withoutExponent = size >= 1e-4 && size < 1e15;
+        if (withoutExponent && upperBound(decimal).startsWith(floor.toPlainString())) {
+            return SqlValues.stored(floor);
+        }
+        return decimal.signum() < 0 ? null : 0L;
     }
 
     /**

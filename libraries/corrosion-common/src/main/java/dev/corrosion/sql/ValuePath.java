@@ -40,6 +40,9 @@ final class ValuePath {
     /** Functions that compare their arguments or calculate with them, and return a number for numbers. */
     private static final Set<String> CALCULATIONS = Set.of("NULLIF", "MIN", "MAX", "ABS", "ROUND");
 
+    private static final Set<String> NUMERIC_WORDS =
+            Operands.words("( ) , . + - * / % CASE WHEN THEN ELSE END IS NOT NULL AND OR");
+
     /** Words beside which a name or a parenthesis is no expression of its own. */
     private static final Set<String> BEFORE_PART = Set.of("COLLATE", "OVER", "FILTER", "IN");
 
@@ -81,6 +84,16 @@ final class ValuePath {
         boolean compared = use == Use.EQUALITY || use == Use.RANGE;
         return new Place(
                 use, path.operand, path.calculated, path.optional, (!compared || path.calculated) && path.isWithinIn());
+    }
+
+    /** Returns whether a token that is no parameter cannot bring a text into its expression. */
+    static boolean isNumeric(Operands tokens, int token) {
+        String word = tokens.word(token);
+        return NUMERIC_WORDS.contains(word)
+                || Operands.RANGES.contains(word)
+                || Operands.EQUALITIES.contains(word)
+                || Character.isDigit(word.charAt(0))
+                || (tokens.is(token + 1, "(") && (CHOICES.contains(word) || CALCULATIONS.contains(word)));
     }
 
     /** Returns the use, or null after it has moved on to an enclosing expression. */

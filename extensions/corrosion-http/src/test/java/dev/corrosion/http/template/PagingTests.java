@@ -21,7 +21,6 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 
@@ -41,13 +40,12 @@ class PagingTests {
             SELECT id, # FROM t WHERE @ ORDER BY #, id                      | (#, id) > (?1, ?2)
             SELECT id, # AS v FROM t WHERE @ ORDER BY v DESC, id DESC       | (#, id) < (?1, ?2)
             SELECT id, max(#) m FROM t GROUP BY 1 HAVING @ ORDER BY m, id   | max(#) > ?1 OR m = ?1 AND id > ?2
-            """;
-
-    private static final String WITHOUT_KEY = """
-            SELECT id, # FROM t WHERE @ ORDER BY "#"                        | # > ?1 AND ?2 NOT NULL
-            SELECT id, # FROM t WHERE @ ORDER BY # DESC                     | # < coalesce(?1, 'z') AND ?2 NOT NULL
-            SELECT * FROM (SELECT id, # FROM t WHERE @) ORDER BY #          | # > ?1 AND ?2 NOT NULL
-            SELECT id, # FROM t WHERE @ UNION SELECT 0, 0 WHERE 0 ORDER BY 2 | # > ?1 AND ?2 NOT NULL
+            SELECT id, # FROM t WHERE @ ORDER BY "#" DESC, id DESC          | (#, id) < (coalesce(?1, 'z'), ?2)
+            SELECT * FROM (SELECT id, # FROM t WHERE @) ORDER BY #, id      | id > ?2 AND # = ?1 OR (# > ?1 OR # IS NULL)
+            SELECT id, # FROM t WHERE @ UNION SELECT 0, 0 WHERE 0 ORDER BY 2, 1 | # >= ?1 AND NOT (# = ?1 AND id <= ?2)
+            SELECT id, # FROM t WHERE @ ORDER BY #, id                      | CASE WHEN ?2 < 0 THEN 1 ELSE # > ?1 OR # = ?1 AND id > ?2 END
+            SELECT id, #, id / 4 g FROM t WHERE @ ORDER BY g, #, id         | g > ?2 / 4 OR g = ?2 / 4 AND # > ?1 OR g = ?2 / 4 AND # = ?1 AND id > ?2
+            SELECT id, #, id / 4 g FROM t WHERE @ ORDER BY g, #, id         | g > ?2 / 4 OR g = ?2 / 4 AND (# > ?1 OR # = ?1 AND id > ?2)
             """;
 
     private static Ways ways;
@@ -57,7 +55,11 @@ class PagingTests {
     static void start(@TempDir Path directory) {
         ways = new Ways(directory, """
                 CREATE TABLE t (id INTEGER PRIMARY KEY, at TEXT, price TEXT, amount NUMERIC);
-                CREATE INDEX t_at ON t (at);""");
+                CREATE INDEX t_at ON t (at);
+                CREATE INDEX t_time ON t (rtrim(at, 'Z'), id);
+                CREATE INDEX t_price ON t (price);
+                CREATE INDEX t_value ON t (CAST(price AS NUMERIC), id);
+                CREATE INDEX t_amount ON t (amount);""");
         template = ways.of(Way.EMBEDDED);
     }
 
@@ -112,7 +114,7 @@ class PagingTests {
     }
 
     @ParameterizedTest
-    @CsvSource(delimiter = '|', textBlock = WITH_KEY + WITHOUT_KEY)
+    @CsvSource(delimiter = '|', textBlock = WITH_KEY)
     void pagesGiveEachRowOnce(String query, String next, CapturedOutput log) {
         for (String column : List.of("at", "price", "amount")) {
             assertPages(column, query, next, 1, id -> {});
@@ -122,7 +124,7 @@ class PagingTests {
     }
 
     @ParameterizedTest
-    @CsvSource(delimiter = '|', textBlock = WITH_KEY + WITHOUT_KEY)
+    @CsvSource(delimiter = '|', textBlock = WITH_KEY)
     void pagesContinueAfterInstantsThatSqliteHasWritten(String query, String next) {
         execute("UPDATE t SET at = strftime('%Y-%m-%dT%H:%M:%fZ', at)");
 
@@ -171,6 +173,54 @@ class PagingTests {
     }
 
     @Test
+    void aPollerGetsTheRestOfAWholeSecond() {
+        assertThat(ids("SELECT id FROM t WHERE at > ? ORDER BY at LIMIT 9", NOON))
+                .containsExactly(1L, 2L, 3L, 4L, 5L);
+        assertPages(
+                "at",
+                "SELECT id, # FROM t WHERE @ ORDER BY rtrim(#, 'Z'), id",
+                "# >= ?1 AND (# > ?1 OR id > ?2)",
+                1,
+                id -> {});
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            price > ?1                                               | price      | 20.00 | [3]
+            ?1 < t.price                                             | price, id  | 9.50  | [3, 1, 2, 4]
+            price < ?1                                               | price DESC | 100   | [0, 4, 2, 1, 5]
+            price >= ?1 AND price <> ?1 AND id > -1                  | price, id  | 20.00 | [3]
+            (price > ?1 OR price = ?1) AND id > -1                   | price, id  | 20.00 | [3, 4]
+            price >= ?1 AND (price > ?1 OR price = ?1 AND id > 1)    | price, id  | 19.9  | [2, 4]
+            price BETWEEN ?1 AND '99' AND (price > ?1 OR price = ?1 AND id > 1) | price, id | 19.9 | [2, 4]
+            """)
+    void aComparisonOutsideAKeysetIsByValue(String filter, String order, BigDecimal value, String expected) {
+        assertThat(ids("SELECT id FROM t WHERE " + filter + " ORDER BY " + order + " LIMIT 9", value))
+                .hasToString(expected);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = WITH_KEY)
+    void pagesContinueAfterDecimalsOfAnySize(String query, String next) {
+        int id = MILLIS.size();
+        for (String digits : List.of(
+                "0.00",
+                "0.000010",
+                "0.00010",
+                "0.30000000000000004",
+                "1.99999999999999999999",
+                "12345678.50",
+                "1E+30")) {
+            for (String sign : List.of("", "-")) {
+                execute("INSERT INTO t VALUES (?1, NULL, ?2, ?2)", id++, new BigDecimal(sign + digits));
+            }
+        }
+
+        assertPages("price", query, next, 1, row -> {});
+        assertPages("amount", query, next, 1, row -> {});
+    }
+
+    @Test
     void recursiveQueriesTakeInstants() {
         String sql = """
                 WITH chain (id, at) AS (
@@ -181,17 +231,29 @@ class PagingTests {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"at > ?1", "(at, id) > (?1, 0)", "at >= ?1 AND (at > ?1 OR id > 0)"})
-    void pagesOfInstantsUseTheIndex(String next) {
+    @CsvSource(delimiter = '|', textBlock = """
+            at > ?1                                  | at, id                     | t_at (at>?)
+            (at, id) > (?1, 0)                       | at, id                     | t_at (at>?)
+            at >= ?1 AND (at > ?1 OR id > 0)         | at, id                     | t_at (at>?)
+            at > ?1 OR at = ?1 AND id > 0            | at, id                     | t_at (at>?)
+            at >= ?1 AND (at > ?1 OR id > 0)         | rtrim(at, 'Z'), id         | t_time (<expr>>?)
+            amount > ?1                              | amount                     | t_amount (amount>?)
+            amount > max(?1, 0)                      | amount                     | t_amount (amount>?)
+            (amount, id) > (?1, 0)                   | amount, id                 | t_amount (amount>?)
+            amount < ?1 OR amount = ?1 AND id < 0    | amount DESC, id DESC       | t_amount (amount<?)
+            (price, id) > (?1, 0)                    | price, id                  | t_price (price>?)
+            CAST(price AS NUMERIC) > ?1              | CAST(price AS NUMERIC), id | t_value (<expr>>?)
+            """)
+    void pagesUseTheIndex(String next, String order, String index) {
         List<String> plan = template.query(
                         Row.class,
-                        "EXPLAIN QUERY PLAN SELECT id FROM t WHERE " + next + " ORDER BY at, id LIMIT 2",
-                        NOON)
+                        "EXPLAIN QUERY PLAN SELECT id FROM t WHERE " + next + " ORDER BY " + order + " LIMIT 2",
+                        next.contains("at") ? NOON : new BigDecimal("19.90"))
                 .map(row -> row.getString("detail"))
                 .collectList()
                 .block();
 
-        assertThat(plan.get(0)).contains("SEARCH t", "t_at (at>?)");
+        assertThat(plan.get(0)).contains("SEARCH t", index);
         assertThat(plan).noneMatch(step -> step.contains("B-TREE FOR ORDER BY"));
     }
 }

@@ -3,10 +3,12 @@ package dev.corrosion.http.template;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertAll;
 
+import dev.corrosion.Row;
 import dev.corrosion.Statement;
 import dev.corrosion.build.Seeds;
 import dev.corrosion.http.template.Ways.Way;
 import dev.corrosion.spring.CorrosionTemplate;
+import dev.corrosion.sql.SqlValues;
 import java.lang.reflect.RecordComponent;
 import java.math.BigDecimal;
 import java.math.BigInteger;
@@ -42,7 +44,8 @@ import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 
 /**
  * Compares the template, with a node and with an agent, and JDBC with Spring's {@link JdbcClient} on H2: each Java type in
- * each place of a statement. Pages that continue after a row must add up to the whole result.
+ * each place of a statement. Pages that continue after a row must add up to the whole result, a filter must not
+ * depend on ORDER BY, and an index must serve a Java value as it serves the stored one.
  */
 @NullUnmarked
 @Tag("long")
@@ -121,10 +124,16 @@ class TemplateOracleTests {
             new Paging("v DESC, id DESC", "# <= :a AND NOT (# = :a AND id >= :id)", false),
             new Paging("#, id", "(#, id) > (:a, :id)", false),
             new Paging("# DESC, id DESC", "(#, id) < (:a, :id)", false),
-            new Paging("id / 4, #", "id / 4 > :id / 4 OR id / 4 = :id / 4 AND # > :a", true),
-            new Paging("#", "# > :a", true),
-            new Paging("# DESC", "# < :a", true),
-            new Paging("#", "# > coalesce(:a, '')", true));
+            new Paging("id / 4, #", "id / 4 > :id / 4 OR id / 4 = :id / 4 AND # > :a", true));
+
+    /** Further conditions that are no keysets, and for which SQLite can use an index. */
+    private static final List<String> FILTERS = List.of(
+            "# > coalesce(:a, :b)",
+            "# < coalesce(:nothing, :a)",
+            "# > CASE WHEN :nothing IS NULL THEN :a ELSE :b END",
+            "# >= :a AND # <> :a AND id >= 0");
+
+    private static final List<String> ORDERS = List.of("#", "# DESC", "t.#, id", "# DESC, id DESC");
 
     private static final Pattern NAME = Pattern.compile(":(\\w+)");
 
@@ -136,7 +145,11 @@ class TemplateOracleTests {
     static void start(@TempDir Path directory) {
         ways = new Ways(directory, """
                 CREATE TABLE t (id INTEGER PRIMARY KEY, v_text TEXT, v_integer INTEGER, v_real REAL, v_numeric NUMERIC, v_blob BLOB);
-                CREATE INDEX t_text ON t (v_text);""");
+                CREATE INDEX t_text ON t (v_text);
+                CREATE INDEX t_integer ON t (v_integer);
+                CREATE INDEX t_real ON t (v_real);
+                CREATE INDEX t_numeric ON t (v_numeric);
+                CREATE INDEX t_blob ON t (v_blob);""");
         database = new SingleConnectionDataSource("jdbc:h2:mem:", true);
         h2 = JdbcClient.create(database);
     }
@@ -239,6 +252,97 @@ class TemplateOracleTests {
             }
             assertAll(checks);
         }
+    }
+
+    @ParameterizedTest
+    @MethodSource("dev.corrosion.http.template.OracleType#all")
+    void filtersMeanTheSameInEachOrder(OracleType type) {
+        for (long seed : Seeds.few("template", 1).toArray()) {
+            Random random = new Random(Objects.hash(seed, type.toString()));
+            List<Object> rows = rows(type, random);
+            insert(type, rows, value -> value);
+            for (String filter : filters()) {
+                Map<String, Object> values = parameters(type, rows, random, value -> value);
+                List<Integer> expected = ways.jdbc
+                        .sql(select(type, filter))
+                        .params(values)
+                        .query(Integer.class)
+                        .list();
+                for (String order : ORDERS) {
+                    String sql = page(type, filter, order);
+                    assertThat(ways.jdbc
+                                    .sql(sql)
+                                    .params(values)
+                                    .query(Entry.class)
+                                    .list())
+                            .as("seed %d: %s with %s over %s", seed, sql, values, rows)
+                            .map(Entry::id)
+                            .containsExactlyInAnyOrderElementsOf(expected);
+                }
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("dev.corrosion.http.template.OracleType#all")
+    void keepsTheIndexOfPlainSql(OracleType type) {
+        List<String> queries = new ArrayList<>();
+        PAGINGS.forEach(paging -> queries.add(page(type, paging.next(), paging.order())));
+        // The index of a TEXT column does not have decimals in the order of their values.
+        if (type.type() != BigDecimal.class || !type.column().equals("v_text")) {
+            for (String order : List.of("+id", "id", "#", "# DESC")) {
+                filters().forEach(filter -> queries.add(page(type, filter, order)));
+            }
+        }
+        for (long seed : Seeds.few("template", 1).toArray()) {
+            Random random = new Random(Objects.hash(seed, type.toString()));
+            List<Object> rows = rows(type, random);
+            assertAll(queries.stream().map(sql -> () -> {
+                long choice = random.nextLong();
+                String plain = plan(sql, parameters(type, rows, new Random(choice), SqlValues::stored));
+                Map<String, Object> values = parameters(type, rows, new Random(choice), value -> value);
+                String bound = plan(sql, values);
+                if (searchesIndex(plain)) {
+                    assertThat(bound)
+                            .as("seed %d: %s with %s; plain SQL has %s", seed, sql, values.get("a"), plain)
+                            .matches(TemplateOracleTests::searchesIndex, "searches the index")
+                            .matches(
+                                    plan -> sorts(plain) || !sorts(plan) || !hasRange(plain), "reads a range in order");
+                }
+            }));
+        }
+    }
+
+    private static boolean searchesIndex(String plan) {
+        return plan.contains("(v_") && !plan.contains("SCAN t");
+    }
+
+    private static boolean hasRange(String plan) {
+        return plan.contains(">?") || plan.contains("<?");
+    }
+
+    private static boolean sorts(String plan) {
+        return plan.contains("B-TREE FOR ORDER BY");
+    }
+
+    private static String plan(String sql, Map<String, Object> values) {
+        values.put("id", 1);
+        return ways.of(Way.EMBEDDED)
+                .query(Row.class, "EXPLAIN QUERY PLAN " + sql, values)
+                .map(row -> row.getString("detail"))
+                .collect(Collectors.joining("; "))
+                .block();
+    }
+
+    private static List<String> filters() {
+        return Stream.concat(Stream.of(CONDITIONS, FILTERS), EXPRESSIONS.values().stream())
+                .flatMap(List::stream)
+                .toList();
+    }
+
+    private static String page(OracleType type, String filter, String order) {
+        return ("SELECT id, # AS v FROM t WHERE " + filter + " ORDER BY " + order + " LIMIT 20")
+                .replace("#", type.column());
     }
 
     record Entry(int id) {}
