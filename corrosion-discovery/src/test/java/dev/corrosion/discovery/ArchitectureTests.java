@@ -53,7 +53,6 @@ class ArchitectureTests {
                     "javax.xml.stream",
                     "com.google.re2j..",
                     "feign",
-                    "org.aopalliance.intercept",
                     "io.micrometer..",
                     "io.netty..",
                     "jakarta.servlet..",

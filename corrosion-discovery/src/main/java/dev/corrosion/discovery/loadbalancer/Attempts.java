@@ -5,7 +5,6 @@ import java.io.IOException;
 import java.net.URI;
 import java.util.List;
 import java.util.Objects;
-import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
@@ -14,6 +13,7 @@ import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.client.loadbalancer.LoadBalancerUriTools;
 import org.springframework.cloud.client.loadbalancer.Request;
 import org.springframework.cloud.client.loadbalancer.RequestDataContext;
+import org.springframework.core.retry.RetryTemplate;
 import org.springframework.http.HttpHeaders;
 import org.springframework.http.HttpMethod;
 import reactor.core.publisher.Mono;
@@ -36,6 +36,10 @@ final class Attempts {
      */
     static final ThreadLocal<@Nullable Attempts> OF_NEXT_REQUEST = new ThreadLocal<>();
 
+    /** RetryTemplate, {@code @Retryable}, Resilience4j, and the retry filter of Gateway for Web MVC. */
+    private static final List<String> RETRY_LIBRARIES = List.of(
+            "org.springframework.retry.", RetryTemplate.class.getPackageName() + ".", "io.github.resilience4j.retry.");
+
     /** A request that never ends must not follow each deployment. */
     private static final int MAX_STOPS = 3;
 
@@ -47,9 +51,6 @@ final class Attempts {
     final boolean reactive;
 
     volatile boolean retriedByApplication;
-
-    /** A blocking call fails on the stack on which it has begun. A reactive client notes that stack beforehand. */
-    volatile BooleanSupplier inRetryLoop;
 
     private @Nullable AdaptiveLoadBalancer balancer;
     private @Nullable Request<?> request;
@@ -63,7 +64,6 @@ final class Attempts {
 
     Attempts(boolean reactive) {
         this.reactive = reactive;
-        this.inRetryLoop = () -> !reactive && RetryLoops.aroundThisCode().getAsBoolean();
     }
 
     /** Returns null if the request is not one of HTTP, or if no client follows it. */
@@ -180,12 +180,24 @@ final class Attempts {
         } else if (moved) {
             return false;
         }
-        ServiceInstance other = notSent || (safe && !retriedByApplication && !inRetryLoop.getAsBoolean())
+        ServiceInstance other = notSent || (safe && !retriedByApplication && !isInRetryLoop())
                 ? balancer.move(allowed, target, System.nanoTime() - started, !notSent)
                 : null;
         moved = other != null;
         target = moved ? other : target;
         return moved;
+    }
+
+    /** Only a blocking call fails on the stack on which it has begun. */
+    private boolean isInRetryLoop() {
+        return !reactive && StackWalker.getInstance().walk(frames -> frames.anyMatch(Attempts::repeats));
+    }
+
+    /** An operator of Reactor repeats what it subscribes to, but not what it emits to. */
+    private static boolean repeats(StackWalker.StackFrame frame) {
+        return RETRY_LIBRARIES.stream().anyMatch(frame.getClassName()::startsWith)
+                || (frame.getClassName().startsWith("reactor.core.publisher.FluxRetry")
+                        && frame.getMethodName().endsWith("subscribe"));
     }
 
     /**

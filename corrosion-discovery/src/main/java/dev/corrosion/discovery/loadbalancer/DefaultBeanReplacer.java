@@ -6,7 +6,6 @@ import java.util.function.BiFunction;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
-import org.springframework.cloud.client.circuitbreaker.CircuitBreakerFactory;
 import org.springframework.cloud.loadbalancer.core.ReactorServiceInstanceLoadBalancer;
 import org.springframework.cloud.loadbalancer.support.LoadBalancerClientFactory;
 import org.springframework.context.annotation.Bean;
@@ -73,13 +72,6 @@ public final class DefaultBeanReplacer implements BeanPostProcessor {
             }
         }
         return bean;
-    }
-
-    @Override
-    public Object postProcessAfterInitialization(Object bean, String name) {
-        return bean instanceof CircuitBreakerFactory && SpringBean.isDefinedIn(SPRING_CLOUD, beans, name)
-                ? RetryLoops.followThrough(bean)
-                : bean;
     }
 
     private static SpringBean client(String client, String name, String type) {

@@ -67,9 +67,6 @@ final class WebClientAttempts {
             });
         }
         ClientRequest followed = builder.build();
-        if (empty && Attempts.isSafe(request.method(), request.headers())) {
-            attempts.inRetryLoop = RetryLoops.aroundThisCode();
-        }
         ExchangeFunction reporting =
                 sent -> attempts.follow(Mono.defer(() -> next.exchange(sent)), response -> response.statusCode()
                         .value());

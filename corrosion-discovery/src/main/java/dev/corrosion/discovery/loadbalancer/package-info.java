@@ -11,8 +11,7 @@
  * down, and has the retry budget. Its {@code LoadBalancerLifecycle} follows the calls of blocking clients.
  *
  * <p>{@code Attempts} is an attribute of each request, and has the rule for a second attempt. A class for each kind of
- * client says what that client can show, and repeats the call. {@code RetryLoops} tells whether the application
- * repeats it too.
+ * client says what that client can show, and repeats the call.
  *
  * <p>{@code DefaultBeanReplacer} puts these in place of the beans that Spring Cloud has defined, so the application's
  * own beans stay.
