@@ -1,7 +1,10 @@
 package dev.corrosion.spring.autoconfigure.startup;
 
+import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
@@ -20,10 +23,17 @@ import org.springframework.boot.autoconfigure.availability.ApplicationAvailabili
 import org.springframework.boot.autoconfigure.condition.AbstractNestedCondition;
 import org.springframework.boot.autoconfigure.condition.ConditionEvaluationReport;
 import org.springframework.boot.autoconfigure.condition.ConditionEvaluationReport.ConditionAndOutcome;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperties;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnProperties;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
+import org.springframework.boot.autoconfigure.condition.SpringBootCondition;
 import org.springframework.boot.context.annotation.Configurations;
+import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Condition;
 import org.springframework.context.annotation.ConfigurationCondition;
 import org.springframework.context.annotation.Import;
+import org.springframework.core.NativeDetector;
 import org.springframework.core.env.Environment;
 import org.springframework.core.io.ResourceLoader;
 import org.springframework.core.type.AnnotationMetadata;
@@ -61,28 +71,68 @@ final class BuildDecisions implements BeanFactoryInitializationAotProcessor {
             }
         }
         report.getConditionAndOutcomesBySource().forEach((source, decisions) -> {
-            for (ConditionAndOutcome decision : decisions) {
-                if (classes.contains(StartSettings.className(source)) && readsSettings(decision.getCondition())) {
-                    calls.add(CodeBlock.of(
-                            "settings.condition($S, $S, $L, $S)",
-                            source,
-                            decision.getCondition().getClass().getName(),
-                            decision.getOutcome().isMatch(),
-                            String.valueOf(decision.getOutcome().getMessage())));
-                }
+            if (classes.contains(StartSettings.className(source))) {
+                calls.addAll(conditions(source, decisions));
             }
         });
+        if (beans.getSingleton(PropertiesOfAnnotations.BEAN) instanceof PropertiesOfAnnotations properties) {
+            classes.stream()
+                    .flatMap(name -> switches(StartSettings.read(name, readers)))
+                    .distinct()
+                    .forEach(name -> {
+                        String configured = properties.configured(name);
+                        String effective = properties.effective(name);
+                        if (effective != null && !effective.equals(configured)) {
+                            calls.add(
+                                    CodeBlock.of("settings.setByAnnotation($S, $S, $S)", name, configured, effective));
+                        }
+                    });
+        }
         return (generation, code) -> {
             GeneratedMethod generated = code.getMethods().add("compareCorrosionSettings", method -> {
                 method.addModifiers(Modifier.PRIVATE, Modifier.STATIC)
                         .addParameter(DefaultListableBeanFactory.class, "beans")
                         .addParameter(Environment.class, "environment")
                         .addParameter(ResourceLoader.class, "resources")
+                        .beginControlFlow("if (!$T.inNativeImage())", NativeDetector.class)
                         .addStatement("var settings = $T.register(beans, environment, resources)", StartSettings.class);
                 calls.forEach(method::addStatement);
+                method.endControlFlow();
             });
             code.addInitializer(generated.toMethodReference());
         };
+    }
+
+    /** Spring may ask a condition twice, and the later answer counts. */
+    private static Collection<CodeBlock> conditions(String source, Iterable<ConditionAndOutcome> decisions) {
+        Map<String, CodeBlock> calls = new LinkedHashMap<>();
+        for (ConditionAndOutcome decision : decisions) {
+            if (readsSettings(decision.getCondition())) {
+                String type = decision.getCondition().getClass().getName();
+                calls.put(
+                        type,
+                        CodeBlock.of(
+                                "settings.condition($S, $S, $L, $S)",
+                                source,
+                                type,
+                                decision.getOutcome().isMatch(),
+                                String.valueOf(decision.getOutcome().getMessage())));
+            }
+        }
+        return calls.values();
+    }
+
+    /** Returns the names of the switches of a class and its beans. No other value may go into the code, since it could be secret. */
+    private static Stream<String> switches(AnnotationMetadata type) {
+        return Stream.concat(Stream.of(type), type.getAnnotatedMethods(Bean.class.getName()).stream())
+                .flatMap(element -> Stream.of(
+                        element.getMergedRepeatableAnnotationAttributes(
+                                ConditionalOnProperty.class, ConditionalOnProperties.class, false),
+                        element.getMergedRepeatableAnnotationAttributes(
+                                ConditionalOnBooleanProperty.class, ConditionalOnBooleanProperties.class, false)))
+                .flatMap(Set::stream)
+                .flatMap(annotation -> Stream.of(annotation.getStringArray("value"), annotation.getStringArray("name")))
+                .flatMap(Stream::of);
     }
 
     /** Returns those that the application has not excluded, in their order, whether or not they have matched. */
@@ -113,9 +163,14 @@ final class BuildDecisions implements BeanFactoryInitializationAotProcessor {
         }
     }
 
-    /** The other conditions look at classes, beans and the kind of application, which the build has fixed. */
+    /**
+     * The other conditions look at classes, beans and the kind of application, which the build has fixed. The report also
+     * has entries that only repeat the result of an outer class.
+     */
     private static boolean readsSettings(Condition condition) {
         return condition instanceof AbstractNestedCondition
-                || !(condition instanceof AutoConfigurationImportFilter || condition instanceof ConfigurationCondition);
+                || (condition instanceof SpringBootCondition
+                        && !(condition instanceof AutoConfigurationImportFilter
+                                || condition instanceof ConfigurationCondition));
     }
 }

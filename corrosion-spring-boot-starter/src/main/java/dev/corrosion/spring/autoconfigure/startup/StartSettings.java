@@ -9,7 +9,9 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.BeanUtils;
 import org.springframework.beans.factory.BeanFactory;
@@ -30,7 +32,10 @@ import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.ImportSelector;
 import org.springframework.core.Conventions;
 import org.springframework.core.PriorityOrdered;
+import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.Environment;
+import org.springframework.core.env.MapPropertySource;
+import org.springframework.core.env.MutablePropertySources;
 import org.springframework.core.io.ResourceLoader;
 import org.springframework.core.type.AnnotatedTypeMetadata;
 import org.springframework.core.type.AnnotationMetadata;
@@ -40,7 +45,8 @@ import org.springframework.util.ClassUtils;
 
 /**
  * Asks the conditions of Corrosion's auto-configurations again when an application starts that was processed ahead of
- * time. The code that {@link BuildDecisions} has generated calls the public methods.
+ * time. The code that {@link BuildDecisions} has generated calls the public methods, except in a native image, which has
+ * no class files to read.
  *
  * <p>A switch, which is a property of {@code @ConditionalOnProperty} and its relatives, also decides about beans of Spring.
  * The start fails if one differs. All other conditions read settings of the deployment, and decide only about beans of
@@ -58,6 +64,8 @@ public final class StartSettings implements BeanDefinitionRegistryPostProcessor,
 
     private record Decision(String source, String condition, boolean matched, String message) {}
 
+    private record Annotated(String name, @Nullable String configured, String effective) {}
+
     private final DefaultListableBeanFactory beans;
     private final Environment environment;
     private final ResourceLoader resources;
@@ -65,6 +73,7 @@ public final class StartSettings implements BeanDefinitionRegistryPostProcessor,
     private final List<String> autoConfigurations = new ArrayList<>();
     private final Map<String, String> sourcesOfBeans = new HashMap<>();
     private final List<Decision> decisions = new ArrayList<>();
+    private final List<Annotated> annotated = new ArrayList<>();
 
     private StartSettings(DefaultListableBeanFactory beans, Environment environment, ResourceLoader resources) {
         this.beans = beans;
@@ -93,6 +102,11 @@ public final class StartSettings implements BeanDefinitionRegistryPostProcessor,
         decisions.add(new Decision(source, condition, matched, message));
     }
 
+    /** Gives a switch the value of an {@linkplain PropertiesOfAnnotations annotation}, if it is configured as at the build. */
+    public void setByAnnotation(String name, @Nullable String configured, String effective) {
+        annotated.add(new Annotated(name, configured, effective));
+    }
+
     @Override
     public int getOrder() {
         return HIGHEST_PRECEDENCE;
@@ -100,6 +114,19 @@ public final class StartSettings implements BeanDefinitionRegistryPostProcessor,
 
     @Override
     public void postProcessBeanDefinitionRegistry(BeanDefinitionRegistry registry) {
+        MutablePropertySources sources = ((ConfigurableEnvironment) environment).getPropertySources();
+        Map<String, Object> ofAnnotations = annotated.stream()
+                .filter(one -> Objects.equals(one.configured(), PropertiesOfAnnotations.value(one.name(), sources)))
+                .collect(Collectors.toMap(Annotated::name, Annotated::effective));
+        sources.addFirst(new MapPropertySource(BEAN, ofAnnotations));
+        try {
+            compareWithBuild();
+        } finally {
+            sources.remove(BEAN);
+        }
+    }
+
+    private void compareWithBuild() {
         Set<String> switches = new LinkedHashSet<>();
         boolean otherDeployment = false;
         for (Decision built : decisions) {
