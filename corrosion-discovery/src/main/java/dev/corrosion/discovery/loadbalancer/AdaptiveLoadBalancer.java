@@ -127,6 +127,14 @@ final class AdaptiveLoadBalancer
         return other == null ? chooser.choose(now()) : other;
     }
 
+    /** Reactive clients report for themselves, which saves Spring Cloud's copies of each request and response. */
+    @Override
+    @SuppressWarnings("rawtypes")
+    public boolean supports(Class requestContext, Class response, Class server) {
+        Attempts next = Attempts.OF_NEXT_REQUEST.get();
+        return next == null || !next.reactive;
+    }
+
     /** This method and the next two follow the calls of blocking clients. */
     @Override
     public void onStart(Request<Object> request) {

@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.client.loadbalancer.LoadBalancerUriTools;
@@ -17,7 +16,6 @@ import org.springframework.core.retry.RetryTemplate;
 import org.springframework.http.HttpHeaders;
 import org.springframework.http.HttpMethod;
 import reactor.core.publisher.Mono;
-import reactor.util.retry.Retry;
 
 /**
  * The attempts of a call. A call <em>moves</em> when it gets another attempt at another instance, and {@link #move} has
@@ -32,7 +30,7 @@ final class Attempts {
 
     /**
      * Passes the attempts to the load balancer if the requests of a client have no attributes. The load balancer clears
-     * the value when the request starts.
+     * the value when the request starts. A reactive client sets it to say that it needs no lifecycle.
      */
     static final ThreadLocal<@Nullable Attempts> OF_NEXT_REQUEST = new ThreadLocal<>();
 
@@ -86,7 +84,7 @@ final class Attempts {
 
     /** Returns an action that undoes what interceptors do to these headers from now on. */
     static Runnable restorer(HttpHeaders headers) {
-        HttpHeaders original = HttpHeaders.copyOf(headers);
+        HttpHeaders original = headers.isEmpty() ? HttpHeaders.EMPTY : HttpHeaders.copyOf(headers);
         return () -> {
             if (!original.equals(HttpHeaders.copyOf(headers))) { // unchanged ones may be read-only
                 headers.clear();
@@ -220,20 +218,30 @@ final class Attempts {
         }
     }
 
-    /** Runs the call of a reactive client, and again if the predicate moves it. */
-    static <T> Mono<T> run(Supplier<Mono<T>> attempt, Predicate<Throwable> move) {
-        return Mono.defer(attempt).retryWhen(Retry.indefinitely().filter(move));
+    /** Runs the call of a reactive client, and again if the predicate moves it. {@code retryWhen} would cost each healthy call more. */
+    <T> Mono<T> run(Supplier<Mono<T>> attempt, Predicate<Throwable> move) {
+        return Mono.defer(() -> assemble(attempt))
+                .onErrorResume(failure -> move.test(failure) ? run(attempt, move) : Mono.error(failure));
     }
 
-    /** Reports an attempt of a reactive client at the chosen instance. */
-    <T> Mono<T> follow(Mono<T> attempt, ToIntFunction<T> status) {
+    private <T> Mono<T> assemble(Supplier<Mono<T>> attempt) {
+        Attempts outer = OF_NEXT_REQUEST.get();
+        OF_NEXT_REQUEST.set(this);
+        try {
+            return attempt.get();
+        } finally {
+            OF_NEXT_REQUEST.set(outer);
+        }
+    }
+
+    /** Reports an attempt of a reactive client at the chosen instance. The attempt itself has to call {@link #answered}. */
+    <T> Mono<T> follow(Mono<T> attempt) {
         return Mono.using(
                 () -> {
                     start();
                     return attempt;
                 },
-                same -> same.doOnNext(response -> answered(status.applyAsInt(response)))
-                        .doOnError(thrown -> end(new Causes(thrown).outcome())),
+                same -> same.doOnError(thrown -> end(new Causes(thrown).outcome())),
                 same -> cancel());
     }
 }

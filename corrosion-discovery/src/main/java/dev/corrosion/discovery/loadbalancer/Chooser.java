@@ -7,6 +7,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.PriorityQueue;
 import java.util.Queue;
 import java.util.Set;
@@ -70,6 +71,20 @@ final class Chooser {
     private record Key(@Nullable String id, String host, int port) {
         Key(ServiceInstance instance) {
             this(instance.getInstanceId(), instance.getHost(), instance.getPort());
+        }
+
+        /** Each call looks up a key, and the generated methods are slow until the second JIT compiler has seen them. */
+        @Override
+        public boolean equals(@Nullable Object other) {
+            return other instanceof Key key
+                    && port == key.port
+                    && Objects.equals(host, key.host)
+                    && Objects.equals(id, key.id);
+        }
+
+        @Override
+        public int hashCode() {
+            return 31 * (31 * Objects.hashCode(id) + Objects.hashCode(host)) + port;
         }
     }
 

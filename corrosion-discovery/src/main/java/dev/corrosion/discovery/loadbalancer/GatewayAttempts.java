@@ -59,11 +59,14 @@ final class GatewayAttempts extends ReactiveLoadBalancerClientFilter {
         ServerWebExchange followed = exchange.mutate().request(watched).build();
         Runnable restoreRequest = Attempts.restorer(request.getHeaders());
         Runnable restoreResponse = Attempts.restorer(exchange.getResponse().getHeaders());
-        Mono<HttpStatusCode> status = Mono.fromSupplier(exchange.getResponse()::getStatusCode);
         GatewayFilterChain reporting =
-                sent -> attempts.follow(chain.filter(sent).then(status), HttpStatusCode::value)
-                        .then();
-        return Attempts.run(() -> super.filter(followed, reporting), failure -> {
+                sent -> attempts.follow(chain.filter(sent).doOnSuccess(none -> {
+                    HttpStatusCode status = exchange.getResponse().getStatusCode();
+                    if (status != null) {
+                        attempts.answered(status.value());
+                    }
+                }));
+        return attempts.run(() -> super.filter(followed, reporting), failure -> {
             attempts.retriedByApplication = hasRetryFilter(exchange);
             if (exchange.getAttribute(CLIENT_RESPONSE_ATTR) != null
                     || exchange.getResponse().isCommitted()

@@ -21,10 +21,19 @@ public final class OtherClients {
         this.others = new OtherDiscoveryClients(beans);
     }
 
-    /** Returns whether it is certain that no other client has instances of a service. */
+    /** Returns whether it is certain that no other client has instances of a service. Runs for each call. */
     public boolean lack(String serviceId) {
-        return others.blocking().stream().allMatch(client -> lacks(client, serviceId))
-                && others.reactive().stream().allMatch(client -> lacks(client, serviceId));
+        for (DiscoveryClient client : others.blocking()) {
+            if (!lacks(client, serviceId)) {
+                return false;
+            }
+        }
+        for (ReactiveDiscoveryClient client : others.reactive()) {
+            if (!lacks(client, serviceId)) {
+                return false;
+            }
+        }
+        return true;
     }
 
     private static boolean lacks(DiscoveryClient client, String serviceId) {

@@ -67,10 +67,9 @@ final class WebClientAttempts {
             });
         }
         ClientRequest followed = builder.build();
-        ExchangeFunction reporting =
-                sent -> attempts.follow(Mono.defer(() -> next.exchange(sent)), response -> response.statusCode()
-                        .value());
-        return Attempts.run(
+        ExchangeFunction reporting = sent -> attempts.follow(Mono.defer(() -> next.exchange(sent))
+                .doOnNext(response -> attempts.answered(response.statusCode().value())));
+        return attempts.run(
                 () -> balancer.filter(followed, reporting),
                 failure -> failure instanceof WebClientRequestException failed
                         && attempts.isTarget(failed.getUri()) // and not a call that a later filter has made

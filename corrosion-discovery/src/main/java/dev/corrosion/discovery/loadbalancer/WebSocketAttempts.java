@@ -40,9 +40,9 @@ final class WebSocketAttempts extends ReactorNettyWebSocketClient {
                     return handler.handle(session);
                 }
             };
-            Mono<Void> attempt = Mono.defer(
-                    () -> attempts.follow(client.execute(attempts.atTarget(url), headers, reporting), none -> 101));
-            return Attempts.run(
+            Mono<Void> attempt =
+                    Mono.defer(() -> attempts.follow(client.execute(attempts.atTarget(url), headers, reporting)));
+            return attempts.run(
                     () -> attempts.awaitTarget().then(attempt), failure -> attempts.move(failure, true, false));
         });
     }

@@ -1,17 +1,14 @@
 package dev.corrosion.discovery.loadbalancer;
 
-import org.springframework.cloud.circuitbreaker.resilience4j.Resilience4JCircuitBreaker;
-import org.springframework.cloud.circuitbreaker.resilience4j.ReactiveResilience4JCircuitBreakerFactory;
-import io.micrometer.core.instrument.Timer;
-import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
-import io.micrometer.core.instrument.observation.DefaultMeterObservationHandler;
-import io.micrometer.observation.ObservationRegistry;
-import org.springframework.cloud.client.circuitbreaker.CircuitBreaker;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatException;
 
 import dev.corrosion.discovery.FewerAutoConfigurations;
 import dev.corrosion.discovery.loadbalancer.Backend.Fault;
+import io.micrometer.core.instrument.Timer;
+import io.micrometer.core.instrument.observation.DefaultMeterObservationHandler;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.micrometer.observation.ObservationRegistry;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -26,7 +23,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.springframework.boot.WebApplicationType;
+import org.springframework.cloud.circuitbreaker.resilience4j.ReactiveResilience4JCircuitBreakerFactory;
+import org.springframework.cloud.circuitbreaker.resilience4j.Resilience4JCircuitBreaker;
 import org.springframework.cloud.circuitbreaker.resilience4j.Resilience4JCircuitBreakerFactory;
+import org.springframework.cloud.client.circuitbreaker.CircuitBreaker;
 import org.springframework.cloud.openfeign.FeignClientBuilder;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
@@ -108,7 +108,8 @@ class RetryLoopsTests {
 
         assertThatException().isThrownBy(() -> bean(Retries.class).blocking(call));
 
-        int attempts = arrived() / (kind == Call.FEIGN_IN_BREAKER ? 2 : 1); // HttpURLConnection sends each request twice
+        int attempts =
+                arrived() / (kind == Call.FEIGN_IN_BREAKER ? 2 : 1); // HttpURLConnection sends each request twice
         assertThat(attempts).isBetween(3, kind == Call.REST_CLIENT ? 3 : 6);
     }
 
@@ -136,8 +137,10 @@ class RetryLoopsTests {
 
     @Test
     void circuitBreakersAndTheirFactoriesKeepTheirClasses() {
-        assertThat(bean(Resilience4JCircuitBreakerFactory.class).create(service)).isInstanceOf(Resilience4JCircuitBreaker.class);
-        for (Class<?> factory : List.of(Resilience4JCircuitBreakerFactory.class, ReactiveResilience4JCircuitBreakerFactory.class)) {
+        assertThat(bean(Resilience4JCircuitBreakerFactory.class).create(service))
+                .isInstanceOf(Resilience4JCircuitBreaker.class);
+        for (Class<?> factory :
+                List.of(Resilience4JCircuitBreakerFactory.class, ReactiveResilience4JCircuitBreakerFactory.class)) {
             assertThat(bean(factory)).isExactlyInstanceOf(factory);
         }
     }
@@ -156,7 +159,10 @@ class RetryLoopsTests {
             assertThatException().isThrownBy(() -> breaker.run(this::restClient));
         }
 
-        assertThat(meters.get("spring.cloud.circuitbreaker").timers().stream().mapToLong(Timer::count).sum()).isEqualTo(5);
+        assertThat(meters.get("spring.cloud.circuitbreaker").timers().stream()
+                        .mapToLong(Timer::count)
+                        .sum())
+                .isEqualTo(5);
     }
 
     private int arrived() {
@@ -178,9 +184,8 @@ class RetryLoopsTests {
     }
 
     private Supplier<?> inBreaker(Supplier<?> call) {
-        return () -> bean(Resilience4JCircuitBreakerFactory.class)
-                .create(service)
-                .run(call);
+        return () ->
+                bean(Resilience4JCircuitBreakerFactory.class).create(service).run(call);
     }
 
     private Object restClient() {
