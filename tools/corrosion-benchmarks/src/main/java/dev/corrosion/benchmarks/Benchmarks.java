@@ -3,6 +3,8 @@ package dev.corrosion.benchmarks;
 import dev.corrosion.benchmarks.backup.BackupBenchmark;
 import dev.corrosion.benchmarks.calls.Caller;
 import dev.corrosion.benchmarks.calls.CallsBenchmark;
+import dev.corrosion.benchmarks.calls.HealthyCallsBenchmark;
+import dev.corrosion.benchmarks.calls.ReactiveCaller;
 import dev.corrosion.benchmarks.clients.ClientsBenchmark;
 import dev.corrosion.benchmarks.cost.CostBenchmark;
 import dev.corrosion.benchmarks.cost.CostNode;
@@ -48,7 +50,7 @@ import java.util.List;
 public final class Benchmarks {
 
     private static final String HELP = """
-            usage: java -jar benchmarks.jar figures|store|simulate|regional|propagation|subscriptions|discovery|consul-api|rolling|clients|backup|cost|http-write|postgres|crowd|loads|calls|beside-consul|start [options]
+            usage: java -jar benchmarks.jar figures|store|simulate|regional|propagation|subscriptions|discovery|consul-api|rolling|clients|backup|cost|http-write|postgres|crowd|loads|calls|healthy-calls|beside-consul|start [options]
 
             Prints the results as lines of the form "name: value", followed by a line for each target.
 
@@ -60,7 +62,7 @@ public final class Benchmarks {
             + RollingOptions.HELP + "\n" + ClientsBenchmark.HELP + "\n"
             + BackupBenchmark.HELP + "\n" + CostOptions.HELP + "\n" + HttpWriteBenchmark.HELP + "\n"
             + PostgresBenchmark.HELP + "\n" + CrowdBenchmark.HELP + "\n" + LoadsBenchmark.HELP + "\n"
-            + CallsBenchmark.HELP + "\n"
+            + CallsBenchmark.HELP + "\n" + HealthyCallsBenchmark.HELP + "\n"
             + BesideConsulBenchmark.HELP + "\n" + StartBenchmark.HELP;
 
     private Benchmarks() {}
@@ -122,6 +124,10 @@ public final class Benchmarks {
                     Arguments.parse(options, given -> new CallsBenchmark(given, report))
                             .run();
                 case Caller.COMMAND -> Answers.give(new Caller(Path.of(options.get(0))));
+                case "healthy-calls" ->
+                    Arguments.parse(options, given -> new HealthyCallsBenchmark(given, report))
+                            .run();
+                case ReactiveCaller.COMMAND -> Answers.give(new ReactiveCaller(Path.of(options.get(0))));
                 case "beside-consul" ->
                     Arguments.parse(options, given -> new BesideConsulBenchmark(given, report))
                             .run();

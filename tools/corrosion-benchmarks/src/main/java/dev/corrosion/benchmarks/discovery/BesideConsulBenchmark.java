@@ -9,6 +9,7 @@ import dev.corrosion.benchmarks.support.BenchmarkException;
 import dev.corrosion.benchmarks.support.HttpConnection;
 import dev.corrosion.benchmarks.support.Program;
 import dev.corrosion.benchmarks.support.Programs;
+import dev.corrosion.benchmarks.support.Rates;
 import dev.corrosion.benchmarks.support.Report;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -19,8 +20,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.springframework.util.StringUtils;
 
 /** Sends the same requests to three agents of a distribution, and then to three servers of Consul. */
@@ -42,8 +41,6 @@ public final class BesideConsulBenchmark {
     private static final int LEADER = 1;
 
     private static final String SERVICE_PATH = ConsulApiLoad.healthPath("s0");
-    private static final Pattern RATE = Pattern.compile("(?:Requests/sec|Queries per second):\\s*(\\d+)");
-    private static final Pattern ERRORS = Pattern.compile("Non-2xx|NXDOMAIN|SERVFAIL|REFUSED");
 
     private interface Product {
         Program start(Programs programs, int dnsPort) throws IOException;
@@ -159,13 +156,7 @@ public final class BesideConsulBenchmark {
         reportRate(name, "wrk", "-t1", "-c8", "-d" + seconds, "http://127.0.0.1:" + node.port() + path);
     }
 
-    /** Runs wrk or dnsperf. Errors are cheaper than answers, so a rate that includes errors is refused. */
     private void reportRate(String name, String... command) throws IOException {
-        String output = Programs.output(command);
-        Matcher rate = RATE.matcher(output);
-        if (!rate.find() || ERRORS.matcher(output).find()) {
-            throw new BenchmarkException(String.join(" ", command) + " failed:\n" + output);
-        }
-        report.line(name, "%s/s", rate.group(1));
+        report.line(name, "%d/s", Rates.measure(command));
     }
 }

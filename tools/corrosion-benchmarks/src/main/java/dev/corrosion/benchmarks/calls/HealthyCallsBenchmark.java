@@ -1,0 +1,88 @@
+package dev.corrosion.benchmarks.calls;
+
+import dev.corrosion.benchmarks.support.Arguments;
+import dev.corrosion.benchmarks.support.HttpConnection;
+import dev.corrosion.benchmarks.support.ProcessGroup;
+import dev.corrosion.benchmarks.support.Rates;
+import dev.corrosion.benchmarks.support.Report;
+import dev.corrosion.benchmarks.support.Target;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+
+/** Compares the throughput of an application with Corrosion's load balancer and with that of Spring Cloud. */
+public final class HealthyCallsBenchmark {
+
+    public static final String HELP = """
+            healthy-calls: passes calls on to three instances that answer at once, by turns with a node and with Spring Cloud's
+            round robin over a static list. Needs wrk, which keeps 16 calls in progress.
+
+              --clients "..."  some of: web gateway (default both, WebClient and Gateway for WebFlux)
+              --warm-up N      seconds of calls to each application before the rounds (default 15)
+              --rounds N       rounds, in which each application gets calls for 1 s (default 21)
+              --jvm OPTIONS    options of the JVMs (default -Xmx256m -XX:+UseSerialGC -XX:TieredStopAtLevel=1)
+
+            ratio: the median of the rounds, which are short so that both applications meet the same speed of the machine.
+            """;
+
+    private static final double TARGET = 0.9;
+    private static final Duration PATIENCE = Duration.ofMinutes(3);
+
+    private final List<String> clients;
+    private final int warmUpSeconds;
+    private final int rounds;
+    private final List<String> jvm;
+    private final Report report;
+
+    public HealthyCallsBenchmark(Arguments given, Report report) {
+        this.clients = given.choices("--clients", List.of("web", "gateway"));
+        this.warmUpSeconds = given.number("--warm-up", 15, 1, 3600);
+        this.rounds = given.number("--rounds", 21, 1, 3600);
+        this.jvm = given.words("--jvm", List.of("-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
+        this.report = report;
+    }
+
+    public void run() throws IOException {
+        report.environment();
+        report.load();
+        try (FastInstances instances = new FastInstances();
+                ProcessGroup processes = new ProcessGroup("corrosion-healthy-calls", jvm, PATIENCE)) {
+            String ports = instances.start() + " " + instances.start() + " " + instances.start();
+            processes.startNode(0, ReactiveCaller.COMMAND);
+            processes.startNode(1, ReactiveCaller.COMMAND);
+            List<String> callers = processes.askAll(node -> (node == 0 ? "corrosion " : "spring ") + ports, PATIENCE);
+            for (String client : clients) {
+                compare(client, Integer.parseInt(callers.get(0)), Integer.parseInt(callers.get(1)));
+            }
+        }
+        report.targets(clients.stream()
+                .map(client -> Target.atLeast(client + ".ratio", TARGET, "%.2f"))
+                .toList());
+    }
+
+    private void compare(String client, int corrosionPort, int springPort) throws IOException {
+        for (int port : List.of(corrosionPort, springPort)) {
+            HttpConnection.fetch(port, "/" + client);
+            rate(port, client, warmUpSeconds);
+        }
+        List<Double> corrosion = new ArrayList<>();
+        List<Double> spring = new ArrayList<>();
+        List<Double> ratios = new ArrayList<>();
+        for (int round = 0; round < rounds; round++) {
+            corrosion.add(rate(corrosionPort, client, 1));
+            spring.add(rate(springPort, client, 1));
+            ratios.add(corrosion.get(round) / spring.get(round));
+        }
+        Collections.sort(ratios);
+        report.line(client + ".corrosion", "%.0f/s", Report.median(corrosion));
+        report.line(client + ".spring", "%.0f/s", Report.median(spring));
+        report.line(client + ".ratio.quartiles", "%.2f to %.2f", ratios.get(rounds / 4), ratios.get(3 * rounds / 4));
+        report.result(client + ".ratio", Report.median(ratios));
+    }
+
+    private static double rate(int port, String client, int seconds) throws IOException {
+        return Rates.measure("wrk", "-t1", "-c16", "-d" + seconds, "http://127.0.0.1:" + port + "/" + client);
+    }
+}
