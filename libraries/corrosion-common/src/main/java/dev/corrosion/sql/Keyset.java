@@ -37,7 +37,7 @@ final class Keyset {
     /** Compares a term of ORDER BY with an operand. */
     private record Bound(int term, String operator, Span operand) implements Part {}
 
-    private record Other() implements Part {}
+    private record Other(Span span) implements Part {}
 
     private final SortedSelect query;
     private final ParameterUses uses;
@@ -68,7 +68,7 @@ final class Keyset {
     private Part read(Span condition, boolean negated, int depth) {
         Span span = tokens.bare(condition);
         if (depth > MAX_DEPTH) {
-            return new Other();
+            return new Other(span);
         }
         for (Set<String> separators : List.of(ALTERNATIVES, Set.of("AND"))) {
             List<Span> spans = tokens.split(span.first(), span.last() + 1, separators);
@@ -97,13 +97,13 @@ final class Keyset {
         if (condition == null
                 || condition.last() != span.last()
                 || condition.comparisons().size() > 1) {
-            return new Other();
+            return new Other(span);
         }
         Comparison written = condition.comparisons().get(0);
         Comparison one = query.term(written.left()) == NONE ? written.reversed() : written;
         int term = query.term(one.left());
         String opposite = opposite(one.operator());
-        return term == NONE ? new Other() : new Bound(term, negated ? opposite : opposite(opposite), one.right());
+        return term == NONE ? new Other(span) : new Bound(term, negated ? opposite : opposite(opposite), one.right());
     }
 
     /** Finds a range in one part whose ties another part leaves to a later term of ORDER BY. */
@@ -133,11 +133,23 @@ final class Keyset {
                 List<Bound> later = allBounds(other)
                         .filter(bound -> bound.term() > range.term() && Operands.RANGES.contains(bound.operator()))
                         .toList();
-                if (!later.isEmpty()) {
+                if (!later.isEmpty() || breaksTies(other, range.term())) {
                     Stream.concat(Stream.of(range, tie), later.stream()).forEach(bound -> members.add(bound.operand()));
                 }
             }
         }
+    }
+
+    /** Finds a range on later terms that is not spelled like one, such as the tuple of an embedded id, or an id whose case is ignored. */
+    private boolean breaksTies(Part part, int term) {
+        if (part instanceof Junction junction) {
+            return junction.parts().stream().anyMatch(inner -> breaksTies(inner, term));
+        }
+        return part instanceof Other other
+                && tokens.split(other.span().first(), other.span().last() + 1, Operands.RANGES)
+                                .size()
+                        == 2
+                && query.sortsLaterBy(term, other.span());
     }
 
     private static Stream<Part> parts(Part part, boolean and) {

@@ -6,7 +6,9 @@ import dev.corrosion.sql.Operands.Span;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The WHERE or HAVING of a SELECT, with the ORDER BY that sorts the rows which pass it. Immutable. */
@@ -16,6 +18,9 @@ final class SortedSelect {
     private static final Set<String> FILTERS = Set.of("WHERE", "HAVING");
     private static final Set<String> AFTER_FILTER = Set.of("GROUP", "HAVING", "WINDOW");
     private static final Set<String> AFTER_SELECT = Set.of("UNION", "INTERSECT", "EXCEPT", "ORDER", "LIMIT", ";");
+
+    /** Words before the name of a collation or a type. */
+    private static final Set<String> BEFORE_NAMES = Set.of("COLLATE", "AS");
 
     /** @param spellings the term as it is written, and the expression and name of the result that it stands for */
     private record Term(List<Span> spellings, boolean descending) {}
@@ -117,6 +122,25 @@ final class SortedSelect {
                 .filter(i -> terms.get(i).spellings().stream().anyMatch(spelling -> same(spelling, expression)))
                 .findFirst()
                 .orElse(NONE);
+    }
+
+    /** Returns whether a term of ORDER BY after this one has a column of an expression, as {@code lower(id)} has of {@code id > ?}. */
+    boolean sortsLaterBy(int term, Span expression) {
+        Set<String> columns = columns(expression).collect(Collectors.toSet());
+        return terms.stream()
+                .skip(term + 1L)
+                .flatMap(later -> later.spellings().stream())
+                .flatMap(this::columns)
+                .anyMatch(columns::contains);
+    }
+
+    private Stream<String> columns(Span expression) {
+        return IntStream.rangeClosed(expression.first(), expression.last())
+                .filter(i -> !tokens.is(i + 1, "(") && !tokens.is(i + 1, "."))
+                .filter(i -> !BEFORE_NAMES.contains(tokens.word(i)) && !BEFORE_NAMES.contains(tokens.word(i - 1)))
+                .mapToObj(tokens::token)
+                .filter(token -> token.kind() == SqlToken.Kind.WORD || token.kind() == SqlToken.Kind.QUOTED)
+                .map(token -> SqlNames.lower(token.name()));
     }
 
     /** Returns the operator by which later rows compare with earlier ones in this term. */

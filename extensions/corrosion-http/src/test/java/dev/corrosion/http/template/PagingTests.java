@@ -37,6 +37,9 @@ class PagingTests {
             SELECT id, # FROM t WHERE @ ORDER BY #, id                      | # > ?1 OR # = ?1 AND id > ?2
             SELECT id, # FROM t x WHERE @ ORDER BY x.# DESC, x.id DESC      | (x.# < ?1 OR x.# = ?1 AND x.id < ?2)
             SELECT id, # FROM t WHERE @ ORDER BY 2 NULLS LAST, 1            | # >= ?1 AND (?1 < # OR id > ?2)
+            SELECT id, #, id / 4 g FROM t WHERE @ ORDER BY #, g, id         | # > ?1 OR # = ?1 AND (g, id) > (?2 / 4, ?2)
+            SELECT id, # FROM t x WHERE @ ORDER BY #, lower(x.id)           | # > ?1 OR # = ?1 AND x.id > ?2
+            SELECT id, # FROM t WHERE @ ORDER BY #, id COLLATE NOCASE       | # > ?1 OR # = ?1 AND id > ?2 COLLATE NOCASE
             SELECT id, # FROM t WHERE @ ORDER BY #, id                      | (#, id) > (?1, ?2)
             SELECT id, # AS v FROM t WHERE @ ORDER BY v DESC, id DESC       | (#, id) < (?1, ?2)
             SELECT id, max(#) m FROM t GROUP BY 1 HAVING @ ORDER BY m, id   | max(#) > ?1 OR m = ?1 AND id > ?2
