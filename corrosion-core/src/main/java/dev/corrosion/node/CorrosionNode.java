@@ -27,6 +27,7 @@ import dev.corrosion.WriteResult;
 import dev.corrosion.crdt.ReplicatedTable;
 import dev.corrosion.internal.NodeInternals;
 import dev.corrosion.internal.OpenTransaction;
+import dev.corrosion.internal.QueryReport;
 import dev.corrosion.internal.SeedRegistry;
 import dev.corrosion.internal.SpooledRows;
 import dev.corrosion.internal.TransactionHook;
@@ -274,6 +275,11 @@ final class CorrosionNode implements Corrosion, NodeInternals, SpooledRows.Sourc
     @Override
     public boolean callerHasTransaction() {
         return dataSources.callerHasTransaction();
+    }
+
+    @Override
+    public List<QueryReport> subscribedQueries() {
+        return subscriptions.reports();
     }
 
     @Override

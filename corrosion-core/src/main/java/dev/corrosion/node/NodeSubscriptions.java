@@ -36,13 +36,12 @@ final class NodeSubscriptions {
         Database database = context.database();
         Replica replica = context.replica();
         Random random = host.newRandom();
-        int queued = Subscriptions.Setting.maxQueued(options.subscriptions());
         return new Subscriptions(new Subscriptions.Setting(
                 database,
                 table -> isObserved(table, replica),
                 () -> applied(replica.own(), context.ledger()),
-                host.newExecutor("subscriptions", 1, queued),
-                host.newExecutor("queries", Subscriptions.SLOW_THREADS, queued),
+                host.newExecutor("subscriptions", Subscriptions.THREADS, Subscriptions.THREADS),
+                host.newExecutor("queries", Subscriptions.THREADS, Subscriptions.THREADS),
                 host.subscribers(),
                 context.loop()::now,
                 context.loop()::schedule,

@@ -5,6 +5,7 @@ import dev.corrosion.sql.SqlNames;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -51,9 +52,15 @@ public final class ChangedRows {
             int order) {}
 
     private final Map<String, Table> tables;
+    private final int size;
 
     private ChangedRows(Map<String, Table> tables) {
         this.tables = tables;
+        int rows = 0;
+        for (Table table : tables.values()) {
+            rows += table.keys().size();
+        }
+        this.size = rows;
     }
 
     public boolean isEmpty() {
@@ -67,14 +74,44 @@ public final class ChangedRows {
 
     /** Returns the number of individual rows. */
     public int size() {
-        return tables.values().stream().mapToInt(table -> table.keys().size()).sum();
+        return size;
+    }
+
+    /** Returns whether all changed rows are known individually. */
+    public boolean knowsRows() {
+        return tables.values().stream().noneMatch(Table::all);
     }
 
     /** Returns a copy in which every row of the tables may have changed. */
     public ChangedRows whole() {
-        Builder whole = new Builder();
-        tables.forEach((name, table) -> whole.all(name, table.last()));
-        return whole.build();
+        return wholeOf(List.of(this));
+    }
+
+    /** Returns consecutive changes as one, in which every row of the tables may have changed. */
+    public static ChangedRows wholeOf(List<ChangedRows> parts) {
+        Map<String, Table> whole = new LinkedHashMap<>();
+        int order = 0;
+        for (ChangedRows part : parts) {
+            int base = order;
+            for (Map.Entry<String, Table> entry : part.tables.entrySet()) {
+                Table table = entry.getValue();
+                whole.put(entry.getKey(), new Table(List.of(), true, null, table.last(), base + table.order()));
+                order = Math.max(order, base + table.order());
+            }
+        }
+        // Numbered anew, since the sums would overflow for a query that stays behind.
+        Builder numbered = new Builder();
+        whole.entrySet().stream()
+                .sorted(Comparator.comparingInt(table -> table.getValue().order()))
+                .forEach(table -> numbered.all(table.getKey(), table.getValue().last()));
+        return numbered.build();
+    }
+
+    /** Returns the changes of the tables that a query reads. */
+    ChangedRows only(ReadSet read) {
+        Map<String, Table> some = new LinkedHashMap<>(tables);
+        some.keySet().removeIf(table -> !read.reads(table, null));
+        return new ChangedRows(some);
     }
 
     @Nullable Table table(String name) {
@@ -114,24 +151,19 @@ public final class ChangedRows {
         return last(names);
     }
 
-    /** Returns a copy with only these rows of one table. */
-    ChangedRows only(String name, Collection<Key> keys) {
-        Table table = Objects.requireNonNull(tables.get(name));
-        Key last = null;
-        for (Key key : keys) {
-            last = last == null || key.order() > last.order() ? key : last;
-        }
-        Cause cause = last == null ? table.last() : last.cause();
-        return new ChangedRows(
-                Map.of(name, new Table(List.copyOf(keys), false, table.columns(), cause, table.order())));
-    }
-
     /** Returns these changes followed by the others. */
     public ChangedRows then(ChangedRows later) {
-        Builder both = new Builder();
-        both.addAll(this);
-        both.addAll(later);
-        return both.build();
+        return of(List.of(this, later));
+    }
+
+    /** Returns consecutive changes as one. */
+    public static ChangedRows of(List<ChangedRows> parts) {
+        if (parts.size() == 1) {
+            return parts.get(0);
+        }
+        Builder all = new Builder();
+        parts.forEach(all::addAll);
+        return all.build();
     }
 
     /** Collects changes in order. Not thread-safe. */
@@ -177,6 +209,13 @@ public final class ChangedRows {
             columns.forEach(column -> collected.columns.add(SqlNames.lower(column)));
             collected.add(key, cause, order);
             return this;
+        }
+
+        public Builder add(WrittenRow row) {
+            Set<String> columns = row.columns();
+            return columns == null
+                    ? row(row.table(), row.key(), row.cause())
+                    : updated(row.table(), row.key(), columns, row.cause());
         }
 
         /** Records that any row of the table may have changed. */

@@ -24,15 +24,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Evaluation {
 
-    /** Notified of everything that matters for routing changes to an evaluation. */
-    interface Listener {
-        /** A row was added to or removed from the rows that the result depends on; see {@link DependencyListener}. */
-        void held(int source, Object key, boolean holds);
-
-        /** The plan of the query has changed. */
-        void planned();
-    }
-
     private final QueryEngine engine;
     private final Statement query;
     private final QueryRun run;
@@ -41,7 +32,6 @@ public final class Evaluation {
     private Plan plan;
     private volatile long bytes;
     private @Nullable KeptResult result;
-    private @Nullable Listener listener;
 
     Evaluation(QueryEngine engine, Statement query, QueryAnalysis analysis, QueryRun run) {
         this.engine = engine;
@@ -53,6 +43,26 @@ public final class Evaluation {
 
     public QueryAnalysis analysis() {
         return analysis;
+    }
+
+    /** Returns the analysis of the query under the schema of a snapshot, and changes nothing. Any thread. */
+    public QueryAnalysis analysis(Connection snapshot, QueryAnalysis known) throws SQLException {
+        return engine.current(snapshot, query, known);
+    }
+
+    /** Returns whether {@link #copy} may succeed. */
+    public boolean copies() {
+        return plan instanceof KeyedPlan keyed && !keyed.copied().isEmpty();
+    }
+
+    /** Returns whether each update runs the whole query. */
+    public boolean reruns() {
+        return plan instanceof RerunPlan;
+    }
+
+    /** Returns the number of changed rows beyond which their keys are of no use. */
+    public int maxTraced() {
+        return started().maxTraced();
     }
 
     /** Returns the current tier: that of the analysis, or the one for repeated execution if the data required it. */
@@ -117,7 +127,6 @@ public final class Evaluation {
         if (engine.schemaVersion(snapshot) != analysis.schemaVersion()) {
             analysis = engine.current(snapshot, query, analysis);
             plan = analysis.plan();
-            planned();
         }
     }
 
@@ -201,10 +210,6 @@ public final class Evaluation {
         return result == null ? 0 : result.size();
     }
 
-    @Nullable KeptResult result() {
-        return result;
-    }
-
     Plan plan() {
         return plan;
     }
@@ -217,10 +222,6 @@ public final class Evaluation {
     /** Returns the parameters of the query as SQLite stores them. */
     public List<@Nullable Object> parameters() {
         return run.parameters();
-    }
-
-    void listen(@Nullable Listener listener) {
-        this.listener = listener;
     }
 
     private KeptResult started() {
@@ -238,9 +239,7 @@ public final class Evaluation {
         analysis = again;
         plan = again.plan();
         try {
-            List<ResultChange> changes = follow(snapshot, changed.last(again.readSet()));
-            planned();
-            return changes;
+            return follow(snapshot, changed.last(again.readSet()));
         } catch (SQLException | RuntimeException e) {
             analysis = before;
             plan = planBefore;
@@ -264,16 +263,15 @@ public final class Evaluation {
         RerunPlan rerun = analysis.rerun().because(String.valueOf(why.getMessage()));
         List<ResultChange> changes = replace(snapshot, kept(rerun), cause);
         plan = rerun;
-        planned();
         return changes;
     }
 
     private KeptResult kept(Plan by) {
         if (by instanceof KeyedPlan keyed) {
-            return new KeyedResult(keyed, analysis.columns(), run, ids, this::held);
+            return new KeyedResult(keyed, analysis.columns(), run, ids);
         }
         if (by instanceof GroupPlan grouped) {
-            return new GroupedResult(grouped, analysis.columns(), run, ids, this::held);
+            return new GroupedResult(grouped, analysis.columns(), run, ids);
         }
         return new RerunResult((RerunPlan) by, analysis.readSet(), run, ids);
     }
@@ -295,20 +293,6 @@ public final class Evaluation {
             return changes;
         } finally {
             ids.forget();
-        }
-    }
-
-    private void planned() {
-        Listener listener = this.listener;
-        if (listener != null) {
-            listener.planned();
-        }
-    }
-
-    private void held(int source, Object key, boolean holds) {
-        Listener listener = this.listener;
-        if (listener != null) {
-            listener.held(source, key, holds);
         }
     }
 }

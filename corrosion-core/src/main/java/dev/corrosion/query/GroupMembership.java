@@ -28,6 +28,11 @@ final class GroupMembership {
             this.key = key;
         }
 
+        /** Returns the same row without its groups. */
+        Member copy() {
+            return new Member(source, key);
+        }
+
         private void add(Object group) {
             if (groups instanceof Many many) {
                 many.groups.add(group);
@@ -70,15 +75,6 @@ final class GroupMembership {
     private final Map<Member, Member> known = new HashMap<>();
 
     private final Map<Object, List<Member>> members = new HashMap<>();
-    private final DependencyListener holding;
-
-    GroupMembership(DependencyListener holding) {
-        this.holding = holding;
-    }
-
-    void eachHeld(DependencyListener other) {
-        known.keySet().forEach(member -> other.changed(member.source, member.key, true));
-    }
 
     Collection<Object> groupsOf(int source, Object key) {
         Member member = known.get(new Member(source, key));
@@ -101,7 +97,6 @@ final class GroupMembership {
             Member one = known.putIfAbsent(member, member);
             if (one == null) {
                 one = member;
-                holding.changed(one.source, one.key, true);
             }
             one.add(group);
             shared.add(one);
@@ -111,7 +106,6 @@ final class GroupMembership {
             for (Member member : before) {
                 if (!now.contains(member) && member.remove(group)) {
                     known.remove(member);
-                    holding.changed(member.source, member.key, false);
                 }
             }
         }

@@ -61,12 +61,12 @@ final class GroupedResult implements KeptResult {
     private final Map<Object, Group> groups = new HashMap<>();
     private int size;
 
-    GroupedResult(GroupPlan plan, List<String> columns, QueryRun run, RowIds ids, DependencyListener holding) {
+    GroupedResult(GroupPlan plan, List<String> columns, QueryRun run, RowIds ids) {
         this.plan = plan;
         this.columns = columns;
         this.run = run;
         this.ids = ids;
-        this.rows = new KeyedRows<>(plan.rows(), run, holding);
+        this.rows = new KeyedRows<>(plan.rows(), run);
     }
 
     @Override
@@ -91,13 +91,13 @@ final class GroupedResult implements KeptResult {
     }
 
     @Override
-    public int size() {
-        return size;
+    public int maxTraced() {
+        return rows.maxTraced();
     }
 
     @Override
-    public void eachHeld(DependencyListener holding) {
-        rows.eachHeld(holding);
+    public int size() {
+        return size;
     }
 
     private List<ResultChange> apply(Connection snapshot, KeyedRows.Changes changes) throws SQLException {

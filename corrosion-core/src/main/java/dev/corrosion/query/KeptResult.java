@@ -19,6 +19,8 @@ interface KeptResult {
 
     int size();
 
-    /** Passes on all table rows on which the result depends, if they are known. */
-    default void eachHeld(DependencyListener holding) {}
+    /** Returns the number of changed rows beyond which their keys are of no use. */
+    default int maxTraced() {
+        return 0;
+    }
 }

@@ -25,12 +25,12 @@ final class KeyedResult implements KeptResult {
     private final KeyedRows<KeptRow> rows;
     private int size;
 
-    KeyedResult(KeyedPlan plan, List<String> columns, QueryRun run, RowIds ids, DependencyListener holding) {
+    KeyedResult(KeyedPlan plan, List<String> columns, QueryRun run, RowIds ids) {
         this.plan = plan;
         this.columns = columns;
         this.run = run;
         this.ids = ids;
-        this.rows = new KeyedRows<>(plan, run, holding);
+        this.rows = new KeyedRows<>(plan, run);
     }
 
     @Override
@@ -110,13 +110,13 @@ final class KeyedResult implements KeptResult {
     }
 
     @Override
-    public int size() {
-        return size;
+    public int maxTraced() {
+        return rows.maxTraced();
     }
 
     @Override
-    public void eachHeld(DependencyListener holding) {
-        rows.eachHeld(holding);
+    public int size() {
+        return size;
     }
 
     private List<ResultChange> apply(KeyedRows.Changes changes) {

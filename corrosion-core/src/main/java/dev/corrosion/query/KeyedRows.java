@@ -26,11 +26,16 @@ import org.jspecify.annotations.Nullable;
  */
 final class KeyedRows<E> {
 
+    /** Number of changed keys that are looked up individually, however long that takes. */
+    private static final int ALWAYS_BY_KEY = 4;
+
     /**
-     * Number of changed keys up to which they are looked up individually; beyond, only up to a fraction of the stored
-     * rows.
+     * Number of changed keys up to which each change of the result gets its own cause; beyond, only up to a fraction of the stored rows.
      */
-    static final int ALWAYS_BY_KEY = 500;
+    private static final int MAX_TRACED = 500;
+
+    /** Rows that cost as much as starting a statement. */
+    private static final int STATEMENT_ROWS = 50;
 
     private static final int PART = 4;
 
@@ -38,19 +43,20 @@ final class KeyedRows<E> {
     private final QueryRun run;
     private final KeyLayout layout;
     private final KeyLayout joinedLayout;
-    private final DependencyListener holding;
     private final Map<Object, List<E>> groups = new HashMap<>();
 
     /** Null for a query of one table, where the key of a row is its group. */
     private final @Nullable GroupMembership joined;
 
-    KeyedRows(KeyedPlan plan, QueryRun run, DependencyListener holding) {
+    /** Duration of the last complete query, divided by its rows. */
+    private long nanosPerRow;
+
+    KeyedRows(KeyedPlan plan, QueryRun run) {
         this.plan = plan;
         this.run = run;
         this.layout = KeyLayout.of(plan, plan.columns());
         this.joinedLayout = KeyLayout.of(plan, 0);
-        this.holding = holding;
-        this.joined = plan.sources().size() > 1 ? new GroupMembership(holding) : null;
+        this.joined = plan.sources().size() > 1 ? new GroupMembership() : null;
     }
 
     KeyLayout layout() {
@@ -63,6 +69,7 @@ final class KeyedRows<E> {
 
     /** Returns the complete current state, including groups that no longer exist. */
     Changes all(Connection snapshot, @Nullable Cause cause) throws SQLException {
+        long begun = run.clock().getAsLong();
         Map<Object, List<@Nullable Object[]>> rows = new LinkedHashMap<>();
         run.each(
                 snapshot, plan.all(), List.of(), row -> rows.computeIfAbsent(layout.group(row), g -> new ArrayList<>(1))
@@ -77,6 +84,7 @@ final class KeyedRows<E> {
                 rows.values().forEach(group -> group.forEach(row -> addMembers(layout, row, members)));
             }
         }
+        nanosPerRow = (run.clock().getAsLong() - begun) / (rows.size() + STATEMENT_ROWS);
         return new Changes(affected, members);
     }
 
@@ -96,25 +104,26 @@ final class KeyedRows<E> {
         List<List<ChangedKey>> keys = new ArrayList<>();
         int count = 0;
         for (FromTable source : plan.sources()) {
-            List<ChangedKey> ofSource = ChangedKey.of(source, changed);
+            ChangedRows.Table table = changed.table(source.tableName());
+            count += table == null ? 0 : table.keys().size();
+            List<ChangedKey> ofSource = count > maxKeys() ? null : ChangedKey.of(source, changed);
             if (ofSource == null) {
                 return null;
             }
             keys.add(ofSource);
-            count += ofSource.size();
         }
-        if (count > Math.max(ALWAYS_BY_KEY, groups.size() / PART)) {
-            return null;
-        }
+        // Either way can lack an index. So keys are looked up until that has cost as much as the complete query.
+        long deadline = run.clock().getAsLong() + completeNanos();
         Affected affected = new Affected();
-        for (int source : layout.required()) {
+        int done = 0;
+        for (int source : sources()) {
             for (ChangedKey key : keys.get(source)) {
-                addRequired(snapshot, source, key, affected);
-            }
-        }
-        for (int source : layout.optional()) {
-            for (ChangedKey key : keys.get(source)) {
-                if (!addOptional(snapshot, source, key, affected)) {
+                if (++done > ALWAYS_BY_KEY && run.clock().getAsLong() - deadline > 0) {
+                    return ofKeys(all(snapshot, null), keys);
+                }
+                if (!plan.sources().get(source).optional()) {
+                    addRequired(snapshot, source, key, affected);
+                } else if (!addOptional(snapshot, source, key, affected)) {
                     return null;
                 }
             }
@@ -123,20 +132,53 @@ final class KeyedRows<E> {
         return members == null ? null : new Changes(affected, members);
     }
 
+    /** Rows may repeat, and finding that out takes about a microsecond for each. */
+    int maxTraced() {
+        return (int) Math.max(maxKeys(), Math.min(Integer.MAX_VALUE, completeNanos() / 1000));
+    }
+
+    private long completeNanos() {
+        return nanosPerRow * (groups.size() + STATEMENT_ROWS);
+    }
+
+    private int maxKeys() {
+        return Math.max(MAX_TRACED, groups.size() / PART);
+    }
+
+    /** Returns the positions of the tables, the required ones first. */
+    private List<Integer> sources() {
+        List<Integer> sources = new ArrayList<>(layout.required());
+        sources.addAll(layout.optional());
+        return sources;
+    }
+
+    /** Picks from the complete state what looking up the keys would have found, with the same order and causes. */
+    private Changes ofKeys(Changes all, List<List<ChangedKey>> keys) {
+        GroupMembership now = new GroupMembership();
+        all.members().forEach(now::set);
+        Affected affected = new Affected();
+        Map<Object, Set<Member>> members = new HashMap<>();
+        for (int source : sources()) {
+            for (ChangedKey key : keys.get(source)) {
+                List<Object> found = new ArrayList<>(
+                        joined == null ? List.of(key.canonical()) : joined.groupsOf(source, key.canonical()));
+                found.addAll(now.groupsOf(source, key.canonical()));
+                for (Object group : found) {
+                    Affected.Group read = all.affected().groups().get(group);
+                    affected.add(group, read == null ? List.of() : read.rows(), key.change());
+                    Set<Member> rows = new LinkedHashSet<>();
+                    all.members().getOrDefault(group, Set.of()).forEach(member -> rows.add(member.copy()));
+                    members.put(group, rows);
+                }
+            }
+        }
+        return new Changes(affected, members);
+    }
+
     /** Stores the result of {@link Changes}; the owner has already updated {@link #groups}. */
     void keep(Changes changes) {
         if (joined != null) {
             changes.members().forEach(joined::set);
-        } else {
-            changes.affected().groups().keySet().forEach(key -> holding.changed(0, key, groups.containsKey(key)));
-        }
-    }
-
-    void eachHeld(DependencyListener other) {
-        if (joined != null) {
-            joined.eachHeld(other);
-        } else {
-            groups.keySet().forEach(key -> other.changed(0, key, true));
         }
     }
 

@@ -18,6 +18,7 @@ import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,16 +36,26 @@ public final class QueryEngine {
 
     private final int maxRows;
     private final long maxBytes;
+    private final LongSupplier clock;
     private final StatementCache statements = new StatementCache();
     private final Map<String, QueryAnalysis> analyses = BoundedMap.lru(MAX_ANALYSES);
     private @Nullable DatabaseSchema catalog;
 
-    /** @param maxRows maximum number of rows of a result, which is kept in memory */
+    /** Creates an engine that measures no costs, and so prefers lookups by key. */
     public QueryEngine(int maxRows) {
-        this(maxRows, ResultBytes.MAX);
+        this(maxRows, () -> 0);
     }
 
-    QueryEngine(int maxRows, long maxBytes) {
+    /**
+     * @param maxRows maximum number of rows of a result, which is kept in memory
+     * @param clock monotonic nanoseconds
+     */
+    public QueryEngine(int maxRows, LongSupplier clock) {
+        this(maxRows, ResultBytes.MAX, clock);
+    }
+
+    QueryEngine(int maxRows, long maxBytes, LongSupplier clock) {
+        this.clock = clock;
         this.maxBytes = maxBytes;
         this.maxRows = maxRows;
     }
@@ -111,7 +122,7 @@ public final class QueryEngine {
                 this,
                 analyzed.query(),
                 analysis,
-                new QueryRun(statements, analyzed.lists(), values, maxRows, maxBytes, new HeapMeter()));
+                new QueryRun(statements, analyzed.lists(), values, maxRows, maxBytes, new HeapMeter(), clock));
     }
 
     /** Describes the plan of a query; fails as {@link #analyze}. */
@@ -155,7 +166,7 @@ public final class QueryEngine {
         return read;
     }
 
-    long schemaVersion(Connection connection) throws SQLException {
+    public long schemaVersion(Connection connection) throws SQLException {
         return Objects.requireNonNull(statements.of(connection).number("PRAGMA schema_version"));
     }
 }

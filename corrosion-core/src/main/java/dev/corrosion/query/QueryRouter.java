@@ -1,254 +1,161 @@
 package dev.corrosion.query;
 
-import dev.corrosion.query.EqualityIndex.Signature;
-import dev.corrosion.query.plan.FromTable;
-import dev.corrosion.query.plan.KeyedPlan;
-import dev.corrosion.query.plan.QueryAnalysis;
-import dev.corrosion.query.plan.ReadSet;
+import dev.corrosion.query.plan.Column;
+import dev.corrosion.query.plan.Routing;
+import dev.corrosion.query.plan.Table;
+import dev.corrosion.sql.SqlNames;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the evaluations affected by changed rows without asking each of them. Queries with a condition
- * {@code column = constant} or {@code column IN (constants)} on a table are found by the values of its changed rows,
- * the others by the tables and columns that they read.
+ * Finds the queries that changed rows can affect, without asking each of them. It knows their {@link Routing}, but not their results, so
+ * a query may be updated at any later time with all changes that were routed to it.
  *
- * <p>The result of {@link #route} belongs to its snapshot: all evaluations in it must be updated with that snapshot
- * before the next call, because rows that an evaluation would gain by a pending update are unknown here. An evaluation
- * that is not updated must be unregistered, and may be registered again after it has been updated with all changes.
- * Register an evaluation before taking the snapshot with which it starts, or on the routing thread.
+ * <p>For one thread at a time. After a change of the schema, all queries must be registered again.
  *
- * <p>Thread-safe; different evaluations may be updated by different threads.
+ * @param <Q> stands for a query with its parameters
  */
-public final class QueryRouter {
+public final class QueryRouter<Q> {
 
-    private static final long DIFFERENT = -1;
-
-    /**
-     * Table whose individual rows are routed to an evaluation.
-     *
-     * @param source position of the table in the query
-     */
-    private record Indexed(TableRoutes routes, int source, TableRoutes.Entry entry) {}
-
-    /** Registration of an evaluation. */
-    private final class Registration implements Evaluation.Listener {
-        private final Evaluation evaluation;
-        private QueryAnalysis analysis;
-        private List<Indexed> indexed = List.of();
-
-        /** Tables of which all changes are routed to the evaluation. */
-        private List<TableRoutes> whole = List.of();
-
-        Registration(Evaluation evaluation) {
-            this.evaluation = evaluation;
-            this.analysis = evaluation.analysis();
-        }
-
-        @Override
-        public void held(int source, Object key, boolean holds) {
-            synchronized (QueryRouter.this) {
-                for (Indexed table : indexed) {
-                    if (table.source() == source) {
-                        table.routes().held(key, holds, evaluation);
-                    }
-                }
-            }
-        }
-
-        @Override
-        public void planned() {
-            synchronized (QueryRouter.this) {
-                // the rows of the former result are unknown
-                indexed.forEach(table -> table.routes().forget(evaluation));
-                remove(this);
-                add(this);
-            }
+    /** Ends an attempt to route without a snapshot. */
+    private static final class MustRead extends RuntimeException {
+        MustRead() {
+            super(null, null, false, false);
         }
     }
 
     private final StatementCache statements;
-    private final QueryEngine engine;
-    private final Map<String, TableRoutes> tables = new HashMap<>();
-    private final Registrations everything = new Registrations();
-    private final Map<Evaluation, Registration> registrations = new LinkedHashMap<>();
-    /** Schema version of all analyses. */
-    private long schemaVersion = DIFFERENT;
+    private final Map<Routing.Shape, QueryGroup<Q>> groups = new LinkedHashMap<>();
+    private final Map<Q, QueryGroup<Q>> registered = new HashMap<>();
+
+    /** Number of conditions that read each column, by table. */
+    private final Map<String, Map<Column, Integer>> columnCounts = new HashMap<>();
+
+    private final Map<String, RoutedColumns> columns = new ConcurrentHashMap<>();
 
     public QueryRouter(QueryEngine engine) {
-        this.engine = engine;
         this.statements = engine.statements();
     }
 
-    /** Starts routing changes to an evaluation. */
-    public synchronized void register(Evaluation evaluation) {
-        if (!registrations.containsKey(evaluation)) {
-            Registration registration = new Registration(evaluation);
-            long version = evaluation.analysis().schemaVersion();
-            schemaVersion = registrations.isEmpty() || version == schemaVersion ? version : DIFFERENT;
-            registrations.put(evaluation, registration);
-            add(registration);
-            evaluation.listen(registration);
+    /** Starts routing changes to a query, in place of its earlier registration. */
+    public void register(Q query, Routing routing, List<@Nullable Object> parameters) {
+        unregister(query);
+        QueryGroup<Q> group = groups.computeIfAbsent(routing.shape(), QueryGroup::new);
+        if (group.members().isEmpty()) {
+            group.eachColumn((table, read) -> count(table, read, 1));
+        }
+        group.add(query, routing.slots(), parameters);
+        registered.put(query, group);
+    }
+
+    /** Stops routing changes to a query; does nothing if it is not registered. */
+    public void unregister(Q query) {
+        QueryGroup<Q> group = registered.remove(query);
+        if (group != null) {
+            group.remove(query);
+            if (group.members().isEmpty()) {
+                groups.remove(group.shape());
+                group.eachColumn((table, read) -> count(table, read, -1));
+            }
         }
     }
 
-    /** Stops routing changes to an evaluation; does nothing if it is not registered. */
-    public synchronized void unregister(Evaluation evaluation) {
-        Registration registration = registrations.remove(evaluation);
-        if (registration != null) {
-            evaluation.listen(null);
-            remove(registration);
+    private void count(Table table, List<Column> read, int change) {
+        String name = SqlNames.lower(table.name());
+        Map<Column, Integer> counts = columnCounts.computeIfAbsent(name, first -> new LinkedHashMap<>());
+        read.forEach(column -> counts.merge(column, change, Integer::sum));
+        counts.values().removeIf(count -> count == 0);
+        RoutedColumns known = columns.get(name);
+        if (counts.isEmpty()) {
+            columnCounts.remove(name);
+            columns.remove(name);
+        } else {
+            // A query that leaves may have been analysed under a former schema.
+            columns.put(
+                    name,
+                    new RoutedColumns(
+                            statements, change < 0 && known != null ? known.table() : table, counts.keySet()));
         }
-    }
-
-    public synchronized int size() {
-        return registrations.size();
     }
 
     /**
-     * Returns the evaluations that may change, each with the changes for its update.
+     * Returns the columns whose {@link WrittenRow#former former values} routing needs, or null. Any thread.
      *
-     * @param changed all rows that have changed since the last call
+     * @param table name in lower case
      */
-    public synchronized List<RoutedChanges> route(Connection snapshot, ChangedRows changed) throws SQLException {
-        long version = engine.schemaVersion(snapshot);
-        if (version != schemaVersion) {
-            schemaVersion = version;
-            return registrations.keySet().stream()
-                    .map(evaluation -> new RoutedChanges(evaluation, changed))
-                    .toList();
+    public @Nullable RoutedColumns columns(String table) {
+        return columns.get(table);
+    }
+
+    /**
+     * Returns the queries that may change, each with the changes for its update.
+     *
+     * @param snapshot the database after these changes and before any other
+     * @param rows all rows that were written since the last call, in order
+     * @param changed the same rows, and the tables in which any row may have changed
+     */
+    public Map<Q, ChangedRows> route(Connection snapshot, List<WrittenRow> rows, ChangedRows changed)
+            throws SQLException {
+        return find(() -> snapshot, rows, changed);
+    }
+
+    /** Like {@link #route}, but returns null if the values of the rows are not enough. */
+    public @Nullable Map<Q, ChangedRows> routeWithoutReading(List<WrittenRow> rows, ChangedRows changed) {
+        try {
+            return find(
+                    () -> {
+                        throw new MustRead();
+                    },
+                    rows,
+                    changed);
+        } catch (MustRead | SQLException e) {
+            return null;
         }
-        Set<Evaluation> whole = new LinkedHashSet<>();
-        List<RoutedChanges> routed = new ArrayList<>();
-        everything.touchedBy(changed, whole::add);
-        Map<Evaluation, ChangedRows> parts = new LinkedHashMap<>();
-        for (String table : changed.tables()) {
-            TableRoutes routes = tables.get(table);
-            if (routes != null) {
-                Map<Evaluation, Set<ChangedRows.Key>> some = new LinkedHashMap<>();
-                routes.route(
-                        statements,
-                        snapshot,
-                        changed,
-                        (evaluation, key) -> some.computeIfAbsent(evaluation, e -> new LinkedHashSet<>(2))
-                                .add(key),
-                        whole::add);
-                some.forEach((evaluation, keys) -> {
-                    if (parts.put(evaluation, changed.only(table, keys)) != null) {
-                        whole.add(evaluation); // rows of two of its tables
-                    }
-                });
+    }
+
+    private Map<Q, ChangedRows> find(Supplier<Connection> snapshot, List<WrittenRow> rows, ChangedRows changed)
+            throws SQLException {
+        Map<Q, ChangedRows> routed = new LinkedHashMap<>();
+        if (changed.isEmpty()) {
+            return routed;
+        }
+        List<RowVersions> versions = new ArrayList<>(rows.size());
+        rows.forEach(row -> versions.add(new RowVersions(row, columns.get(row.table()), snapshot)));
+        for (QueryGroup<Q> group : groups.values()) {
+            if (!changed.touches(group.shape().readSet())) {
+                continue;
+            }
+            Map<Q, ChangedRows> some = hasConditions(group.shape(), changed)
+                    ? new GroupMatcher<>(group, versions, statements, snapshot).route()
+                    : null;
+            if (some == null) {
+                ChangedRows read = changed.only(group.shape().readSet());
+                group.members().forEach(query -> routed.put(query, read));
+            } else {
+                routed.putAll(some);
             }
         }
-        parts.forEach((evaluation, part) -> {
-            if (!whole.contains(evaluation)
-                    && part.touches(evaluation.analysis().readSet())) {
-                routed.add(new RoutedChanges(evaluation, part));
-            }
-        });
-        whole.forEach(evaluation -> routed.add(new RoutedChanges(evaluation, changed)));
         return routed;
     }
 
-    /**
-     * Returns the evaluations that written rows affect, if all of them can {@link Evaluation#copy} rows. Reads nothing,
-     * and returns null where it would have to; then the changes must be routed.
-     *
-     * @param changed the same rows
-     */
-    public synchronized @Nullable List<Evaluation> copying(List<WrittenRow> rows, ChangedRows changed) {
-        if (schemaVersion == DIFFERENT && !registrations.isEmpty()) {
-            return null;
-        }
-        List<Evaluation> affected = new ArrayList<>();
-        everything.touchedBy(changed, affected::add);
-        for (String table : changed.tables()) {
-            TableRoutes routes = tables.get(table);
-            if (routes != null) {
-                routes.others(changed, affected::add);
+    /** Returns whether all changes of what the queries read are single rows of tables with a condition. */
+    private static boolean hasConditions(Routing.Shape shape, ChangedRows changed) {
+        for (String name : changed.tables()) {
+            ChangedRows.Table table = Objects.requireNonNull(changed.table(name));
+            if (shape.readSet().reads(name, table.columns())
+                    && (table.all() || !shape.routes().containsKey(name))) {
+                return false;
             }
         }
-        for (Evaluation evaluation : affected) {
-            if (!(evaluation.plan() instanceof KeyedPlan keyed)
-                    || keyed.copied().isEmpty()) {
-                return null;
-            }
-        }
-        for (WrittenRow row : rows) {
-            TableRoutes routes = tables.get(row.table());
-            if (routes != null && routes.mayConcern(row)) {
-                return null;
-            }
-        }
-        return affected;
-    }
-
-    private void add(Registration registration) {
-        Evaluation evaluation = registration.evaluation;
-        registration.analysis = evaluation.analysis();
-        ReadSet readSet = registration.analysis.readSet();
-        if (readSet.everything()) {
-            everything.add(registration.analysis, evaluation);
-            return;
-        }
-        registration.indexed = indexed(evaluation);
-        Set<TableRoutes> others = new LinkedHashSet<>();
-        readSet.tables().forEach(table -> others.add(routes(table)));
-        for (Indexed table : registration.indexed) {
-            table.routes().add(table.entry(), evaluation);
-            others.remove(table.routes());
-        }
-        registration.whole = List.copyOf(others);
-        registration.whole.forEach(table -> table.add(registration.analysis, evaluation));
-        eachHeld(evaluation, (source, key, holds) -> registration.held(source, key, true));
-    }
-
-    private void remove(Registration registration) {
-        Evaluation evaluation = registration.evaluation;
-        eachHeld(evaluation, (source, key, holds) -> registration.held(source, key, false));
-        registration.indexed.forEach(table -> table.routes().remove(table.entry(), evaluation));
-        registration.indexed = List.of();
-        registration.whole.forEach(table -> table.remove(registration.analysis, evaluation));
-        registration.whole = List.of();
-        everything.remove(registration.analysis, evaluation);
-    }
-
-    private static void eachHeld(Evaluation evaluation, DependencyListener holding) {
-        KeptResult result = evaluation.result();
-        if (result != null) {
-            result.eachHeld(holding);
-        }
-    }
-
-    private List<Indexed> indexed(Evaluation evaluation) {
-        List<Indexed> tables = new ArrayList<>();
-        KeyedPlan plan = evaluation.plan().rowsFollowed();
-        if (plan != null) {
-            plan.equalities().forEach((source, equalities) -> {
-                FromTable table = plan.sources().get(source);
-                EqualityIndex.keys(equalities, evaluation.parameters())
-                        .ifPresent(keys -> tables.add(new Indexed(
-                                routes(table.tableName()),
-                                source,
-                                new TableRoutes.Entry(
-                                        table,
-                                        Signature.of(equalities),
-                                        keys,
-                                        plan.conditions().getOrDefault(source, Set.of())))));
-            });
-        }
-        return List.copyOf(tables);
-    }
-
-    private TableRoutes routes(String table) {
-        return tables.computeIfAbsent(table, name -> new TableRoutes());
+        return true;
     }
 }

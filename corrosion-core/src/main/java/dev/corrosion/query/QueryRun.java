@@ -13,6 +13,7 @@ import java.sql.SQLException;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param maxRows maximum number of rows per statement
  * @param maxBytes maximum size of the rows of a statement, and of the result
  * @param meter follows all statements of one update
+ * @param clock monotonic nanoseconds
  */
 record QueryRun(
         StatementCache statements,
@@ -29,7 +31,8 @@ record QueryRun(
         List<@Nullable Object> parameters,
         int maxRows,
         long maxBytes,
-        HeapMeter meter) {
+        HeapMeter meter,
+        LongSupplier clock) {
 
     /** Approximate heap for the id, key and index entries of a maintained row. */
     static final int ROW_OVERHEAD = 200;

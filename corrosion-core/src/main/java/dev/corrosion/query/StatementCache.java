@@ -23,7 +23,7 @@ final class StatementCache {
     private static final int LARGE_LENGTH = 64 << 10;
 
     /** Connections at a time; of more, those used least recently lose their statements. */
-    static final int CONNECTIONS = 16;
+    static final int CONNECTIONS = 32;
 
     private record Entry(Connection connection, PreparedStatements statements, PreparedStatements large) {}
 

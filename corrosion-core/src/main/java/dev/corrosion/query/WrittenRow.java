@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  *     or deleted, or they are unknown
  * @param values written values by lower-case column name, before the conversion by the affinity of the column; missing
  *     ones are unknown
+ * @param former values of the {@link RoutedColumns} before the commit; empty if the row did not exist, and null if they were not read
  * @param gone whether the row was deleted
  */
 public record WrittenRow(
@@ -24,6 +25,7 @@ public record WrittenRow(
         List<@Nullable Object> key,
         @Nullable Set<String> columns,
         Map<String, @Nullable Object> values,
+        @Nullable Map<String, @Nullable Object> former,
         boolean gone,
         @Nullable Cause cause) {
 

@@ -158,13 +158,22 @@ public final class ClusterTables {
 
     /** Returns the tables with priority, in lower case. This node's own declaration of a table overrules those of others. */
     public Set<String> withPriority() {
+        return declaredBy(Set.of(TableOrigin.PRIORITY));
+    }
+
+    /** Returns the tables of libraries, as {@link #withPriority} does. */
+    public Set<String> ofLibraries() {
+        return declaredBy(Set.of(TableOrigin.PRIORITY, TableOrigin.LIBRARY));
+    }
+
+    private Set<String> declaredBy(Set<TableOrigin> origins) {
         Set<String> tables = new HashSet<>();
         declarations.values().stream()
-                .filter(one -> TableOrigin.of(one) == TableOrigin.PRIORITY)
+                .filter(one -> origins.contains(TableOrigin.of(one)))
                 .forEach(one -> tables.add(SqlNames.lower(one.shape().name())));
         own.stream()
                 .flatMap(id -> find(id).stream())
-                .filter(one -> TableOrigin.of(one) != TableOrigin.PRIORITY)
+                .filter(one -> !origins.contains(TableOrigin.of(one)))
                 .forEach(one -> tables.remove(SqlNames.lower(one.shape().name())));
         return tables;
     }

@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /** SQLite database with one writer and any number of readers. Thread-safe, unless stated otherwise. */
 public interface Database extends AutoCloseable {
@@ -108,6 +109,16 @@ public interface Database extends AutoCloseable {
      * @param between must not block, since no write can finish meanwhile
      */
     <T> T readBetweenCommits(Runnable between, ReadTask<T> task);
+
+    /**
+     * Reads without waiting for other reads, or taking a connection from them. Only for the few threads of subscriptions, and for a
+     * {@link WriteTask}, which sees the last commit here.
+     *
+     * @param between as for {@link #readBetweenCommits}, or null
+     */
+    default <T> T readReserved(@Nullable Runnable between, ReadTask<T> task) {
+        return between == null ? read(task) : readBetweenCommits(between, task);
+    }
 
     /**
      * Runs the task once everything committed so far is on disk, after the tasks passed before. Call it on the writer

@@ -27,6 +27,9 @@ final class ReaderPool implements AutoCloseable {
     /** Maximum number of concurrent reads. */
     static final int MAX_READERS = 8;
 
+    /** The same with {@link Database#readReserved reserved} reads, whose callers have fewer threads. */
+    private static final int MAX_CONNECTIONS = 32;
+
     /** Time for which {@link #close} waits for reads in progress before it cancels them, and then for their end. */
     private static final Duration CLOSE_WAIT = Duration.ofSeconds(5);
 
@@ -48,7 +51,9 @@ final class ReaderPool implements AutoCloseable {
     private final Lock commits;
 
     /** Fair, so that a request for all permits is served before later requests for one. */
-    private final Semaphore permits = new Semaphore(MAX_READERS, true);
+    private final Semaphore permits = new Semaphore(MAX_CONNECTIONS, true);
+
+    private final Semaphore unreserved = new Semaphore(MAX_READERS, true);
 
     private final ConcurrentLinkedDeque<Reader> idle = new ConcurrentLinkedDeque<>();
     private final Set<RunningRead> running = ConcurrentHashMap.newKeySet();
@@ -80,9 +85,21 @@ final class ReaderPool implements AutoCloseable {
      * @param timeout maximum time for waiting and running together
      * @param between called after the last commit that the snapshot contains and before the next one
      */
-    <T> T read(ReadTask<T> task, Duration timeout, @Nullable Runnable between) {
+    <T> T read(ReadTask<T> task, Duration timeout, @Nullable Runnable between, boolean reserved) {
         RunningRead read = new RunningRead(System.nanoTime(), timeout);
-        acquire(timeout);
+        if (reserved) {
+            return read(task, timeout, between, read);
+        }
+        acquire(unreserved, timeout);
+        try {
+            return read(task, timeout, between, read);
+        } finally {
+            unreserved.release();
+        }
+    }
+
+    private <T> T read(ReadTask<T> task, Duration timeout, @Nullable Runnable between, RunningRead read) {
+        acquire(permits, timeout);
         try {
             Reader reader = idle.pollFirst();
             if (reader == null) {
@@ -106,12 +123,12 @@ final class ReaderPool implements AutoCloseable {
         }
     }
 
-    private void acquire(Duration timeout) {
+    private void acquire(Semaphore limit, Duration timeout) {
         try {
             if (closed) {
                 throw closedException();
             }
-            if (!permits.tryAcquire(timeout.toNanos(), TimeUnit.NANOSECONDS)) {
+            if (!limit.tryAcquire(timeout.toNanos(), TimeUnit.NANOSECONDS)) {
                 throw new OverloadedException("overloaded: all " + MAX_READERS + " readers of " + file
                         + " were busy for " + DatabaseOptions.seconds(timeout));
             }
@@ -120,7 +137,7 @@ final class ReaderPool implements AutoCloseable {
             throw new CorrosionException("interrupted while waiting to read " + file, e);
         }
         if (closed) {
-            permits.release();
+            limit.release();
             throw closedException();
         }
     }
@@ -187,7 +204,7 @@ final class ReaderPool implements AutoCloseable {
 
     private boolean pauseOwn(Duration timeout) {
         try {
-            return permits.tryAcquire(MAX_READERS, timeout.toNanos(), TimeUnit.NANOSECONDS);
+            return permits.tryAcquire(MAX_CONNECTIONS, timeout.toNanos(), TimeUnit.NANOSECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return false;
@@ -216,7 +233,7 @@ final class ReaderPool implements AutoCloseable {
         Duration timeout = Duration.ofNanos(Math.max(0, until - System.nanoTime()));
         boolean quiet = why == null ? all.pause(timeout) : all.pauseOrStop(timeout, why);
         if (!quiet) {
-            permits.release(MAX_READERS);
+            permits.release(MAX_CONNECTIONS);
         }
         return quiet;
     }
@@ -226,7 +243,7 @@ final class ReaderPool implements AutoCloseable {
         if (all != null) {
             all.resume();
         }
-        permits.release(MAX_READERS);
+        permits.release(MAX_CONNECTIONS);
     }
 
     /** Includes these readers in pauses. Call it once, before they read. */

@@ -210,17 +210,22 @@ final class SqliteDatabase implements Database {
 
     @Override
     public <T> T read(ReadTask<T> task, Duration timeout) {
-        return read(task, DatabaseOptions.requireTimeout(timeout), null);
+        return read(task, DatabaseOptions.requireTimeout(timeout), null, false);
     }
 
     @Override
     public <T> T readBetweenCommits(Runnable between, ReadTask<T> task) {
-        return read(task, options.readTimeout(), between);
+        return read(task, options.readTimeout(), between, false);
     }
 
-    private <T> T read(ReadTask<T> task, Duration timeout, @Nullable Runnable between) {
+    @Override
+    public <T> T readReserved(@Nullable Runnable between, ReadTask<T> task) {
+        return read(task, options.readTimeout(), between, true);
+    }
+
+    private <T> T read(ReadTask<T> task, Duration timeout, @Nullable Runnable between, boolean reserved) {
         try {
-            return readers.read(task, timeout, between);
+            return readers.read(task, timeout, between, reserved);
         } catch (RuntimeException e) {
             damageSigns.report(e);
             throw e;

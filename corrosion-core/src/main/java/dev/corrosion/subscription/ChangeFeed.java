@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Commits on their way from the writer to the queries. Thread-safe. */
@@ -106,14 +107,16 @@ final class ChangeFeed {
             return changed.build();
         }
 
-        /** Returns the written rows in order; null if not all are known. */
-        @Nullable List<WrittenRow> rows() {
+        /** Returns the rows of the wanted tables that are known individually, in order. */
+        List<WrittenRow> rows(Predicate<String> wanted) {
             List<WrittenRow> rows = new ArrayList<>();
             for (Commit commit : commits) {
-                if (!commit.whole.isEmpty()) {
-                    return null;
+                for (int i = 0; i < commit.rows.size(); i++) {
+                    TouchedRow row = commit.rows.get(i);
+                    if (wanted.test(SqlNames.lower(row.table().name()))) {
+                        rows.add(written(row, commit.former.get(i)));
+                    }
                 }
-                commit.rows.forEach(row -> rows.add(written(row)));
             }
             return rows;
         }
@@ -130,7 +133,7 @@ final class ChangeFeed {
         return new Cause(row.actor(), row.version());
     }
 
-    private static WrittenRow written(TouchedRow row) {
+    private static WrittenRow written(TouchedRow row, @Nullable Map<String, @Nullable Object> former) {
         Map<String, @Nullable Object> values = new HashMap<>();
         row.values().forEach((column, value) -> values.put(SqlNames.lower(column), value));
         for (int i = 0; i < row.key().size(); i++) {
@@ -144,6 +147,6 @@ final class ChangeFeed {
             }
         }
         boolean gone = row.kind() == TouchedRow.Kind.GONE;
-        return new WrittenRow(SqlNames.lower(row.table().name()), row.key(), columns, values, gone, cause(row));
+        return new WrittenRow(SqlNames.lower(row.table().name()), row.key(), columns, values, former, gone, cause(row));
     }
 }

@@ -3,11 +3,12 @@ package dev.corrosion.subscription;
 import dev.corrosion.SubscriptionEvent.RowChange;
 import dev.corrosion.subscription.journal.JournalTables.Stored;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Recent changes of a result as a linked list of steps, each leading from one state of the query to the next.
- * Subscribers follow the list at their own pace. Only the query's executor adds and removes steps; any thread may read.
+ * Subscribers follow the list at their own pace. Only a turn of the query adds and removes steps; any thread may read.
  */
 final class ChangeLog {
 
@@ -118,16 +119,21 @@ final class ChangeLog {
         }
     }
 
+    /** Returns whether {@link #drop} would drop a step. */
+    synchronized boolean hasTooMuch(long now) {
+        Step first = before.next;
+        // The latest step is kept whatever its size, because otherwise it could not be delivered.
+        return first != null && first != latest && all.isTooMuch(kept, bytes, now - first.at);
+    }
+
     /** Drops steps that are too old or exceed the size limit. */
     synchronized boolean drop(long now) {
         boolean any = false;
-        Step first = before.next;
-        // The latest step is kept whatever its size, because otherwise it could not be delivered.
-        while (first != null && first != latest && all.isTooMuch(kept, bytes, now - first.at)) {
+        while (hasTooMuch(now)) {
+            Step first = Objects.requireNonNull(before.next);
             count(-first.changes.size(), -first.bytes);
             before.dropped = true;
             before = first;
-            first = before.next;
             any = true;
         }
         return any;

@@ -1,13 +1,19 @@
 package dev.corrosion.subscription;
 
 import dev.corrosion.crdt.TouchedRow;
+import dev.corrosion.memory.HeapMeter;
 import dev.corrosion.query.Cause;
+import dev.corrosion.query.RoutedColumns;
+import dev.corrosion.query.WrittenRow;
+import dev.corrosion.sql.SqlNames;
+import dev.corrosion.store.Database;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** What a commit has written, as far as subscriptions need it. The writer fills it during the transaction. */
@@ -23,6 +29,9 @@ public final class Commit {
 
     /** Tables in which any row may have changed. */
     final Map<String, @Nullable Cause> whole = new LinkedHashMap<>();
+
+    /** See {@link WrittenRow#former}; by the position of the row. */
+    final Map<Integer, Map<String, @Nullable Object>> former = new HashMap<>();
 
     private final Map<String, Integer> counts = new HashMap<>();
     private long valueBytes;
@@ -52,6 +61,39 @@ public final class Commit {
     /** Removes the rows beyond this number, which were rolled back. */
     public void truncate(int size) {
         rows.subList(size, rows.size()).clear();
+    }
+
+    /**
+     * Reads the values by which the rows were routed until now. Must be called before the COMMIT, while readers still see them.
+     *
+     * @param routed returns the columns of a table by its name in lower case
+     */
+    void readFormerValues(Database database, Function<String, @Nullable RoutedColumns> routed) {
+        Map<Integer, RoutedColumns> wanted = new LinkedHashMap<>();
+        for (int i = 0; i < rows.size(); i++) {
+            TouchedRow row = rows.get(i);
+            RoutedColumns columns = routed.apply(SqlNames.lower(row.table().name()));
+            if (columns != null
+                    && !whole.containsKey(row.table().name())
+                    && columns.mayChangeWith(row.kind() == TouchedRow.Kind.UPDATED ? row.columns() : null)) {
+                wanted.put(i, columns);
+            }
+        }
+        if (wanted.isEmpty()) {
+            return;
+        }
+        database.readReserved(null, snapshot -> {
+            for (Map.Entry<Integer, RoutedColumns> row : wanted.entrySet()) {
+                Map<String, @Nullable Object> values =
+                        row.getValue().read(snapshot, rows.get(row.getKey()).key());
+                Map<String, @Nullable Object> known = former.putIfAbsent(row.getKey(), values);
+                if (known != null && !values.isEmpty()) {
+                    known.putAll(values);
+                }
+                values.values().forEach(value -> valueBytes += HeapMeter.sizeOf(value));
+            }
+            return wanted;
+        });
     }
 
     long bytes() {

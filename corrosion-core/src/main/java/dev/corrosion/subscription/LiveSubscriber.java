@@ -12,7 +12,7 @@ final class LiveSubscriber implements Subscriber {
 
     private final FluxSink<List<Row>> sink;
     private @Nullable List<Row> last;
-    private boolean stale = true;
+    private volatile boolean stale;
     private @Nullable State state;
 
     LiveSubscriber(FluxSink<List<Row>> sink) {
@@ -31,7 +31,12 @@ final class LiveSubscriber implements Subscriber {
         deliver(state);
     }
 
-    /** Handles new demand. On the query's executor. */
+    /** Returns whether a result waits for demand. Any thread. */
+    boolean isStale() {
+        return stale;
+    }
+
+    /** Handles new demand. In a turn of the query. */
     void wanted() {
         State known = state;
         if (known != null && stale) {
@@ -44,7 +49,7 @@ final class LiveSubscriber implements Subscriber {
             return;
         }
         stale = false;
-        List<Row> rows = state.result();
+        List<Row> rows = state.result().get();
         if (!rows.equals(last)) {
             last = rows;
             sink.next(rows);

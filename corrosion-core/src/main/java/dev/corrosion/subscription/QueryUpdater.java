@@ -2,18 +2,14 @@ package dev.corrosion.subscription;
 
 import dev.corrosion.ActorId;
 import dev.corrosion.query.ChangedRows;
-import dev.corrosion.query.Evaluation;
 import dev.corrosion.query.QueryRouter;
-import dev.corrosion.query.RoutedChanges;
+import dev.corrosion.query.RoutedColumns;
 import dev.corrosion.query.WrittenRow;
 import dev.corrosion.query.plan.ReadSet;
 import dev.corrosion.store.sqlite.DatabaseClosedException;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,426 +17,478 @@ import java.util.Objects;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArraySet;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps queries up to date: updates those that can follow the changed rows of commits, and triggers a new execution of
- * the others ({@link RepeatedExecution}). Runs in steps. A step that has to read has one snapshot of the database, which
- * contains all commits up to it and none after it.
+ * Keeps queries up to date, in steps. A step routes the new commits to the queries that they can affect, and then updates some of the
+ * queries that wait. If it has to read, it has one snapshot of the database, which contains all commits up to it and none after it. So
+ * each result is that of a state between two transactions, however far the query has fallen behind.
  */
 final class QueryUpdater {
 
     private static final Logger log = LoggerFactory.getLogger(QueryUpdater.class);
 
-    /** Changed rows remembered for a query during its first run; beyond, any row may have changed. */
-    private static final int MAX_REMEMBERED = 10_000;
-
-    /** Pause after a step that affected no query. */
+    /** Pause after a step that affected no query. The writer need not wake a thread meanwhile, and several commits share a step. */
     private static final Duration REST = Duration.ofMillis(1);
 
     /** Delay after a failed read. */
-    private static final Duration PAUSE = Duration.ofSeconds(1);
+    private static final Duration RETRY_DELAY = Duration.ofMillis(100);
 
-    private final Engine engine;
-    private final QueryRouter router;
-    private final ChangeFeed feed;
-    private final Supplier<Map<ActorId, Long>> applied;
-    private final Consumer<ReadSet> requireObserved;
-    private final SerialExecutor lane;
-    private final AtomicBoolean scheduled = new AtomicBoolean();
+    /** Time after which a step begins no further turn, so that new commits are routed. */
+    private static final long SLICE_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
 
-    /** Called when the maintained queries have reached the same commit and have told their subscribers. */
+    private static final ChangedRows SCHEMA_CHANGE =
+            new ChangedRows.Builder().all(ReadSet.SCHEMA, null).build();
+
+    /** Called when the queries in lockstep have reached the same commit and have told their subscribers. */
     final Set<Runnable> afterStep = new CopyOnWriteArraySet<>();
 
-    /** Work for the next step. Guarded by itself. */
-    private final List<Arrival> arrivals = new ArrayList<>();
+    final TableUpdates updates = new TableUpdates();
 
-    /** Queries updated here, by their evaluation. On the quick thread, like the next two fields. */
-    private final Map<Evaluation, SharedQuery> followed = new LinkedHashMap<>();
-
-    private final Map<SharedQuery, RepeatedExecution> rerun = new LinkedHashMap<>();
-
-    /** Queries during their first run. */
-    private final Map<SharedQuery, Starting> starting = new LinkedHashMap<>();
-
+    private final Engine engine;
+    private final ChangeFeed feed;
+    private final Consumer<ReadSet> requireObserved;
     private final TableReadCounts readers = new TableReadCounts();
-    private final TableUpdates updates;
+    private final Queue<Consumer<Step>> arrivals = new LinkedBlockingQueue<>();
+    private final UpdateWorkers workers;
 
-    /** Work that needs the snapshot of a step. */
-    private interface Arrival {
-        void handle(Step step) throws SQLException;
-    }
+    /** Subscribers that wait for a turn, for which a step must note its versions. */
+    private final AtomicInteger joining = new AtomicInteger();
 
-    /** Changes that occurred during the first run of a query. */
-    private static final class Starting {
-        private ChangedRows changed = ChangedRows.NONE;
-        private final List<Subscriber> subscribers = new ArrayList<>(1);
+    /** Guarded by {@link #workers}. */
+    private final UpdateQueue<SharedQuery> queue = new UpdateQueue<>();
 
-        void remember(ChangedRows changes) {
-            ChangedRows all = changed.then(changes);
-            changed = all.size() > MAX_REMEMBERED ? all.whole() : all;
-        }
-    }
+    /** Changed by the thread that routes, under the monitor of {@link #workers}. */
+    private final Map<SharedQuery, UpdateQueue<SharedQuery>.Entry> entries = new LinkedHashMap<>();
 
-    private static final class Step {
+    /** On the thread that routes, like the fields below. */
+    private final QueryRouter<SharedQuery> router;
+
+    private long steps;
+    private long schemaVersion = -1;
+    private boolean readFailed;
+
+    private final class Step {
+        private final long number = ++steps;
+        private int arrived;
+        private long begun = engine.now();
         private ChangeFeed.@Nullable Batch batch;
-        private final Queue<Arrival> arrived = new ArrayDeque<>();
+        private List<WrittenRow> rows = List.of();
+        private ChangedRows changed = ChangedRows.NONE;
         private Map<ActorId, Long> versions = Map.of();
-        private boolean concerned;
         private @Nullable Connection snapshot;
+        private boolean routed;
+        private boolean concerned;
 
-        Connection snapshot() {
-            return Objects.requireNonNull(snapshot);
+        /** Longest time from a commit to the update of a query. */
+        private long lag = -1;
+
+        /** The query whose statement has failed. */
+        private @Nullable SharedQuery failed;
+
+        void decode() {
+            ChangeFeed.Batch commits = Objects.requireNonNull(batch);
+            rows = commits.rows(readers::read);
+            changed = commits.changed(readers);
         }
     }
 
     /**
-     * @param applied returns for each actor the version up to which everything is applied
+     * @param executor has {@link UpdateWorkers#THREADS} threads
      * @param requireObserved throws if changes of one of the tables are not reported
      */
-    QueryUpdater(
-            Engine engine,
-            ChangeFeed feed,
-            TableUpdates updates,
-            Supplier<Map<ActorId, Long>> applied,
-            Consumer<ReadSet> requireObserved) {
-        this.requireObserved = requireObserved;
+    QueryUpdater(Engine engine, Executor executor, Consumer<ReadSet> requireObserved) {
         this.engine = engine;
-        this.router = new QueryRouter(engine.queries());
-        this.feed = feed;
-        this.updates = updates;
-        this.applied = applied;
-        this.lane = new SerialExecutor(engine.quick());
+        this.requireObserved = requireObserved;
+        this.router = new QueryRouter<>(engine.queries());
+        this.feed = new ChangeFeed(engine.clock());
+        this.workers = new UpdateWorkers(queue, executor, engine, this::step);
     }
 
-    /**
-     * Returns whether a query reads this table. Any thread.
-     *
-     * @param table name in lower case
-     */
-    boolean reads(String table) {
-        return readers.read(table);
+    /** Returns whether a table, given in lower case, has a query or a subscriber of its updates. Any thread, like all methods that are not private. */
+    boolean observes(String table) {
+        return readers.read(table) || updates.wants(table);
     }
 
-    /** Called after a commit. Any thread; does not block. */
-    void changed() {
-        if (scheduled.compareAndSet(false, true)) {
-            lane.execute(this::run);
+    /** See {@link QueryRouter#columns}. */
+    @Nullable RoutedColumns routedColumns(String table) {
+        return router.columns(table);
+    }
+
+    /** Does not block. */
+    void committed(Commit commit) {
+        feed.committed(commit);
+        workers.wake();
+    }
+
+    int waitingCommits() {
+        return feed.waiting();
+    }
+
+    /** Returns the age of the oldest routed commit that the result of a query lacks. */
+    Duration lag(SharedQuery query) {
+        synchronized (workers) {
+            var entry = entries.get(query);
+            return Duration.ofNanos(entry == null ? 0 : entry.lag(engine.now()));
         }
     }
 
-    private void arrive(Arrival arrival) {
-        synchronized (arrivals) {
-            arrivals.add(arrival);
-        }
-        changed();
-    }
-
-    /** Starts to keep a query up to date. Any thread. */
+    /** Starts to keep a query up to date. */
     void begin(SharedQuery query) {
+        readers.add(query.readSet()); // before the snapshot of its first run, so that all later commits are reported
         arrive(step -> {
-            starting.put(query, new Starting());
-            readers.add(query.readSet());
-            query.open(() -> engine.runSlow(() -> start(query)), reason -> failed(query, reason));
-            followSchema(query, step);
+            var entry = queue.entry(query, query.analysis().pattern(), query.isLockstep());
+            synchronized (workers) {
+                entries.put(query, entry);
+                queue.hold(entry);
+                add(query, step, work -> {});
+            }
+            query.open(() -> release(entry), reason -> failLater(query, reason));
+            register(query, step);
         });
     }
 
-    /** Adds a subscriber. Any thread. */
     void join(SharedQuery query, Subscriber subscriber) {
+        joining.incrementAndGet();
         arrive(step -> {
-            Starting begun = starting.get(query);
-            RepeatedExecution slow = rerun.get(query);
-            if (begun != null) {
-                begun.subscribers.add(subscriber);
-            } else if (slow != null) {
-                slow.join(subscriber, step.versions);
-            } else {
-                query.join(subscriber, step.versions);
+            if (!add(query, step, work -> work.joining.add(subscriber))) {
+                refuse(query, List.of(subscriber));
             }
         });
     }
 
-    /** Delivers the result that a live subscriber missed while it was busy. Any thread. */
-    void refresh(SharedQuery query, LiveSubscriber subscriber) {
-        lane.execute(() -> {
-            RepeatedExecution slow = rerun.get(query);
-            if (slow != null) {
-                slow.refresh(subscriber);
-            } else if (!starting.containsKey(query)) {
-                subscriber.wanted();
-            }
-        });
+    /** Runs a task in a turn of a query. */
+    void execute(SharedQuery query, Runnable task) {
+        arrive(step -> add(query, step, work -> work.tasks.add(task)));
     }
 
-    /** Drops old changes of all queries. Any thread. */
-    void forgetOld() {
-        lane.execute(() -> {
-            long now = engine.clock().getAsLong();
-            followed.values().forEach(query -> query.forgetOld(now));
-            rerun.values().forEach(RepeatedExecution::forgetOld);
-        });
-    }
-
-    /** Ends a query without subscribers. Any thread. */
+    /** Ends a query without subscribers. */
     void end(SharedQuery query) {
-        lane.execute(() -> forget(query));
+        arrive(step -> refuse(query, forget(query)));
     }
 
-    private void forget(SharedQuery query) {
-        boolean known = starting.remove(query) != null;
-        if (followed.remove(query.evaluation()) != null) {
-            router.unregister(query.evaluation());
-            known = true;
-        }
-        RepeatedExecution slow = rerun.remove(query);
-        if (slow != null) {
-            slow.stop();
-            known = true;
-        }
-        if (known) {
-            readers.remove(query.readSet());
-            query.end();
+    /** Begins no further step. */
+    void close() {
+        workers.suspend();
+    }
+
+    private void arrive(Consumer<Step> arrival) {
+        arrivals.add(arrival);
+        workers.wake();
+    }
+
+    /** Returns false if the query has ended. */
+    private boolean add(SharedQuery query, Step step, Consumer<PendingWork> work) {
+        synchronized (workers) {
+            var entry = entries.get(query);
+            if (entry != null) {
+                queue.add(entry, step.number, step.begun, work);
+                step.concerned = true;
+            }
+            return entry != null;
         }
     }
 
-    /** Passes a query the changes of the tables that it reads now, or ends it if it does not fit the schema. */
-    private void followSchema(SharedQuery query, Step step) {
+    private void hold(UpdateQueue<SharedQuery>.Entry entry) {
+        synchronized (workers) {
+            queue.hold(entry);
+        }
+    }
+
+    private void release(UpdateQueue<SharedQuery>.Entry entry) {
+        synchronized (workers) {
+            queue.release(entry, engine.now());
+            workers.adjust();
+        }
+    }
+
+    private void pause(UpdateQueue<SharedQuery>.Entry entry, boolean paused) {
+        synchronized (workers) {
+            queue.pause(entry, paused, engine.now());
+            workers.adjust();
+        }
+    }
+
+    /** Returns the subscribers that have not joined. */
+    private List<Subscriber> forget(SharedQuery query) {
+        List<Subscriber> waiting;
+        synchronized (workers) {
+            var entry = entries.remove(query);
+            if (entry == null) {
+                return List.of();
+            }
+            waiting = queue.remove(entry);
+        }
+        router.unregister(query);
+        readers.remove(query.readSet());
+        query.end();
+        return waiting;
+    }
+
+    /** Passes on the failure of a query that has ended. Without a failure, its subscribers have cancelled. */
+    private void refuse(SharedQuery query, List<Subscriber> subscribers) {
+        joining.addAndGet(-subscribers.size());
+        Throwable reason = query.failure();
+        if (reason != null) {
+            subscribers.forEach(subscriber -> subscriber.failed(reason));
+        }
+    }
+
+    private void failLater(SharedQuery query, Throwable reason) {
+        arrive(step -> fail(query, reason));
+    }
+
+    private void fail(SharedQuery query, Throwable reason) {
+        log.debug("A subscription failed: {}", query.statement().sql(), reason);
+        List<Subscriber> waiting = forget(query);
+        query.fail(reason);
+        refuse(query, waiting);
+    }
+
+    /** Routes changes to a query by the schema of a step, or ends the query if it does not fit that. */
+    private void register(SharedQuery query, Step step) {
         ReadSet before = query.readSet();
         try {
-            query.followSchema(engine.queries(), step.snapshot());
+            query.followSchema(Objects.requireNonNull(step.snapshot));
             ReadSet now = query.readSet();
             if (!now.equals(before)) {
                 readers.add(now);
                 readers.remove(before);
                 requireObserved.accept(now);
                 // Commits since this snapshot may have found nobody who reads these tables.
-                feed.committed(Commit.whole(now.tables(), null));
+                committed(Commit.whole(now.tables(), null));
             }
+            router.register(
+                    query, query.analysis().routing(), query.evaluation().parameters());
         } catch (SQLException | RuntimeException e) {
             fail(query, e);
         }
     }
 
-    /** Runs the query for the first time. On a slow thread. */
-    private void start(SharedQuery query) {
-        try {
-            query.start(engine.database(), engine.clock());
-            arrive(step -> started(query, step));
-        } catch (RuntimeException e) {
-            failed(query, e);
-        }
-    }
-
-    /** Ends a query that failed. Any thread. */
-    private void failed(SharedQuery query, Throwable reason) {
-        arrive(step -> fail(query, reason));
-    }
-
-    private void started(SharedQuery query, Step step) throws SQLException {
-        Starting begun = starting.remove(query);
-        if (begun == null) {
-            return; // the query has ended meanwhile
-        }
-        if (query.evaluation().tier() == RepeatedExecution.TIER) {
-            RepeatedExecution slow = new RepeatedExecution(query, engine, reason -> failed(query, reason));
-            rerun.put(query, slow);
-            if (!begun.changed.isEmpty()) {
-                slow.touched(begun.changed);
-            }
-            begun.subscribers.forEach(subscriber -> slow.join(subscriber, step.versions));
-            return;
-        }
-        followed.put(query.evaluation(), query);
-        if (update(query, step.snapshot(), begun.changed)) {
-            router.register(query.evaluation());
-        }
-        begun.subscribers.forEach(subscriber -> query.join(subscriber, step.versions));
-    }
-
-    private boolean update(SharedQuery query, Connection snapshot, ChangedRows changed) {
-        try {
-            if (!changed.isEmpty()) {
-                query.update(snapshot, changed, engine.clock());
-            }
-            return true;
-        } catch (SQLException | RuntimeException e) {
-            fail(query, e);
-            return false;
-        }
-    }
-
-    private void fail(SharedQuery query, Throwable reason) {
-        log.debug("A subscription failed: {}", query.statement().sql(), reason);
-        Starting begun = starting.get(query);
-        RepeatedExecution slow = rerun.get(query);
-        forget(query);
-        query.fail(reason);
-        if (slow != null) {
-            slow.failed();
-        }
-        if (begun != null) {
-            begun.subscribers.forEach(subscriber -> subscriber.failed(reason));
-        }
-    }
-
-    /**
-     * Runs one step. While there are many writes without subscribers, the task pauses briefly before it ends: the
-     * writer then need not wake it for the next commit, and several commits share a step. While the disk cannot keep up
-     * with durable queries, steps are postponed, so the next one covers more.
-     */
-    private void run() {
-        if (engine.journals().isFull(() -> lane.execute(this::run))) {
-            return;
-        }
+    private void step() {
         Step step = new Step();
-        if ((followWithoutReading(step) || read(step)) && step.concerned) {
-            afterStep.forEach(Runnable::run);
+        try {
+            if (routeWithoutReading(step)) {
+                takeTurns(step);
+            } else {
+                engine.database().readReserved(() -> take(step), snapshot -> {
+                    route(step, snapshot);
+                    takeTurns(step);
+                    return step;
+                });
+            }
+        } catch (SQLException | RuntimeException e) {
+            failed(step, e);
+        } finally {
+            if (!step.routed) {
+                retry(step);
+            }
+        }
+        if (step.lag >= 0) {
+            engine.meter().followed(step.lag);
         }
         if (!step.concerned) {
             engine.pause().accept(REST);
         }
-        scheduled.set(false);
-        if (isBehind()) {
-            changed();
+    }
+
+    private void failed(Step step, Exception reason) {
+        if (reason instanceof DatabaseClosedException) {
+            log.debug("The database is closed; subscriptions are not updated");
+        } else if (step.failed != null) {
+            failLater(step.failed, reason);
+        } else if (step.routed || readFailed) {
+            log.debug("A read for the subscribed queries failed; what it left undone will be tried again", reason);
+        } else {
+            readFailed = true;
+            log.warn("Failed to update the subscribed queries; it will be tried again: {}", reason.toString());
+        }
+    }
+
+    /** Returns what a step has taken. Whole tables are routed without the lookup that may have failed. */
+    private void retry(Step step) {
+        try {
+            ChangeFeed.Batch batch = step.batch;
+            if (batch != null) {
+                feed.committed(Commit.whole(batch.tables(), null));
+            }
+            engine.timer().accept(RETRY_DELAY, workers::resume);
+            workers.suspend();
+        } finally {
+            workers.routed();
         }
     }
 
     /**
-     * Follows the new commits with the rows that the writer has handed over, and returns whether that was enough. Most
-     * writes affect no query, or only those that copy columns of one table, and a snapshot costs far more than this.
+     * Routes the new commits by the rows that the writer has handed over, and returns whether that was enough. Many writes affect no
+     * query, or only those that copy columns of one table, and a snapshot costs far more than this.
      */
-    private boolean followWithoutReading(Step step) {
-        synchronized (arrivals) {
-            if (!arrivals.isEmpty() || !starting.isEmpty()) {
+    private boolean routeWithoutReading(Step step) {
+        synchronized (workers) {
+            if (!arrivals.isEmpty() || queue.waited(engine.now()) >= 0) {
                 return false;
             }
         }
         ChangeFeed.Batch batch = feed.take();
-        List<WrittenRow> rows = batch.rows();
-        ChangedRows changed = rows == null ? ChangedRows.NONE : batch.changed(readers);
-        List<Evaluation> copying = rows == null ? null : router.copying(rows, changed);
-        if (rows == null || copying == null || !copy(copying, rows)) {
-            feed.putBack(batch); // a query that has these rows already finds no difference
+        step.batch = batch;
+        step.decode();
+        Map<SharedQuery, ChangedRows> routed =
+                step.changed.knowsRows() ? router.routeWithoutReading(step.rows, step.changed) : null;
+        if (routed == null) {
+            step.batch = null;
+            feed.putBack(batch);
             return false;
         }
-        step.concerned = !copying.isEmpty();
-        tellOthers(step, batch, changed);
+        distribute(step, routed);
         return true;
-    }
-
-    private boolean copy(List<Evaluation> evaluations, List<WrittenRow> rows) {
-        for (Evaluation evaluation : evaluations) {
-            SharedQuery query = followed.get(evaluation);
-            if (query == null) {
-                continue;
-            }
-            try {
-                if (!query.copy(rows, engine.clock())) {
-                    return false;
-                }
-            } catch (RuntimeException e) {
-                fail(query, e);
-            }
-        }
-        return true;
-    }
-
-    private boolean isBehind() {
-        synchronized (arrivals) {
-            return !arrivals.isEmpty() || !feed.isEmpty();
-        }
-    }
-
-    /** Returns whether all queries have followed. */
-    private boolean read(Step step) {
-        try {
-            engine.database().readBetweenCommits(() -> take(step), snapshot -> {
-                step.snapshot = snapshot;
-                follow(step);
-                return step;
-            });
-            return true;
-        } catch (DatabaseClosedException e) {
-            log.debug("The database is closed; subscriptions are no longer updated");
-        } catch (RuntimeException e) {
-            log.warn("Failed to update the subscribed queries; it will be tried again: {}", e.toString());
-            putBack(step);
-            engine.timer().accept(PAUSE, this::changed);
-        }
-        return false;
     }
 
     /** Must be called between two commits. */
     private void take(Step step) {
         step.batch = feed.take();
-        synchronized (arrivals) {
-            step.arrived.addAll(arrivals);
-            step.concerned = !arrivals.isEmpty();
-            arrivals.clear();
-        }
-        if (!step.arrived.isEmpty()) {
-            step.versions = applied.get();
+        step.arrived = arrivals.size();
+        if (joining.get() > 0) {
+            step.versions = engine.applied().get();
         }
     }
 
-    /** Returns what was taken after a failure. Some results may already contain it: any row may have changed. */
-    private void putBack(Step step) {
-        ChangeFeed.Batch batch = step.batch;
-        if (batch != null) {
-            feed.committed(Commit.whole(batch.tables(), null));
+    private void route(Step step, Connection snapshot) throws SQLException {
+        step.snapshot = snapshot;
+        step.begun = engine.now();
+        step.decode();
+        long version = engine.queries().schemaVersion(snapshot);
+        if (version != schemaVersion || step.changed.tables().contains(ReadSet.SCHEMA)) {
+            List.copyOf(entries.keySet()).forEach(query -> register(query, step));
+            step.changed = SCHEMA_CHANGE.then(step.changed);
         }
-        synchronized (arrivals) {
-            arrivals.addAll(0, step.arrived);
+        distribute(step, router.route(snapshot, step.rows, step.changed));
+        schemaVersion = version;
+        for (int i = 0; i < step.arrived; i++) {
+            arrivals.remove().accept(step);
         }
+        readFailed = false;
     }
 
-    private void follow(Step step) throws SQLException {
+    private void distribute(Step step, Map<SharedQuery, ChangedRows> routed) {
         ChangeFeed.Batch batch = Objects.requireNonNull(step.batch);
-        ChangedRows changed = batch.changed(readers);
-        if (changed.tables().contains(ReadSet.SCHEMA)) {
-            Stream.of(followed.values(), rerun.keySet(), starting.keySet())
-                    .flatMap(Collection::stream)
-                    .toList()
-                    .forEach(query -> followSchema(query, step));
-        }
-        if (!changed.isEmpty()) {
-            for (RoutedChanges routed : router.route(step.snapshot(), changed)) {
-                SharedQuery query = followed.get(routed.evaluation());
-                step.concerned = true;
-                if (query != null) {
-                    update(query, step.snapshot(), routed.changed());
+        long since = batch.commits().isEmpty() ? step.begun : batch.since();
+        routed.forEach((query, changed) -> add(query, step, work -> work.add(changed, since)));
+        step.concerned |= updates.tell(batch);
+        step.batch = null;
+    }
+
+    private void takeTurns(Step step) throws SQLException {
+        long routed = engine.now();
+        long slice = Math.max(SLICE_NANOS, routed - step.begun);
+        for (var turn = next(step); turn != null; turn = engine.now() - routed < slice ? next(step) : null) {
+            step.concerned = true;
+            try {
+                workers.adjust();
+                boolean current = true;
+                for (var entry : turn.entries) {
+                    current &= run(entry, step);
                 }
+                if (current && turn.isLockstep()) {
+                    afterStep.forEach(Runnable::run);
+                }
+            } finally {
+                finish(turn, step);
             }
-            starting.forEach((query, begun) -> {
-                if (changed.touches(query.readSet())) {
-                    begun.remember(changed);
-                }
-            });
-        }
-        tellOthers(step, batch, changed);
-        for (Arrival next = step.arrived.poll(); next != null; next = step.arrived.poll()) {
-            next.handle(step);
         }
     }
 
-    /** Passes changes to those that need no snapshot of this step. */
-    private void tellOthers(Step step, ChangeFeed.Batch batch, ChangedRows changed) {
-        step.concerned |= updates.tell(batch);
-        rerun.forEach((query, slow) -> {
-            if (changed.touches(query.readSet())) {
-                step.concerned = true;
-                slow.touched(changed);
+    private UpdateQueue<SharedQuery>.@Nullable Turn next(Step step) {
+        synchronized (workers) {
+            if (!step.routed) {
+                step.routed = true;
+                workers.routed();
             }
-        });
-        if (!changed.isEmpty() && step.concerned) {
-            engine.meter().followed(engine.clock().getAsLong() - batch.since());
+            return queue.next(
+                    step.number,
+                    step.snapshot == null ? query -> query.evaluation().copies() : null,
+                    engine.now());
         }
+    }
+
+    private void finish(UpdateQueue<SharedQuery>.Turn turn, Step step) {
+        synchronized (workers) {
+            for (var entry : turn.entries) {
+                List<Subscriber> left = entry.work().joining;
+                if (!left.isEmpty() && !entries.containsKey(entry.query)) {
+                    arrive(later -> refuse(entry.query, left));
+                }
+            }
+            queue.finish(turn, step.number, engine.now());
+        }
+    }
+
+    /**
+     * Does the work of a query, and returns whether its result is that of the step.
+     *
+     * @throws SQLException for the database to explain, since it may have interrupted the statement
+     */
+    private boolean run(UpdateQueue<SharedQuery>.Entry entry, Step step) throws SQLException {
+        SharedQuery query = entry.query;
+        boolean completed = false;
+        try {
+            boolean current = update(entry, step);
+            // After its first run, a query in lockstep must catch up with the others before it is shown.
+            if (current && (entry.isStarted() || !query.isLockstep())) {
+                PendingWork work = entry.work();
+                work.joining.forEach(subscriber -> query.join(subscriber, step.versions));
+                joining.addAndGet(-work.joining.size());
+                work.joining.clear();
+                work.tasks.forEach(Runnable::run);
+                work.tasks.clear();
+            }
+            // While the disk cannot keep up, the next turn is postponed, and so covers more.
+            if (query.identity().durable() && engine.journals().isFull(() -> release(entry))) {
+                hold(entry);
+            }
+            completed = true;
+            return current;
+        } catch (SQLException e) {
+            step.failed = query;
+            throw e;
+        } catch (RuntimeException | StackOverflowError e) {
+            failLater(query, e);
+            return false;
+        } finally {
+            if (!completed) {
+                hold(entry);
+            }
+        }
+    }
+
+    private boolean update(UpdateQueue<SharedQuery>.Entry entry, Step step) throws SQLException {
+        SharedQuery query = entry.query;
+        PendingWork work = entry.work();
+        Connection snapshot = step.snapshot;
+        if (!entry.isStarted()) {
+            query.start(Objects.requireNonNull(snapshot), engine.clock());
+        } else if (work.hasChanges()) {
+            long begun = engine.now();
+            if (snapshot != null) {
+                query.update(snapshot, work.changes(query.evaluation().maxTraced()), engine.clock());
+            } else if (!query.copy(step.rows, engine.clock())) {
+                return false;
+            }
+            long ended = engine.now();
+            step.lag = Math.max(step.lag, ended - work.since());
+            // A query that runs again as a whole then pauses for as long, so that it uses at most half of a thread.
+            if (query.evaluation().reruns() && ended - begun >= REST.toNanos()) {
+                pause(entry, true);
+                engine.timer().accept(Duration.ofNanos(ended - begun), () -> pause(entry, false));
+            }
+        }
+        work.clearChanges();
+        return true;
     }
 }

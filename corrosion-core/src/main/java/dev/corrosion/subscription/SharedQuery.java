@@ -2,6 +2,7 @@ package dev.corrosion.subscription;
 
 import dev.corrosion.ActorId;
 import dev.corrosion.NodeStatus;
+import dev.corrosion.Row;
 import dev.corrosion.Statement;
 import dev.corrosion.SubscriptionEvent.RowChange;
 import dev.corrosion.SubscriptionEvent.RowSnapshot;
@@ -10,33 +11,34 @@ import dev.corrosion.internal.ResultHandover;
 import dev.corrosion.query.Cause;
 import dev.corrosion.query.ChangedRows;
 import dev.corrosion.query.Evaluation;
-import dev.corrosion.query.QueryEngine;
 import dev.corrosion.query.ResultChange;
 import dev.corrosion.query.ResultRow;
 import dev.corrosion.query.WrittenRow;
 import dev.corrosion.query.plan.QueryAnalysis;
 import dev.corrosion.query.plan.ReadSet;
-import dev.corrosion.store.Database;
+import dev.corrosion.sql.FixedQuery;
 import dev.corrosion.subscription.Subscriber.State;
 import dev.corrosion.subscription.journal.JournalTables.Stored;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.UUID;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A query with its parameters, its result and its subscribers. It is evaluated once for all of them. Result and log
- * change only on the query's executor; subscribers join and leave on any thread.
+ * change only in a turn of the query; subscribers join and leave on any thread.
  */
 final class SharedQuery {
 
+    private final UUID firstId;
     private final QueryIdentity identity;
     private final Statement statement;
     private final Evaluation evaluation;
@@ -44,7 +46,8 @@ final class SharedQuery {
     private final ResultDelivery delivery;
     private final KeptChanges kept;
     private final SubscriptionMeter meter;
-    private final List<Subscriber> subscribers = new CopyOnWriteArrayList<>();
+    private final QueryUpdater updater;
+    private final boolean lockstep;
 
     /** For a durable query, replaced by the stored state when it is {@link #start started}. */
     private volatile State state;
@@ -53,10 +56,11 @@ final class SharedQuery {
     private volatile QueryAnalysis routedBy;
 
     private @Nullable Stored stored;
+    private @Nullable List<Row> liveResult;
     private long lastChangeId;
     private @Nullable List<RowSnapshot> lastResult;
 
-    /** For the status. Written on the query's executor. */
+    /** For the status. Written in a turn of the query. */
     private volatile Cost cost = new Cost(0, 0, 0);
 
     private record Cost(int rows, long runs, long nanos) {
@@ -69,6 +73,7 @@ final class SharedQuery {
     /** Time since which there are no subscribers. Guarded by this, like all fields below. */
     private long idleSince;
 
+    private final Set<Subscriber> subscribers = new LinkedHashSet<>(2);
     private boolean closed;
     private @Nullable Throwable failure;
     private boolean wantedFromStart;
@@ -89,7 +94,9 @@ final class SharedQuery {
             ResultDelivery delivery,
             KeptChanges kept,
             SubscriptionMeter meter,
+            QueryUpdater updater,
             long now) {
+        this.firstId = id;
         this.identity = identity;
         this.statement = statement;
         this.evaluation = evaluation;
@@ -97,12 +104,39 @@ final class SharedQuery {
         this.delivery = delivery;
         this.kept = kept;
         this.meter = meter;
+        this.updater = updater;
+        this.lockstep = !identity.durable() && FixedQuery.withText(statement.sql()) != null;
         this.state = stateOf(id, new ChangeLog(kept, 0));
         this.idleSince = now;
     }
 
     private State stateOf(UUID id, ChangeLog log) {
-        return new State(id, evaluation.analysis().columns(), evaluation::rows, log);
+        return new State(id, evaluation.analysis().columns(), evaluation::rows, this::liveResult, log);
+    }
+
+    private List<Row> liveResult() {
+        if (liveResult == null) {
+            liveResult = evaluation.rows().stream().map(ResultRow::row).toList();
+        }
+        return liveResult;
+    }
+
+    QueryUpdater updater() {
+        return updater;
+    }
+
+    /** Returns whether this is a query of Corrosion's modules, which combine the results of several. */
+    boolean isLockstep() {
+        return lockstep;
+    }
+
+    QueryAnalysis analysis() {
+        return routedBy;
+    }
+
+    /** Returns the id with which the query was created. A durable one may continue with the id that the journal knows. */
+    UUID firstId() {
+        return firstId;
     }
 
     UUID id() {
@@ -123,8 +157,8 @@ final class SharedQuery {
     }
 
     /** Finds out what the query reads under the schema of this snapshot. On the thread that passes the changes. */
-    void followSchema(QueryEngine engine, Connection snapshot) throws SQLException {
-        routedBy = engine.current(snapshot, statement, routedBy);
+    void followSchema(Connection snapshot) throws SQLException {
+        routedBy = evaluation.analysis(snapshot, routedBy);
     }
 
     Evaluation evaluation() {
@@ -167,7 +201,7 @@ final class SharedQuery {
         return members == 0;
     }
 
-    /** Adds a subscriber. On the query's executor. */
+    /** Adds a subscriber. In a turn of the query. */
     void join(Subscriber subscriber, Map<ActorId, Long> versions) {
         Throwable reason = failure();
         if (reason != null) {
@@ -177,12 +211,12 @@ final class SharedQuery {
         } else {
             // the current rows, and the log as it will be when it has reached this state
             List<ResultRow> rows = subscriber.isFresh() ? evaluation.rows() : List.of();
-            State now = new State(state.id(), state.columns(), () -> rows, state.log());
+            State now = new State(state.id(), state.columns(), () -> rows, state.result(), state.log());
             delivery.then(() -> admit(subscriber, now, versions), subscriber::failed);
         }
     }
 
-    private synchronized @Nullable Throwable failure() {
+    synchronized @Nullable Throwable failure() {
         return failure;
     }
 
@@ -217,26 +251,25 @@ final class SharedQuery {
     }
 
     /**
-     * Executes the query for the first time. On the query's executor.
+     * Executes the query for the first time. In a turn of the query.
      *
      * @throws SubscriptionLostException if all subscribers want to continue from an earlier position and no state is
      *     stored
      */
-    void start(Database database, LongSupplier clock) {
+    void start(Connection snapshot, LongSupplier clock) throws SQLException {
         long begun = clock.getAsLong();
         Stored known = stored;
         stored = null;
         if (known == null) {
             requireWantedAnew();
-            List<ResultRow> rows = database.read(evaluation::start);
+            List<ResultRow> rows = evaluation.start(snapshot);
             ran(rows.size(), clock.getAsLong() - begun);
             delivery.begin(state.id(), rows);
         } else {
             state.log().end();
             state = stateOf(known.id(), ChangeLog.restored(kept, known, begun));
             lastChangeId = known.changeId();
-            List<ResultChange> missed =
-                    database.read(snapshot -> evaluation.resume(snapshot, known.rows(), known.rowId()));
+            List<ResultChange> missed = evaluation.resume(snapshot, known.rows(), known.rowId());
             long ended = clock.getAsLong();
             stepped(missed, ended, ended - begun);
         }
@@ -250,16 +283,8 @@ final class SharedQuery {
         }
     }
 
-    /** Updates the result to the current content of the database. On the query's executor. */
-    void update(Database database, ChangedRows changed, LongSupplier clock) {
-        database.read(snapshot -> {
-            update(snapshot, changed, clock);
-            return changed;
-        });
-    }
-
     /**
-     * Updates the result. On the query's executor.
+     * Updates the result. In a turn of the query.
      *
      * @param changed all changes since the last update
      */
@@ -270,7 +295,7 @@ final class SharedQuery {
         stepped(changes, ended, ended - begun);
     }
 
-    /** Updates the result from the written rows alone, and returns whether they were enough. On the query's executor. */
+    /** Updates the result from the written rows alone, and returns whether they were enough. In a turn of the query. */
     boolean copy(List<WrittenRow> rows, LongSupplier clock) {
         long begun = clock.getAsLong();
         List<ResultChange> changes = evaluation.copy(rows);
@@ -288,6 +313,7 @@ final class SharedQuery {
 
     private void stepped(List<ResultChange> changes, long now, long took) {
         ran(evaluation.size(), took);
+        liveResult = null;
         State current = state;
         // Without a change, too: the order may depend on something that is not a column of the result.
         tell(current, true);
@@ -305,8 +331,12 @@ final class SharedQuery {
         });
     }
 
+    private synchronized List<Subscriber> subscribers() {
+        return List.copyOf(subscribers);
+    }
+
     private void tell(State current, boolean live) {
-        for (Subscriber subscriber : subscribers) {
+        for (Subscriber subscriber : subscribers()) {
             if (subscriber.isLive() == live) {
                 subscriber.stepped(current);
             }
@@ -327,8 +357,14 @@ final class SharedQuery {
                 last);
     }
 
-    /** Drops old changes. On the query's executor. */
+    /** Drops old changes. Any thread. */
     void forgetOld(long now) {
+        if (state.log().hasTooMuch(now)) {
+            updater.execute(this, () -> dropOld(now));
+        }
+    }
+
+    private void dropOld(long now) {
         State current = state;
         delivery.then(
                 () -> {
@@ -339,7 +375,7 @@ final class SharedQuery {
                 reason -> {});
     }
 
-    /** Ends the query, since it has no subscribers. On the query's executor. */
+    /** Ends the query, since it has no subscribers. */
     void end() {
         state.log().end();
         delivery.end();
@@ -358,7 +394,7 @@ final class SharedQuery {
         handover.endsWith(lastResult);
     }
 
-    /** Ends the query with an error for all subscribers. On the query's executor. */
+    /** Ends the query with an error for all subscribers. */
     void fail(Throwable reason) {
         List<Subscriber> all;
         synchronized (this) {
@@ -378,7 +414,7 @@ final class SharedQuery {
                 known.rows(),
                 state.log().lastId(),
                 evaluation.tier(),
-                subscribers.size(),
+                subscribers().size(),
                 known.runs(),
                 Duration.ofNanos(known.nanos()));
     }

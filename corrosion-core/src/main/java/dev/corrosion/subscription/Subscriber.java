@@ -9,7 +9,7 @@ import java.util.UUID;
 import java.util.function.Supplier;
 
 /**
- * Recipient of the result of a query. Called on the query's executor, or, if the query is durable and the subscriber is
+ * Recipient of the result of a query. Called in a turn of the query, or, if the query is durable and the subscriber is
  * not live, on the journal thread; {@link #isGone} on any thread. No method blocks.
  */
 sealed interface Subscriber permits EventSubscriber, LiveSubscriber {
@@ -51,12 +51,9 @@ sealed interface Subscriber permits EventSubscriber, LiveSubscriber {
      * @param id id of the shared query
      * @param columns names of the columns
      * @param rows rows in order, created on demand
+     * @param result the same without their ids, created once for all live subscribers
      * @param log recent changes
      */
-    record State(UUID id, List<String> columns, Supplier<List<ResultRow>> rows, ChangeLog log) {
-
-        List<Row> result() {
-            return rows.get().stream().map(ResultRow::row).toList();
-        }
-    }
+    record State(
+            UUID id, List<String> columns, Supplier<List<ResultRow>> rows, Supplier<List<Row>> result, ChangeLog log) {}
 }

@@ -13,6 +13,7 @@ import dev.corrosion.SubscriptionLostException;
 import dev.corrosion.SubscriptionOptions;
 import dev.corrosion.SubscriptionPlan;
 import dev.corrosion.TableUpdate;
+import dev.corrosion.internal.QueryReport;
 import dev.corrosion.internal.QuietWorker;
 import dev.corrosion.internal.ResultHandover;
 import dev.corrosion.internal.Threads;
@@ -20,6 +21,7 @@ import dev.corrosion.memory.Heap;
 import dev.corrosion.query.Evaluation;
 import dev.corrosion.query.QueryEngine;
 import dev.corrosion.query.plan.ReadSet;
+import dev.corrosion.sql.FixedQuery;
 import dev.corrosion.sql.SqlNames;
 import dev.corrosion.store.Database;
 import dev.corrosion.store.sqlite.Statements;
@@ -44,6 +46,8 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import reactor.core.Exceptions;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.FluxSink;
@@ -51,14 +55,16 @@ import reactor.core.publisher.Sinks;
 import reactor.core.scheduler.Scheduler;
 
 /**
- * All subscriptions of a node. Equal queries share one evaluation. One thread processes the changes of commits; queries
- * that must be executed again use other threads; events are delivered on a scheduler whose threads subscribers may
- * block.
+ * All subscriptions of a node. Equal queries share one evaluation. Queries of discovery and configuration have their own
+ * {@link QueryUpdater}, so that they never wait for those of the application. Events are delivered on a scheduler whose threads subscribers
+ * may block.
  */
 public final class Subscriptions implements AutoCloseable {
 
-    /** Queries executed at a time, besides the thread that processes commits. */
-    public static final int SLOW_THREADS = 2;
+    private static final Logger log = LoggerFactory.getLogger(Subscriptions.class);
+
+    /** Threads of each executor. Usually only one is in use. */
+    public static final int THREADS = UpdateWorkers.THREADS;
 
     /** Queries without subscribers that are kept up to date for a while. */
     static final int MAX_IDLE = 1000;
@@ -77,9 +83,9 @@ public final class Subscriptions implements AutoCloseable {
     private static final int SUBSCRIBER_BYTES = 256 << 10;
 
     private final Engine engine;
-    private final ChangeFeed feed;
-    private final TableUpdates updates = new TableUpdates();
-    private final QueryUpdater following;
+    private final QueryUpdater libraries;
+    private final QueryUpdater application;
+    private final List<QueryUpdater> updaters;
     private final Predicate<String> observed;
     private final Supplier<UUID> ids;
     private final List<ExecutorService> executors;
@@ -88,6 +94,7 @@ public final class Subscriptions implements AutoCloseable {
     private final KeptChanges kept;
     private final JournalHolder journals;
     private final Map<QueryIdentity, SharedQuery> queries = new ConcurrentHashMap<>();
+    private final Map<UUID, SharedQuery> byId = new ConcurrentHashMap<>();
     private final Set<Subscriber> all = Collections.synchronizedSet(new LinkedHashSet<>());
     /** Completes the streams of table updates. */
     private final Sinks.Empty<Void> closing = Sinks.empty();
@@ -98,6 +105,7 @@ public final class Subscriptions implements AutoCloseable {
     private volatile boolean finished;
 
     private volatile long refusals;
+    private volatile Set<String> libraryTables = Set.of();
 
     /**
      * Services of the node.
@@ -105,12 +113,12 @@ public final class Subscriptions implements AutoCloseable {
      * @param database database that is queried
      * @param observed whether {@link #committed} covers this table, by its name in lower case
      * @param applied returns for each actor the version up to which everything is applied
-     * @param quick single thread; closed with this, like the next one
-     * @param slow {@link #SLOW_THREADS} threads
+     * @param libraries {@link #THREADS} threads for the queries of Corrosion's modules; closed with this, like the next one
+     * @param application as many for all other queries
      * @param subscribers scheduler on which subscribers are called
      * @param clock monotonic nanoseconds
      * @param timer runs a task after a delay
-     * @param pause pauses the quick thread
+     * @param pause pauses a thread of these executors
      * @param ids creates unique ids
      * @param journal journal of durable queries
      * @param limits limits of memory and disk
@@ -120,8 +128,8 @@ public final class Subscriptions implements AutoCloseable {
             Database database,
             Predicate<String> observed,
             Supplier<Map<ActorId, Long>> applied,
-            ExecutorService quick,
-            ExecutorService slow,
+            ExecutorService libraries,
+            ExecutorService application,
             Scheduler subscribers,
             LongSupplier clock,
             BiConsumer<Duration, Runnable> timer,
@@ -129,13 +137,7 @@ public final class Subscriptions implements AutoCloseable {
             Supplier<UUID> ids,
             JournalSettings journal,
             SubscriptionLimits limits,
-            SubscriptionMeter meter) {
-
-        /** Returns the maximum number of tasks that wait for a slow thread: two for each query. */
-        public static int maxQueued(SubscriptionLimits limits) {
-            return (int) Math.min(Integer.MAX_VALUE, 2L * (limits.subscribers() + MAX_IDLE));
-        }
-    }
+            SubscriptionMeter meter) {}
 
     /** Creates an instance without subscriptions. */
     public Subscriptions(Setting setting) {
@@ -144,19 +146,19 @@ public final class Subscriptions implements AutoCloseable {
         this.journals = new JournalHolder(setting.journal(), limits);
         this.engine = new Engine(
                 setting.database(),
-                new QueryEngine(limits.rows()),
-                setting.quick(),
-                setting.slow(),
+                new QueryEngine(limits.rows(), setting.clock()),
                 journals,
+                setting.applied(),
                 setting.clock(),
                 setting.timer(),
                 setting.pause(),
                 setting.meter());
-        this.feed = new ChangeFeed(setting.clock());
-        this.following = new QueryUpdater(engine, feed, updates, setting.applied(), this::requireObserved);
+        this.libraries = new QueryUpdater(engine, setting.libraries(), this::requireObserved);
+        this.application = new QueryUpdater(engine, setting.application(), this::requireObserved);
+        this.updaters = List.of(libraries, application);
         this.observed = setting.observed();
         this.ids = setting.ids();
-        this.executors = List.of(setting.quick(), setting.slow());
+        this.executors = List.of(setting.libraries(), setting.application());
         this.subscribers = setting.subscribers();
         clean();
     }
@@ -164,7 +166,7 @@ public final class Subscriptions implements AutoCloseable {
     /**
      * See {@link dev.corrosion.Corrosion#subscribe}. A subscriber that never blocks may save a hand-over with a {@link
      * Scheduler} of its own, in its context under that class. If that runs tasks at once, a {@link Runnable} in the context
-     * tells it when all of its maintained queries have reached the same commit.
+     * tells it when all of its {@link FixedQuery fixed queries} have reached the same commit.
      */
     public Flux<SubscriptionEvent> subscribe(Statement statement, SubscriptionOptions options) {
         Flux<SubscriptionEvent> events = open(statement, options, (query, sink) -> {
@@ -184,8 +186,8 @@ public final class Subscriptions implements AutoCloseable {
         });
         return Flux.deferContextual(context -> {
             Optional<Runnable> afterStep = context.getOrEmpty(Runnable.class);
-            afterStep.ifPresent(following.afterStep::add);
-            return deliver(events).doFinally(signal -> afterStep.ifPresent(following.afterStep::remove));
+            afterStep.ifPresent(libraries.afterStep::add);
+            return deliver(events).doFinally(signal -> afterStep.ifPresent(libraries.afterStep::remove));
         });
     }
 
@@ -201,7 +203,11 @@ public final class Subscriptions implements AutoCloseable {
     public Flux<List<Row>> live(Statement statement) {
         return this.<List<Row>>open(statement, SubscriptionOptions.DEFAULT, (query, sink) -> {
                     LiveSubscriber subscriber = new LiveSubscriber(sink);
-                    sink.onRequest(n -> following.refresh(query, subscriber));
+                    sink.onRequest(n -> {
+                        if (subscriber.isStale()) {
+                            query.updater().execute(query, subscriber::wanted);
+                        }
+                    });
                     return subscriber;
                 })
                 .publishOn(subscribers, 1);
@@ -209,10 +215,9 @@ public final class Subscriptions implements AutoCloseable {
 
     /** See {@link dev.corrosion.Corrosion#subscription}. */
     public Optional<Statement> find(UUID id) {
-        for (SharedQuery query : queries.values()) {
-            if (query.id().equals(id)) {
-                return Optional.of(query.statement());
-            }
+        SharedQuery query = byId.get(id);
+        if (query != null) {
+            return Optional.of(query.statement());
         }
         Journal journal = journals.known();
         return journal == null ? Optional.empty() : journal.find(id);
@@ -234,6 +239,7 @@ public final class Subscriptions implements AutoCloseable {
                                             new CorrosionException("the replicated table " + table + " was dropped"));
                                 }
                             };
+                            TableUpdates updates = (libraryTables.contains(name) ? libraries : application).updates;
                             updates.add(name, listener);
                             sink.onDispose(() -> updates.remove(name, listener));
                         },
@@ -255,17 +261,33 @@ public final class Subscriptions implements AutoCloseable {
     /** Returns whether changes of this table have to be delivered to subscribers. Any thread. */
     public boolean observes(String table) {
         String name = SqlNames.lower(table);
-        return following.reads(name) || updates.wants(name);
+        return libraries.observes(name) || application.observes(name);
+    }
+
+    /** Names the tables of discovery and configuration, in lower case. Any thread. */
+    public void libraryTables(Set<String> tables) {
+        libraryTables = Set.copyOf(tables);
+    }
+
+    /** Adds the former values of its rows to a commit. On the writer thread, before the COMMIT. */
+    public void committing(Commit commit) {
+        try {
+            updaters.forEach(updater -> commit.readFormerValues(engine.database(), updater::routedColumns));
+        } catch (RuntimeException e) {
+            log.debug("Failed to read the former values of rows, so all queries of their tables are updated", e);
+        }
     }
 
     /** Records a commit. On the writer thread, as part of the commit; does not block. */
     public void committed(Commit commit) {
         // A query that is not counted yet has its first run later, and so sees this commit.
-        for (String table : commit.tables()) {
-            if (observes(table)) {
-                feed.committed(commit);
-                following.changed();
-                return;
+        List<String> tables = commit.tables();
+        for (QueryUpdater updater : updaters) {
+            for (String table : tables) {
+                if (updater.observes(SqlNames.lower(table))) {
+                    updater.committed(commit);
+                    break;
+                }
             }
         }
     }
@@ -280,14 +302,19 @@ public final class Subscriptions implements AutoCloseable {
      * view may now read other tables. On the writer thread, after the commit.
      */
     public void schemaChanged(Set<String> tables) {
-        if (queries.isEmpty() && updates.tables().isEmpty()) {
-            return;
+        for (QueryUpdater updater : updaters) {
+            if (!queries.isEmpty() || !updater.updates.tables().isEmpty()) {
+                Set<String> changed = new TreeSet<>(tables);
+                changed.add(ReadSet.SCHEMA);
+                updater.updates.tables().stream().filter(observed.negate()).forEach(changed::add);
+                updater.committed(Commit.whole(changed, null));
+            }
         }
-        Set<String> changed = new TreeSet<>(tables);
-        changed.add(ReadSet.SCHEMA);
-        updates.tables().stream().filter(observed.negate()).forEach(changed::add);
-        feed.committed(Commit.whole(changed, null));
-        following.changed();
+    }
+
+    /** Returns the routing, cost and lag of the queries, by their texts. */
+    public List<QueryReport> reports() {
+        return QueryReports.of(queries.values());
     }
 
     public List<NodeStatus.Subscription> status() {
@@ -303,7 +330,7 @@ public final class Subscriptions implements AutoCloseable {
         return new SubscriptionLoad(
                 queries.size(),
                 all.size(),
-                feed.waiting(),
+                Math.max(libraries.waitingCommits(), application.waitingCommits()),
                 ChangeFeed.MAX_WAITING,
                 journal == null ? 0 : journal.fileBytes(),
                 journal == null ? 0 : journal.waitingBytes(),
@@ -316,6 +343,7 @@ public final class Subscriptions implements AutoCloseable {
         closed = true;
         closing.tryEmitEmpty();
         List.copyOf(all).stream().filter(subscriber -> !subscriber.goesOn()).forEach(Subscriber::completed);
+        updaters.forEach(QueryUpdater::close);
         executors.forEach(ExecutorService::shutdown);
         executors.forEach(executor -> Threads.awaitOrInterrupt(executor, 5));
         journals.close();
@@ -373,7 +401,11 @@ public final class Subscriptions implements AutoCloseable {
                 if (known == null
                         ? queries.putIfAbsent(identity, made) == null
                         : queries.replace(identity, known, made)) {
-                    following.begin(made);
+                    if (known != null) {
+                        byId.remove(known.firstId());
+                    }
+                    byId.put(made.firstId(), made);
+                    made.updater().begin(made);
                     return made;
                 }
             }
@@ -413,7 +445,18 @@ public final class Subscriptions implements AutoCloseable {
                 delivery,
                 kept,
                 engine.meter(),
+                updater(statement, evaluation),
                 engine.clock().getAsLong());
+    }
+
+    /** An agent gets only the text of a client's query, and so knows the catalogue and the configuration by their tables. */
+    private QueryUpdater updater(Statement statement, Evaluation evaluation) {
+        return FixedQuery.withText(statement.sql()) != null
+                        || (!evaluation.reruns()
+                                && libraryTables.containsAll(
+                                        evaluation.analysis().readSet().tables()))
+                ? libraries
+                : application;
     }
 
     private <E> void register(SharedQuery query, FluxSink<E> sink, Making<E> making) {
@@ -424,7 +467,7 @@ public final class Subscriptions implements AutoCloseable {
             query.leave(subscriber, engine.clock().getAsLong());
             makeRoom();
         });
-        following.join(query, subscriber);
+        query.updater().join(query, subscriber);
         if (closed) {
             subscriber.completed();
         }
@@ -446,7 +489,7 @@ public final class Subscriptions implements AutoCloseable {
             if (!closed) {
                 long now = engine.clock().getAsLong();
                 makeRoom();
-                following.forgetOld();
+                queries.values().forEach(query -> query.forgetOld(now));
                 journals.forgetOld();
                 List<SharedQuery> idle = queries.values().stream()
                         .filter(SharedQuery::isIdle)
@@ -464,7 +507,8 @@ public final class Subscriptions implements AutoCloseable {
     private void end(SharedQuery query, long idleSince) {
         if (query.closeIfIdleSince(idleSince)) {
             queries.remove(query.identity(), query);
-            following.end(query);
+            byId.remove(query.firstId());
+            query.updater().end(query);
         }
     }
 }

@@ -63,7 +63,7 @@ class EvaluationTest {
 
     @Test
     void limitsBytesAtStartAndWhenResultGrows() throws SQLException {
-        QueryEngine small = new QueryEngine(1000, 100_000);
+        QueryEngine small = new QueryEngine(1000, 100_000, () -> 0);
         assertThatThrownBy(
                         () -> small.evaluation(connection, dev.corrosion.Statement.of("SELECT zeroblob(40000) FROM t"))
                                 .start(connection))

@@ -13,7 +13,6 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
@@ -49,9 +48,11 @@ record OracleContents(OracleSchema schema, Map<OracleTable, Map<List<@Nullable O
 
     /**
      * Returns the changes from these contents to later ones, with random precision: as rows with or without their
-     * columns, or as whole tables.
+     * columns and values, or as whole tables.
+     *
+     * @param written receives the rows
      */
-    ChangedRows difference(OracleContents later, Cause cause, Random random) {
+    ChangedRows difference(OracleContents later, Cause cause, Random random, List<WrittenRow> written) {
         ChangedRows.Builder changed = new ChangedRows.Builder();
         boolean columnsKnown = random.nextBoolean();
         for (OracleTable table : schema.tables()) {
@@ -70,14 +71,28 @@ record OracleContents(OracleSchema schema, Map<OracleTable, Map<List<@Nullable O
             for (List<@Nullable Object> key : changes) {
                 List<@Nullable Object> before = old.get(key);
                 List<@Nullable Object> after = now.get(key);
-                if (columnsKnown && before != null && after != null && isUpdate(before, after)) {
-                    changed.updated(table.name(), plain(key), changedColumns(table, before, after), cause);
-                } else {
-                    changed.row(table.name().toUpperCase(Locale.ROOT), plain(key), cause);
-                }
+                boolean update = columnsKnown && before != null && after != null && isUpdate(before, after);
+                WrittenRow row = new WrittenRow(
+                        table.name(),
+                        plain(key),
+                        update ? Set.copyOf(changedColumns(table, before, after)) : null,
+                        named(table, random.nextBoolean() ? after : null),
+                        random.nextInt(20) == 0 ? null : named(table, before),
+                        after == null,
+                        cause);
+                written.add(row);
+                changed.add(row);
             }
         }
         return changed.build();
+    }
+
+    private static Map<String, @Nullable Object> named(OracleTable table, @Nullable List<@Nullable Object> row) {
+        Map<String, @Nullable Object> values = new HashMap<>();
+        for (int i = 0; row != null && i < table.columns().size(); i++) {
+            values.put(table.columns().get(i).name(), Keys.bindable(row.get(i)));
+        }
+        return values;
     }
 
     /** Returns false if the row was replaced, which gives it a new rowid; the rowid is the last value. */

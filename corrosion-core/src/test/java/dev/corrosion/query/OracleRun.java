@@ -60,8 +60,11 @@ final class OracleRun implements AutoCloseable {
     private final OracleSchema schema;
     private final OracleWrites writes;
     private final Connection connection;
-    private final QueryEngine engine = new QueryEngine(MAX_ROWS);
-    private final QueryRouter router = new QueryRouter(engine);
+    /** Advances with each reading, so that some updates give up their lookups by key. */
+    private long clock;
+
+    private final QueryEngine engine = new QueryEngine(MAX_ROWS, () -> clock++);
+    private final QueryRouter<TrackedQuery> router = new QueryRouter<>(engine);
     private final List<TrackedQuery> tracked = new ArrayList<>();
     private final Map<Integer, Integer> tiers = new TreeMap<>();
     private final List<String> history = new ArrayList<>();
@@ -120,7 +123,7 @@ final class OracleRun implements AutoCloseable {
             return;
         }
         TrackedQuery added = new TrackedQuery(query, engine.evaluation(connection, query.statement()));
-        router.register(added.evaluation);
+        router.register(added, added.evaluation.analysis().routing(), added.evaluation.parameters());
         List<ResultRow> rows = added.evaluation.start(connection);
         for (ResultRow row : rows) {
             assertThat(added.ids.add(row.id()))
@@ -135,6 +138,7 @@ final class OracleRun implements AutoCloseable {
 
     private void step() throws SQLException {
         ChangedRows changed = ChangedRows.NONE;
+        List<WrittenRow> written = new ArrayList<>();
         Set<Cause> causes = new HashSet<>();
         int transactions = 1 + random.nextInt(2);
         for (int i = 0; i < transactions; i++) {
@@ -151,28 +155,17 @@ final class OracleRun implements AutoCloseable {
             if (random.nextInt(40) == 0) {
                 execute("CREATE TABLE other" + version + " (x)");
             }
-            changed = changed.then(before.difference(OracleContents.of(connection, schema), cause, random));
+            changed = changed.then(before.difference(OracleContents.of(connection, schema), cause, random, written));
         }
         history.add("-- changed " + changed.tables());
-        Set<Evaluation> updated = new HashSet<>();
-        for (RoutedChanges routed : router.route(connection, changed)) {
-            for (TrackedQuery each : List.copyOf(tracked)) {
-                if (each.evaluation == routed.evaluation()) {
-                    assertThat(updated.add(each.evaluation))
-                            .as("%s is routed once", each)
-                            .isTrue();
-                    update(each, routed.changed(), causes);
-                }
-            }
-        }
+        Map<TrackedQuery, ChangedRows> routed = router.route(connection, written, changed);
         for (TrackedQuery each : List.copyOf(tracked)) {
-            if (each.missed != null && random.nextBoolean()) {
-                ChangedRows all = each.missed.then(changed);
-                each.missed = null;
-                router.register(each.evaluation);
-                update(each, all, allCauses);
-            } else if (each.missed != null) {
-                each.missed = each.missed.then(changed);
+            ChangedRows own = routed.getOrDefault(each, ChangedRows.NONE);
+            ChangedRows all = each.missed == null ? own : each.missed.then(own);
+            Set<Cause> possible = each.missed == null ? causes : allCauses;
+            each.missed = each.missed == null || random.nextBoolean() ? null : all;
+            if (each.missed == null && !all.isEmpty()) {
+                update(each, all, possible);
             }
         }
         List.copyOf(tracked).forEach(this::checkOrPause);
@@ -184,7 +177,6 @@ final class OracleRun implements AutoCloseable {
         }
         check(each);
         if (random.nextInt(30) == 0) {
-            router.unregister(each.evaluation);
             each.missed = ChangedRows.NONE;
         }
     }
@@ -195,7 +187,7 @@ final class OracleRun implements AutoCloseable {
             changes = each.evaluation.update(connection, changed);
         } catch (SQLException e) {
             // the query itself may fail with the present data, for example if a sum overflows
-            router.unregister(each.evaluation);
+            router.unregister(each);
             tracked.remove(each);
             assertThatThrownBy(() -> rerun(each.query))
                     .as("%s fails only if the query fails: %s", each, e)
@@ -232,7 +224,7 @@ final class OracleRun implements AutoCloseable {
         try {
             expected = rerun(each.query);
         } catch (SQLException e) {
-            router.unregister(each.evaluation);
+            router.unregister(each);
             tracked.remove(each);
             return;
         }

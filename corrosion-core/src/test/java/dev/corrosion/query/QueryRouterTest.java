@@ -8,13 +8,18 @@ import dev.corrosion.ActorId;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.Row;
 import dev.corrosion.SubscriptionEvent;
+import dev.corrosion.sql.PlainSql;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -25,8 +30,11 @@ class QueryRouterTest {
     private static final Cause SECOND = new Cause(new ActorId(new UUID(0, 1)), 2);
 
     private final QueryEngine engine = new QueryEngine(1000);
-    private final QueryRouter router = new QueryRouter(engine);
+    private final QueryRouter<Evaluation> router = new QueryRouter<>(engine);
     private Connection connection;
+
+    /** Rows before the statements that have not been routed, by their key. */
+    private final Map<Object, Map<String, @Nullable Object>> former = new HashMap<>();
 
     @BeforeEach
     void open() throws SQLException {
@@ -34,6 +42,7 @@ class QueryRouterTest {
         execute("CREATE TABLE s (id TEXT NOT NULL PRIMARY KEY, service TEXT, port INTEGER, note)");
         execute("CREATE TABLE n (id INTEGER PRIMARY KEY, name TEXT)");
         execute("INSERT INTO s VALUES ('1', 'a', 80, ''), ('2', 'b', 80, '')");
+        rememberRows();
     }
 
     @AfterEach
@@ -79,7 +88,7 @@ class QueryRouterTest {
 
         assertThat(routed(row("s", "1"))).containsExactlyInAnyOrder(a, b, ports);
         assertThat(routed(row("s", "1"))).containsExactly(b);
-        assertThat(routed(row("n", 80L))).containsExactlyInAnyOrder(a, b);
+        assertThat(routed(row("n", 80L))).containsExactly(b);
         assertThat(a.rows()).isEmpty();
         assertThat(b.rows()).hasSize(2);
         assertThat(ports.rows()).isEmpty();
@@ -124,7 +133,6 @@ class QueryRouterTest {
         router.unregister(all);
 
         assertThat(routed(row("s", "1"))).isEmpty();
-        assertThat(router.size()).isZero();
     }
 
     @Test
@@ -160,7 +168,6 @@ class QueryRouterTest {
         execute("ALTER TABLE n ADD COLUMN region TEXT");
         execute("INSERT INTO s VALUES ('3', 'a', 1, '')");
 
-        assertThat(router.route(connection, row("s", "3"))).hasSize(2);
         assertThat(a.update(connection, row("s", "3")))
                 .extracting(ResultChange::type)
                 .containsExactly(SubscriptionEvent.Type.INSERT);
@@ -191,18 +198,39 @@ class QueryRouterTest {
 
     private Evaluation start(String sql, Object... parameters) throws SQLException {
         Evaluation evaluation = engine.evaluation(connection, dev.corrosion.Statement.of(sql, parameters));
-        router.register(evaluation);
+        router.register(evaluation, evaluation.analysis().routing(), evaluation.parameters());
         evaluation.start(connection);
         return evaluation;
     }
 
     /** Updates the evaluations to which the changes are routed, and returns them. */
     private List<Evaluation> routed(ChangedRows changed) throws SQLException {
-        List<RoutedChanges> routed = router.route(connection, changed);
-        for (RoutedChanges each : routed) {
-            each.evaluation().update(connection, each.changed());
+        List<WrittenRow> rows = new ArrayList<>();
+        for (String table : changed.tables()) {
+            for (ChangedRows.Key key : changed.table(table).keys()) {
+                rows.add(new WrittenRow(
+                        table,
+                        key.key(),
+                        changed.table(table).columns(),
+                        Map.of(),
+                        former.getOrDefault(key.key().get(0), Map.of()),
+                        false,
+                        key.cause()));
+            }
         }
-        return routed.stream().map(RoutedChanges::evaluation).toList();
+        Map<Evaluation, ChangedRows> routed = router.route(connection, rows, changed);
+        for (Evaluation each : routed.keySet()) {
+            each.update(connection, routed.get(each));
+        }
+        rememberRows();
+        return List.copyOf(routed.keySet());
+    }
+
+    private void rememberRows() throws SQLException {
+        PlainSql.forEach(
+                connection,
+                "SELECT id, service, port FROM s",
+                row -> former.put(row.getString(1), Map.of("service", row.getString(2), "port", row.getLong(3))));
     }
 
     private static ChangedRows row(String table, Object key) {

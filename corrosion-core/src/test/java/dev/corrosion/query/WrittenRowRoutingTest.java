@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class WrittenRowRoutingTest {
 
     private final QueryEngine engine = new QueryEngine(1000);
-    private final QueryRouter router = new QueryRouter(engine);
+    private final QueryRouter<Evaluation> router = new QueryRouter<>(engine);
     private Connection connection;
 
     @BeforeEach
@@ -64,21 +64,8 @@ class WrittenRowRoutingTest {
     void ignoresUpdatesThatCannotAddRowToResult() throws SQLException {
         register("SELECT id, port FROM s WHERE service = 'a'");
 
-        assertThat(mayConcern(updated("2", Map.of("port", 81L)))).isFalse();
         assertThat(mayConcern(updated("2", Map.of("service", "a")))).isTrue();
         assertThat(mayConcern(updated("2", Map.of("service", "c")))).isFalse();
-    }
-
-    @Test
-    void considersUpdatesIfOtherConditionsAreUnknown() throws SQLException {
-        Evaluation high = register("SELECT id FROM s WHERE service = 'b' AND port > 100");
-
-        assertThat(mayConcern(updated("2", Map.of("port", 101L)))).isTrue();
-        assertThat(mayConcern(updated("2", Map.of("port", 101L, "service", "c"))))
-                .isFalse();
-        router.unregister(high);
-        register("SELECT id FROM s WHERE service = 'b'");
-        assertThat(mayConcern(updated("2", Map.of("port", 101L)))).isFalse();
     }
 
     @Test
@@ -94,7 +81,7 @@ class WrittenRowRoutingTest {
 
         assertThat(mayConcern(updated("2", Map.of("port", 1L)))).isTrue();
         assertThat(mayConcern(updated("2", Map.of("note", "x")))).isFalse();
-        assertThat(mayConcern(new WrittenRow("n", List.of(1L), null, Map.of("id", 1L, "name", "x"), false, null)))
+        assertThat(mayConcern(new WrittenRow("n", List.of(1L), null, Map.of("id", 1L, "name", "x"), null, false, null)))
                 .isTrue();
     }
 
@@ -104,7 +91,7 @@ class WrittenRowRoutingTest {
 
         assertThat(mayConcern(updated("2", Map.of("port", 81L)))).isTrue();
         assertThat(mayConcern(updated("2", Map.of("note", "x")))).isFalse();
-        assertThat(mayConcern(new WrittenRow("n", List.of(1L), null, Map.of(), false, null)))
+        assertThat(mayConcern(new WrittenRow("n", List.of(1L), null, Map.of(), null, false, null)))
                 .isFalse();
     }
 
@@ -152,7 +139,7 @@ class WrittenRowRoutingTest {
             Evaluation evaluation = register("SELECT value FROM v");
             PlainSql.update(connection, "INSERT INTO v VALUES (?, ?)", 1L, value);
             WrittenRow row =
-                    new WrittenRow("v", List.of(1L), null, Collections.singletonMap("value", value), false, null);
+                    new WrittenRow("v", List.of(1L), null, Collections.singletonMap("value", value), null, false, null);
 
             if (evaluation.copy(List.of(row)) != null) {
                 copied++;
@@ -170,34 +157,35 @@ class WrittenRowRoutingTest {
         assertThat(mayConcern(updated("1", Map.of("port", "81")))).isTrue();
     }
 
+    private static Map<String, @Nullable Object> former(String id) {
+        return id.equals("3") ? Map.of() : Map.of("service", id.equals("1") ? "a" : "b", "port", 80L);
+    }
+
     private static WrittenRow inserted(String id, String service, long port) {
-        return new WrittenRow("s", List.of(id), null, Map.of("id", id, "service", service, "port", port), false, null);
+        return new WrittenRow(
+                "s", List.of(id), null, Map.of("id", id, "service", service, "port", port), former(id), false, null);
     }
 
     private static WrittenRow deleted(String id) {
-        return new WrittenRow("s", List.of(id), null, Map.of("id", id), true, null);
+        return new WrittenRow("s", List.of(id), null, Map.of("id", id), former(id), true, null);
     }
 
     private static WrittenRow updated(String id, Map<String, Object> columns) {
         Map<String, @Nullable Object> values = new HashMap<>(columns);
         values.put("id", id);
-        return new WrittenRow("s", List.of(id), Set.copyOf(columns.keySet()), values, false, null);
+        return new WrittenRow("s", List.of(id), Set.copyOf(columns.keySet()), values, former(id), false, null);
     }
 
     private boolean mayConcern(WrittenRow row) {
-        ChangedRows.Builder changed = new ChangedRows.Builder();
-        if (row.columns() == null) {
-            changed.row(row.table(), row.key(), null);
-        } else {
-            changed.updated(row.table(), row.key(), row.columns(), null);
-        }
-        return !List.of().equals(router.copying(List.of(row), changed.build()));
+        return !Map.of()
+                .equals(router.routeWithoutReading(
+                        List.of(row), new ChangedRows.Builder().add(row).build()));
     }
 
     private Evaluation register(String sql) throws SQLException {
         Evaluation evaluation = engine.evaluation(connection, Statement.of(sql));
         evaluation.start(connection);
-        router.register(evaluation);
+        router.register(evaluation, evaluation.analysis().routing(), evaluation.parameters());
         return evaluation;
     }
 

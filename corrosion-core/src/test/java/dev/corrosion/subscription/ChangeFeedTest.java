@@ -44,10 +44,10 @@ class ChangeFeedTest {
         feed.committed(commit);
 
         Cause cause = new Cause(ACTOR, 7);
-        assertThat(feed.take().rows())
+        assertThat(feed.take().rows(table -> true))
                 .containsExactly(
-                        new WrittenRow("t", List.of(1L), Set.of("a"), Map.of("id", 1L), false, cause),
-                        new WrittenRow("t", List.of(1L), Set.of("a"), Map.of("id", 1L, "a", "x"), false, cause));
+                        new WrittenRow("t", List.of(1L), Set.of("a"), Map.of("id", 1L), null, false, cause),
+                        new WrittenRow("t", List.of(1L), Set.of("a"), Map.of("id", 1L, "a", "x"), null, false, cause));
     }
 
     @Test
@@ -72,6 +72,5 @@ class ChangeFeedTest {
         ChangeFeed.Batch batch = feed.take();
         assertThat(batch.commits()).hasSizeLessThan(50);
         assertThat(batch.commits().get(0).whole).containsOnlyKeys("first", "t");
-        assertThat(batch.rows()).isNull();
     }
 }

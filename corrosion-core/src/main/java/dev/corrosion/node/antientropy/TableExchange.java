@@ -103,6 +103,7 @@ public final class TableExchange {
         this.warnings = new RateLimitedLog(log, RateLimitedLog.MAX_WARNINGS, context.loop()::now);
         this.known = context.database().read(ClusterTables::read);
         priority.set(known.withPriority());
+        subscriptions.libraryTables(known.ofLibraries());
         members.addListener(this::memberChanged);
     }
 
@@ -332,6 +333,7 @@ public final class TableExchange {
             }
             known = now;
             priority.set(now.withPriority());
+            subscriptions.libraryTables(now.ofLibraries());
             state++;
         }
         logConflicts();

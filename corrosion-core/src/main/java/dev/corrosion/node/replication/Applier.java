@@ -46,8 +46,11 @@ public final class Applier {
 
     private static final Logger log = LoggerFactory.getLogger(Applier.class);
 
-    /** Notified after each commit, on the writer thread. */
+    /** Notified of each commit, on the writer thread. */
     public interface Listener {
+        /** These rows have been written, and their COMMIT is still to come. */
+        default void committing(Commit commit) {}
+
         /** Versions have been applied, which have written these rows. */
         void applied(Commit commit);
 
@@ -179,6 +182,7 @@ public final class Applier {
             saver.accept(connection, transaction.replaced);
         }
         transaction.update.store(connection);
+        listener.committing(transaction.commit);
         return outcome;
     }
 

@@ -56,6 +56,9 @@ public final class LocalWriter implements RunningTransaction {
         /** Returns whether it needs the rows of this table. */
         boolean observes(String table);
 
+        /** These rows have been written, and their COMMIT is still to come. */
+        void committing(Commit commit);
+
         /**
          * A version has been committed. Called on the writer thread, as part of the commit.
          *
@@ -364,6 +367,7 @@ public final class LocalWriter implements RunningTransaction {
                 if (listener.observes(table)) {
                     Commit commit = new Commit();
                     replica.recorder().rows(transaction, page, Commit.MAX_ROWS, commit::add);
+                    listener.committing(commit);
                     return commit;
                 }
             }

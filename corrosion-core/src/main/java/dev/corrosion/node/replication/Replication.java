@@ -162,6 +162,11 @@ public final class Replication {
     private final class ApplierListener implements Applier.Listener {
 
         @Override
+        public void committing(Commit commit) {
+            subscriptions.committing(commit);
+        }
+
+        @Override
         public void applied(Commit commit) {
             subscriptions.committed(commit);
         }
@@ -178,6 +183,11 @@ public final class Replication {
     }
 
     private final class WriterListener implements LocalWriter.Listener {
+
+        @Override
+        public void committing(Commit commit) {
+            subscriptions.committing(commit);
+        }
 
         @Override
         public boolean observes(String table) {

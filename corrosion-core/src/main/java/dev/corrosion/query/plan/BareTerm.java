@@ -41,7 +41,7 @@ record BareTerm(ParserRuleContext core, String collations) {
         return collations.isEmpty() ? expression : "(" + expression + ")" + collations;
     }
 
-    private static boolean isLookedThrough(Function_callContext call) {
+    static boolean isLookedThrough(Function_callContext call) {
         return LOOKED_THROUGH.contains(Expressions.functionName(call));
     }
 }

@@ -15,6 +15,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /** Immutable snapshot of the schema of a database. */
@@ -30,6 +31,8 @@ public final class DatabaseSchema {
     private final Map<String, String> views = new HashMap<>();
     private final Map<String, Table> tables = new HashMap<>();
     private final Set<String> aggregates = new HashSet<>();
+
+    private final Map<List<String>, Optional<Collation>> collations = new ConcurrentHashMap<>();
 
     private DatabaseSchema(long version, boolean utf8) {
         this.version = version;
@@ -101,6 +104,19 @@ public final class DatabaseSchema {
 
     Optional<Table> table(String name) {
         return Optional.ofNullable(tables.get(SqlNames.lower(name)));
+    }
+
+    /** Returns the collation of a column; empty if it is not built in. */
+    Optional<Collation> collation(Connection connection, Table table, Column column) throws SQLException {
+        List<String> key = List.of(table.name(), column.name());
+        Optional<Collation> known = collations.get(key);
+        if (known == null) {
+            known = SortOrder.collations(
+                            connection, SqlNames.quote(table.name()), List.of(SqlNames.quote(column.name())))
+                    .map(all -> all.get(0));
+            collations.put(key, known);
+        }
+        return known;
     }
 
     /** Returns whether a function is an aggregate. With two arguments, min and max are not. */

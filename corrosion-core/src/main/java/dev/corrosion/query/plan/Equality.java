@@ -8,7 +8,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Condition {@code column = constant} or {@code column IN (constants)} that every row of a result satisfies.
+ * Condition {@code column = constant} or {@code column IN (constants)}.
  *
  * @param collation collation of the comparison
  * @param constants at least one constant
@@ -16,7 +16,12 @@ import org.jspecify.annotations.Nullable;
 public record Equality(Column column, Collation collation, List<Constant> constants) {
 
     private static final Pattern INTEGER = Pattern.compile("[+-]?[0-9]{1,18}");
-    private static final Pattern DIGIT = Pattern.compile("[0-9]");
+
+    /** Includes all texts that SQLite converts to a number. */
+    private static final Pattern NUMBER = Pattern.compile("(?s)\\s*+[+-]?[0-9.]++([eE][+-]?[0-9]*+)?\\s*+(\\x00.*)?");
+
+    /** Maximum number of values of an IN that are read one by one; see {@link LongLists}. */
+    static final int MAX_VALUES = 1000;
 
     /**
      * A constant.
@@ -35,17 +40,15 @@ public record Equality(Column column, Collation collation, List<Constant> consta
      *
      * @param parameters parameters of the query as SQLite stores them
      */
-    public Optional<List<Object>> values(List<? extends @Nullable Object> parameters) {
-        List<Object> values = new ArrayList<>(constants.size());
+    public Optional<List<@Nullable Object>> values(List<? extends @Nullable Object> parameters) {
+        List<@Nullable Object> values = new ArrayList<>(constants.size());
         for (Constant constant : constants) {
-            Object value = converted(constant.in(parameters));
-            if (value == null || !collation.isExact(value)) {
+            Object given = constant.in(parameters);
+            Object value = converted(given);
+            if ((value == null && given != null) || !collation.isExact(value)) {
                 return Optional.empty();
             }
-            Object canonical = collation.canonical(value);
-            if (canonical != null) {
-                values.add(canonical);
-            }
+            values.add(collation.canonical(value));
         }
         return Optional.of(values);
     }
@@ -66,7 +69,7 @@ public record Equality(Column column, Collation collation, List<Constant> consta
             if (INTEGER.matcher(text).matches()) {
                 return Long.parseLong(text);
             }
-            return DIGIT.matcher(text).find() ? null : text;
+            return NUMBER.matcher(text).matches() ? null : text;
         }
         return value;
     }

@@ -5,8 +5,11 @@ import dev.corrosion.query.grammar.SQLiteParser.Expr_predicateContext;
 import dev.corrosion.query.grammar.SQLiteParser.Function_callContext;
 import dev.corrosion.query.grammar.SQLiteParser.Predicate_relationContext;
 import dev.corrosion.query.grammar.SQLiteParser.Primary_columnContext;
+import dev.corrosion.query.grammar.SQLiteParser.Primary_literalContext;
+import dev.corrosion.query.grammar.SQLiteParser.Primary_parameterContext;
 import dev.corrosion.query.grammar.SQLiteParser.Primary_parenthesesContext;
 import dev.corrosion.query.grammar.SQLiteParser.Relation_primaryContext;
+import dev.corrosion.query.grammar.SQLiteParser.Relation_signContext;
 import dev.corrosion.shaded.antlr.ParserRuleContext;
 import dev.corrosion.sql.SqlNames;
 import dev.corrosion.sql.SqlToken;
@@ -121,7 +124,7 @@ final class Expressions {
         return found;
     }
 
-    private static boolean isRowid(String name) {
+    static boolean isRowid(String name) {
         return name.equalsIgnoreCase("rowid") || name.equalsIgnoreCase("oid") || name.equalsIgnoreCase("_rowid_");
     }
 
@@ -131,4 +134,13 @@ final class Expressions {
      * @param source position of its table
      */
     record ResolvedColumn(int source, Column column) {}
+
+    /** Returns whether an unwrapped expression is a parameter, or a literal with an optional minus. */
+    static boolean isConstant(ParserRuleContext value) {
+        return value instanceof Primary_parameterContext
+                || value instanceof Primary_literalContext
+                || (value instanceof Relation_signContext sign
+                        && sign.MINUS() != null
+                        && unwrap(sign.relation()) instanceof Primary_literalContext);
+    }
 }

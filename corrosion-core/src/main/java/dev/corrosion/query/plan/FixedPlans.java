@@ -5,7 +5,6 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 
 /** Makes from the parts of a {@link FixedQuery} the plan that the parser would find in its text. */
 final class FixedPlans {
@@ -43,21 +42,13 @@ final class FixedPlans {
                 .withIndex(connection);
     }
 
-    private KeyedPlan rows(String items, int columns, List<Column> copied) throws SQLException {
+    private KeyedPlan rows(String items, int columns, List<Column> copied) {
         StringBuilder select = new StringBuilder("SELECT " + items);
         for (FromTable source : sources) {
             select.append(", ").append(source.keys());
         }
         List<String> conditions = query.conditions();
-        List<Equality> equalities = new ArrayList<>();
-        for (int i = 0; i < query.equal().size(); i++) {
-            equalities.add(new Equality(
-                    column(query.equal().get(i)),
-                    collation(query.equalColumn(i)),
-                    List.of(new Equality.Constant(null, i + 1))));
-        }
         String where = conditions.isEmpty() ? null : "(" + String.join(" AND ", conditions) + ")";
-        Map<Integer, List<Equality>> routed = where == null ? Map.of() : Map.of(0, List.copyOf(equalities));
         return new KeyedPlan(
                 select + " FROM ",
                 query.from(),
@@ -68,9 +59,23 @@ final class FixedPlans {
                 SortOrder.NONE,
                 where == null ? null : "(" + String.join(") AND (", conditions) + ")",
                 false,
-                routed,
-                KeyedPlan.conditions(catalog, query.from(), where, sources, routed.keySet()),
                 copied);
+    }
+
+    /** Returns the uses of the tables. Only the first has conditions, since the text of a join needs the parser. */
+    List<TableUse> uses() throws SQLException {
+        List<TableUse> uses = new ArrayList<>();
+        sources.forEach(source -> uses.add(new TableUse(source.table())));
+        TableUse first = uses.get(0);
+        for (int i = 0; i < query.equal().size(); i++) {
+            first.restrict(Facts.of(new Facts.Equal(
+                    first,
+                    new Equality(
+                            column(query.equal().get(i)),
+                            collation(query.equalColumn(i)),
+                            List.of(new Equality.Constant(null, i + 1))))));
+        }
+        return uses;
     }
 
     /** See {@link KeyedPlan#copied}. */

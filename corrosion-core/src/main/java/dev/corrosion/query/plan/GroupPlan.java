@@ -42,7 +42,7 @@ public record GroupPlan(
         expressions.forEach(expression -> selected.add("(" + expression + ")"));
         ordering.expressions().forEach(expression -> selected.add("(" + expression + ")"));
         GroupPlan plan = new GroupPlan(
-                KeyedPlan.rowsOf(connection, catalog, parts, expressions),
+                KeyedPlan.rowsOf(parts, expressions),
                 "SELECT " + String.join(", ", selected) + " FROM " + parts.from(),
                 grouping.clause(),
                 columns,
@@ -66,8 +66,7 @@ public record GroupPlan(
     @Override
     public String reason() {
         return "it groups rows, so the groups of changed rows are queried again"
-                + (indexed ? "" : ", by reading the tables: no index finds the rows of a group")
-                + rows.routing();
+                + (indexed ? "" : ", by reading the tables: no index finds the rows of a group");
     }
 
     @Override
@@ -109,7 +108,8 @@ public record GroupPlan(
         return new GroupPlan(rows, select, groupBy, columns, expressions, collations, order, found);
     }
 
-    private static boolean isSearched(Connection connection, String sql) throws SQLException {
+    /** Returns whether indexes find the rows of a statement. */
+    static boolean isSearched(Connection connection, String sql) throws SQLException {
         return PlainSql.list(connection, "EXPLAIN QUERY PLAN " + sql, step -> step.getString("detail")).stream()
                 .noneMatch(detail -> detail.startsWith("SCAN"));
     }

@@ -4,12 +4,8 @@ import dev.corrosion.shaded.antlr.ParserRuleContext;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -26,9 +22,6 @@ import org.jspecify.annotations.Nullable;
  * @param joinedWhere conditions that do not depend on optional tables; null without one
  * @param joinedSeparately whether optional rows may be joined without being visible, so that the result does not show
  *     which rows are joined
- * @param equalities by position of the table, the conditions by which its changes are routed
- * @param conditions by position of the table, the lower-case columns that decide whether a row belongs to the result;
- *     may contain too many
  * @param copied the columns of the result, if it has a row for each row of one table and only copies its values; else empty
  */
 public record KeyedPlan(
@@ -41,8 +34,6 @@ public record KeyedPlan(
         SortOrder order,
         @Nullable String joinedWhere,
         boolean joinedSeparately,
-        Map<Integer, List<Equality>> equalities,
-        Map<Integer, Set<String>> conditions,
         List<Column> copied)
         implements Plan {
 
@@ -56,30 +47,21 @@ public record KeyedPlan(
         selected.add(parts.items());
         parts.sources().forEach(source -> selected.add(source.keys()));
         ordering.expressions().forEach(expression -> selected.add("(" + expression + ")"));
-        return selecting(connection, catalog, parts, selected, columns, ordering.order(), parts.copied());
+        return selecting(parts, selected, columns, ordering.order(), parts.copied());
     }
 
     /** Returns a plan for the rows that a query groups, with the given expressions as columns. */
-    static KeyedPlan rowsOf(Connection connection, DatabaseSchema catalog, SelectParts parts, List<String> expressions)
-            throws SQLException {
+    static KeyedPlan rowsOf(SelectParts parts, List<String> expressions) {
         List<String> selected = new ArrayList<>();
         expressions.forEach(expression -> selected.add("(" + expression + ")"));
         parts.sources().forEach(source -> selected.add(source.keys()));
-        return selecting(connection, catalog, parts, selected, expressions.size(), SortOrder.NONE, List.of());
+        return selecting(parts, selected, expressions.size(), SortOrder.NONE, List.of());
     }
 
     private static KeyedPlan selecting(
-            Connection connection,
-            DatabaseSchema catalog,
-            SelectParts parts,
-            List<String> selected,
-            int columns,
-            SortOrder order,
-            List<Column> copied)
-            throws SQLException {
+            SelectParts parts, List<String> selected, int columns, SortOrder order, List<Column> copied) {
         List<String> independent = new ArrayList<>();
         boolean separately = splitWhere(parts, independent);
-        Map<Integer, List<Equality>> equalities = new Equalities(connection, parts).find();
         return new KeyedPlan(
                 "SELECT " + String.join(", ", selected) + " FROM ",
                 parts.from(),
@@ -90,25 +72,7 @@ public record KeyedPlan(
                 order,
                 independent.isEmpty() ? null : String.join(" AND ", independent),
                 separately,
-                equalities,
-                conditions(catalog, parts.from(), parts.where(), parts.sources(), equalities.keySet()),
                 copied);
-    }
-
-    /** Returns for each of these tables the columns named in FROM and WHERE. */
-    static Map<Integer, Set<String>> conditions(
-            DatabaseSchema catalog,
-            String from,
-            @Nullable String where,
-            List<FromTable> sources,
-            Set<Integer> positions) {
-        ReferencedNames names = ReferencedNames.of(from + " WHERE " + Objects.requireNonNullElse(where, "1"), catalog);
-        Map<Integer, Set<String>> conditions = new TreeMap<>();
-        for (int position : positions) {
-            conditions.put(
-                    position, names.columnsOf(sources.get(position).table().name(), catalog));
-        }
-        return Collections.unmodifiableMap(conditions);
     }
 
     /** Collects the conditions that do not depend on optional tables. Returns whether there are others. */
@@ -145,23 +109,9 @@ public record KeyedPlan(
     public String reason() {
         if (sources.size() > 1) {
             return "it joins " + sources.size()
-                    + " tables, so what a changed row is joined with is queried by the keys of the row" + routing();
+                    + " tables, so what a changed row is joined with is queried by the keys of the row";
         }
-        return "each row of it comes from one row of " + sources.get(0).table().name()
-                + (equalities.isEmpty()
-                        ? "; no condition column = constant says which, so every changed row is looked at"
-                        : routing());
-    }
-
-    /** Describes how changes are routed; starts with a semicolon or is empty. */
-    String routing() {
-        StringBuilder text = new StringBuilder();
-        equalities.forEach((source, of) -> text.append("; changed rows of ")
-                .append(sources.get(source).table().name())
-                .append(" are found by an index on ")
-                .append(String.join(
-                        " and ", of.stream().map(e -> e.column().name()).toList())));
-        return text.toString();
+        return "each row of it comes from one row of " + sources.get(0).table().name();
     }
 
     @Override

@@ -21,7 +21,7 @@ public record LongLists(String shortSql, Map<String, String> lists) {
 
     /** Shortens a query whose parameters have the form {@code ?1}. */
     public static LongLists of(String sql) {
-        if (sql.length() < Equalities.MAX_VALUES || isShortened(sql)) {
+        if (sql.length() < Equality.MAX_VALUES || isShortened(sql)) {
             return new LongLists(sql, Map.of());
         }
         List<SqlToken> tokens = SqlTokenizer.tokenize(sql);
@@ -58,7 +58,7 @@ public record LongLists(String shortSql, Map<String, String> lists) {
             } else if (token.is("(") || token.is(")")) {
                 depth += token.is("(") ? 1 : -1;
                 if (depth == 0) {
-                    return count > Equalities.MAX_VALUES ? i : 0;
+                    return count > Equality.MAX_VALUES ? i : 0;
                 }
             } else if (!token.is(",")) {
                 return 0;

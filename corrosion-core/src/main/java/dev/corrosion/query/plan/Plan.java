@@ -4,6 +4,7 @@ import dev.corrosion.sql.FixedQuery;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Plan for keeping the result of a query up to date. */
@@ -28,11 +29,16 @@ public sealed interface Plan permits KeyedPlan, GroupPlan, RerunPlan {
      *
      * @param fixed the parts of the query; null to parse its text
      */
-    static Plan of(Connection connection, DatabaseSchema catalog, @Nullable FixedQuery fixed, RerunPlan rerun)
+    static Plan of(
+            Connection connection,
+            DatabaseSchema catalog,
+            @Nullable FixedQuery fixed,
+            Supplier<ParsedSelect> text,
+            RerunPlan rerun)
             throws SQLException {
         try {
             Plan plan = fixed == null
-                    ? parsed(connection, catalog, rerun)
+                    ? parsed(connection, catalog, text.get(), rerun)
                     : new FixedPlans(connection, catalog, fixed).plan(rerun.columns());
             for (String statement : plan.statements()) {
                 connection.prepareStatement(statement).close();
@@ -45,8 +51,9 @@ public sealed interface Plan permits KeyedPlan, GroupPlan, RerunPlan {
         }
     }
 
-    private static Plan parsed(Connection connection, DatabaseSchema catalog, RerunPlan rerun) throws SQLException {
-        SelectParts parts = SelectParts.of(connection, catalog, rerun.sql());
+    private static Plan parsed(Connection connection, DatabaseSchema catalog, ParsedSelect text, RerunPlan rerun)
+            throws SQLException {
+        SelectParts parts = SelectParts.of(connection, catalog, text);
         return parts.core().group_by.isEmpty()
                 ? KeyedPlan.of(connection, catalog, parts, rerun.columns().size())
                 : GroupPlan.of(connection, catalog, parts, rerun.columns().size());

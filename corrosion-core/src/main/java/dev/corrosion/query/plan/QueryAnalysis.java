@@ -5,6 +5,8 @@ import dev.corrosion.SubscriptionPlan;
 import dev.corrosion.sql.FixedQuery;
 import dev.corrosion.sql.PlainSql;
 import dev.corrosion.sql.SqlNames;
+import dev.corrosion.sql.SqlToken;
+import dev.corrosion.sql.SqlTokenizer;
 import dev.corrosion.store.sqlite.Statements;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -14,6 +16,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Result of analysing a query. Shared by all evaluations of the same text. Immutable. */
@@ -21,7 +24,8 @@ public final class QueryAnalysis {
 
     private final String sql;
     private final List<String> columns;
-    private final ReadSet readSet;
+    private final Routing routing;
+    private final int pattern;
     private final Plan plan;
     private final RerunPlan rerun;
     private final boolean readsDates;
@@ -30,14 +34,19 @@ public final class QueryAnalysis {
     private QueryAnalysis(
             String sql,
             List<String> columns,
-            ReadSet readSet,
+            Routing routing,
             Plan plan,
             RerunPlan rerun,
             boolean readsDates,
             long schemaVersion) {
         this.sql = sql;
         this.columns = List.copyOf(columns);
-        this.readSet = readSet;
+        this.routing = routing;
+        this.pattern = SqlTokenizer.tokenize(sql).stream()
+                .filter(token -> token.kind() == SqlToken.Kind.WORD || token.kind() == SqlToken.Kind.QUOTED)
+                .map(SqlToken::text)
+                .toList()
+                .hashCode();
         this.plan = plan;
         this.rerun = rerun;
         this.readsDates = readsDates;
@@ -68,11 +77,14 @@ public final class QueryAnalysis {
         }
         RerunPlan rerun =
                 new RerunPlan(sql, List.copyOf(columns), keyColumns(schema, readSet, origins), "it always works");
+        FixedQuery fixed = FixedQuery.withText(sql);
+        Map<String, ParsedSelect> parsed = new HashMap<>();
+        Supplier<ParsedSelect> text = () -> parsed.computeIfAbsent(sql, ParsedSelect::parse);
         return new QueryAnalysis(
                 sql,
                 columns,
-                readSet,
-                Plan.of(connection, schema, FixedQuery.withText(sql), rerun),
+                Routing.of(connection, schema, fixed, text, readSet),
+                Plan.of(connection, schema, fixed, text, rerun),
                 rerun,
                 determinism.readsDates(),
                 schema.version());
@@ -105,7 +117,13 @@ public final class QueryAnalysis {
         } catch (SQLException | NotFollowed e) {
             key = null; // SQLite does not accept it in parts
         }
-        return new SubscriptionPlan(tier(), reason(), List.copyOf(readSet.tables()), columns, key);
+        StringBuilder reason = new StringBuilder(reason());
+        routing.describe().forEach((table, how) -> reason.append("; writes to ")
+                .append(table)
+                .append(" are ")
+                .append(how));
+        return new SubscriptionPlan(
+                tier(), reason.toString(), List.copyOf(readSet().tables()), columns, key);
     }
 
     /** Returns the query with numbered parameters and {@link LongLists shortened lists}. */
@@ -119,7 +137,16 @@ public final class QueryAnalysis {
     }
 
     public ReadSet readSet() {
-        return readSet;
+        return routing.shape().readSet();
+    }
+
+    public Routing routing() {
+        return routing;
+    }
+
+    /** Returns a hash that queries share if they differ only in their constants. */
+    public int pattern() {
+        return pattern;
     }
 
     /** Returns the tier from 1, the cheapest, to 4, repeated execution. */

@@ -1,6 +1,11 @@
 package dev.corrosion.query.plan;
 
 import dev.corrosion.SubscriptionPlan;
+import dev.corrosion.query.grammar.SQLiteParser.Predicate_equalityContext;
+import dev.corrosion.query.grammar.SQLiteParser.Predicate_inContext;
+import dev.corrosion.query.grammar.SQLiteParser.Predicate_isContext;
+import dev.corrosion.query.grammar.SQLiteParser.Primary_columnContext;
+import dev.corrosion.shaded.antlr.ParserRuleContext;
 import dev.corrosion.sql.SqlNames;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -21,32 +26,65 @@ final class ResultKey {
         }
         // SQLite decides whether two expressions are the same: they compile to the same program.
         List<Program> outputs = new ArrayList<>();
-        for (SelectParts.Output output :
-                SelectParts.of(connection, catalog, analysis.sql()).outputs()) {
+        SelectParts parts = SelectParts.of(connection, catalog, ParsedSelect.parse(analysis.sql()));
+        for (SelectParts.Output output : parts.outputs()) {
             outputs.add(Program.of(connection, "SELECT " + output.expression() + " FROM " + rows.from()));
         }
         List<Integer> columns = new ArrayList<>();
         for (String expression :
-                analysis.plan() instanceof GroupPlan groups ? groups.expressions() : varyingKeys(rows)) {
+                analysis.plan() instanceof GroupPlan groups ? groups.expressions() : varyingKeys(parts)) {
             columns.add(outputs.indexOf(Program.of(connection, "SELECT " + expression + " FROM " + rows.from())));
         }
         return columns.contains(-1) ? null : new SubscriptionPlan.Key(List.copyOf(columns));
     }
 
     /** Returns the key columns of all tables, except for those that a condition fixes. */
-    private static List<String> varyingKeys(KeyedPlan plan) {
+    private static List<String> varyingKeys(SelectParts parts) {
+        List<Expressions.ResolvedColumn> fixed = new ArrayList<>();
+        for (ParserRuleContext conjunct : parts.conjuncts()) {
+            if (fixedBy(Expressions.unwrap(conjunct)) instanceof Primary_columnContext name) {
+                Expressions.resolve(name, parts.sources()).ifPresent(fixed::add);
+            }
+        }
         List<String> keys = new ArrayList<>();
-        for (int i = 0; i < plan.sources().size(); i++) {
-            FromTable source = plan.sources().get(i);
+        for (int i = 0; i < parts.sources().size(); i++) {
+            FromTable source = parts.sources().get(i);
+            boolean repeated = parts.sources().stream()
+                            .filter(other -> other.tableName().equals(source.tableName()))
+                            .count()
+                    > 1;
             for (KeyColumn key : source.table().key()) {
-                if (plan.equalities().getOrDefault(i, List.of()).stream()
-                        .noneMatch(fixed -> fixed.constants().size() == 1
-                                && fixed.collation().equals(key.collation())
-                                && SqlNames.same(fixed.column().name(), key.name()))) {
+                Column column = source.table().column(key.name()).orElseThrow();
+                if (source.optional() || repeated || !fixed.contains(new Expressions.ResolvedColumn(i, column))) {
                     keys.add(SqlNames.quote(source.alias()) + "." + SqlNames.quote(key.name()));
                 }
             }
         }
         return keys;
+    }
+
+    /** Returns the expression that a condition equates with one constant, or null. */
+    private static @Nullable ParserRuleContext fixedBy(ParserRuleContext condition) {
+        if (condition instanceof Predicate_equalityContext equal && (equal.ASSIGN() != null || equal.EQ() != null)) {
+            return besideConstant(equal.predicate(), equal.relation());
+        }
+        if (condition instanceof Predicate_isContext is && is.NOT_() == null && is.DISTINCT_() == null) {
+            return besideConstant(is.predicate(), is.relation());
+        }
+        if (condition instanceof Predicate_inContext in
+                && in.NOT_() == null
+                && in.in_list() != null
+                && in.in_list().expr().size() == 1
+                && Expressions.isConstant(Expressions.unwrap(in.in_list().expr(0)))) {
+            return Expressions.unwrap(in.predicate());
+        }
+        return null;
+    }
+
+    private static @Nullable ParserRuleContext besideConstant(ParserRuleContext left, ParserRuleContext right) {
+        if (Expressions.isConstant(Expressions.unwrap(right))) {
+            return Expressions.unwrap(left);
+        }
+        return Expressions.isConstant(Expressions.unwrap(left)) ? Expressions.unwrap(right) : null;
     }
 }

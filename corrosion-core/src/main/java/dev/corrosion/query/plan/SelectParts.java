@@ -51,11 +51,10 @@ record SelectParts(
             @Nullable Column column) {}
 
     /** @throws NotFollowed if the query is something else */
-    static SelectParts of(Connection connection, DatabaseSchema catalog, String sql) throws SQLException {
-        ParsedSelect parsed = ParsedSelect.parse(sql);
+    static SelectParts of(Connection connection, DatabaseSchema catalog, ParsedSelect parsed) throws SQLException {
         Select_stmtContext statement = parsed.tree().select_stmt();
         requireSimple(statement);
-        Select_coreContext core = statement.select_core();
+        Select_coreContext core = statement.select_term(0).select_core();
         List<FromTable> sources = new FromClause(parsed, catalog, aliases(core)).read(core.join_clause());
         SelectParts parts = new SelectParts(
                 parsed, statement, core, sources, outputs(parsed, core, sources), conjuncts(connection, parsed, core));
@@ -108,14 +107,14 @@ record SelectParts(
         if (statement.with_clause() != null) {
             throw new NotFollowed("it has a WITH clause");
         }
-        if (statement.values_clause() != null) {
+        if (statement.select_term(0).values_clause() != null) {
             throw new NotFollowed("it is a list of VALUES");
         }
-        if (statement.compound_operator() != null) {
+        if (!statement.compound_operator().isEmpty()) {
             throw new NotFollowed("it is made of several SELECTs by "
-                    + statement.compound_operator().getStart().getText().toUpperCase(Locale.ROOT));
+                    + statement.compound_operator(0).getStart().getText().toUpperCase(Locale.ROOT));
         }
-        Select_coreContext core = statement.select_core();
+        Select_coreContext core = statement.select_term(0).select_core();
         if (core.distinct() != null) {
             throw new NotFollowed("it is DISTINCT");
         }
@@ -140,7 +139,7 @@ record SelectParts(
         }
     }
 
-    private static Set<String> aliases(Select_coreContext core) {
+    static Set<String> aliases(Select_coreContext core) {
         Set<String> aliases = new HashSet<>();
         for (Result_columnContext column : core.result_column()) {
             String alias = alias(column);
@@ -151,7 +150,7 @@ record SelectParts(
         return aliases;
     }
 
-    private static @Nullable String alias(Result_columnContext column) {
+    static @Nullable String alias(Result_columnContext column) {
         if (column.alias() != null) {
             return Expressions.unquote(column.alias().getText());
         }

@@ -3,6 +3,8 @@ package dev.corrosion.spring.actuate;
 import dev.corrosion.ActorId;
 import dev.corrosion.Corrosion;
 import dev.corrosion.Operations;
+import dev.corrosion.internal.NodeInternals;
+import dev.corrosion.internal.QueryReport;
 import dev.corrosion.spring.backup.BackupReport;
 import dev.corrosion.spring.backup.BackupSchedule;
 import java.util.List;
@@ -21,7 +23,13 @@ import org.springframework.boot.actuate.endpoint.annotation.WriteOperation;
  * operations require {@code management.endpoint.corrosion.access=unrestricted}.
  */
 @Endpoint(id = "corrosion", defaultAccess = Access.READ_ONLY)
-@RegisterReflectionForBinding({CorrosionReport.class, TableView.class, BackupReport.class, Operations.Started.class})
+@RegisterReflectionForBinding({
+    CorrosionReport.class,
+    TableView.class,
+    QueryReport.class,
+    BackupReport.class,
+    Operations.Started.class
+})
 public final class CorrosionEndpoint {
 
     private static final String TABLES = "tables";
@@ -57,6 +65,9 @@ public final class CorrosionEndpoint {
         }
         if (part.equals("backups")) {
             return backups == null ? null : backups.report();
+        }
+        if (part.equals("queries")) {
+            return NodeInternals.of(corrosion).subscribedQueries();
         }
         return report().part(part);
     }

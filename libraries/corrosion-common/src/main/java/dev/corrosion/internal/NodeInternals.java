@@ -132,4 +132,9 @@ public interface NodeInternals {
     default boolean hasDiskFailure() {
         return false;
     }
+
+    /** Returns the subscribed queries by their texts, the costliest first; null if they are in another process. */
+    default @Nullable List<QueryReport> subscribedQueries() {
+        return null;
+    }
 }

@@ -26,6 +26,7 @@ import dev.corrosion.client.ContinuedSubscription;
 import dev.corrosion.internal.NodeInternals;
 import dev.corrosion.internal.OpenTransaction;
 import dev.corrosion.internal.Pool;
+import dev.corrosion.internal.QueryReport;
 import dev.corrosion.internal.SpooledRows;
 import dev.corrosion.internal.TransactionHook;
 import dev.corrosion.spring.LiveStreams;
@@ -330,6 +331,11 @@ public final class RestartableCorrosion
     @Override
     public boolean callerHasTransaction() {
         return NodeInternals.of(node).callerHasTransaction();
+    }
+
+    @Override
+    public @Nullable List<QueryReport> subscribedQueries() {
+        return NodeInternals.of(node).subscribedQueries();
     }
 
     @Override

@@ -25,8 +25,8 @@
  *     Mike Lische, mike@lischke-online.de
  *
  * Changed here: only queries are kept; the rules of expressions follow the precedence of SQLite's operators, so that the
- * tree says what an operator applies to; what is nested in parentheses or cannot be followed row by row (WITH, compound
- * queries, subqueries, windows) is recognised but not taken apart.
+ * tree says what an operator applies to; windows, rows of VALUES and arguments of table functions are recognised but not
+ * taken apart.
  */
 
 parser grammar SQLiteParser;
@@ -40,27 +40,35 @@ parse:
 ;
 
 select_stmt:
-    with_clause rest
-    | values_clause
-    | select_core (compound_operator rest | order_by_stmt? limit_stmt?)
+    with_clause? select_term (compound_operator select_term)* order_by_stmt? limit_stmt?
 ;
 
+select_term:
+    select_core
+    | values_clause
+;
+
+// The optional identifiers are RECURSIVE and MATERIALIZED, which are not reserved.
 with_clause:
-    WITH_
+    WITH_ IDENTIFIER? common_table (COMMA common_table)*
+;
+
+common_table:
+    name name_list? AS_ NOT_? IDENTIFIER? subquery
+;
+
+name_list:
+    OPEN_PAR name (COMMA name)* CLOSE_PAR
 ;
 
 values_clause:
-    VALUES_ rest
+    VALUES_ nested (COMMA nested)*
 ;
 
 compound_operator:
     UNION_ ALL_?
     | INTERSECT_
     | EXCEPT_
-;
-
-rest:
-    (nested | ~(OPEN_PAR | CLOSE_PAR | SCOL))*
 ;
 
 nested:
@@ -116,7 +124,8 @@ join_clause:
 table_or_subquery:
     (schema = name DOT)? table = name (AS_? as_alias = column_alias)? (INDEXED_ BY_ name | NOT_ INDEXED_)? #named_table
     | (name DOT)? name nested (AS_? column_alias)?                                                       #table_function
-    | nested (AS_? column_alias)?                                                                        #nested_table
+    | subquery (AS_? column_alias)?                                                                      #derived_table
+    | OPEN_PAR join_clause CLOSE_PAR (AS_? column_alias)?                                                #nested_join
 ;
 
 join_operator:
@@ -129,7 +138,7 @@ join_operator:
 ;
 
 join_constraint:
-    (ON_ expr | USING_ nested)?
+    (ON_ expr | USING_ name_list)?
 ;
 
 name:
@@ -198,7 +207,7 @@ literal:
 ;
 
 subquery:
-    OPEN_PAR (SELECT_ | WITH_ | VALUES_) (nested | ~(OPEN_PAR | CLOSE_PAR))* CLOSE_PAR
+    OPEN_PAR select_stmt CLOSE_PAR
 ;
 
 function_call:

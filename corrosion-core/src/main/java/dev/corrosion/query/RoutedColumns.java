@@ -1,0 +1,60 @@
+package dev.corrosion.query;
+
+import dev.corrosion.query.plan.Column;
+import dev.corrosion.query.plan.ColumnLookup;
+import dev.corrosion.query.plan.Table;
+import dev.corrosion.sql.SqlNames;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** The columns outside the key by which the rows of a table are routed. Immutable. */
+public final class RoutedColumns {
+
+    private final StatementCache statements;
+    private final ColumnLookup lookup;
+
+    RoutedColumns(StatementCache statements, Table table, Collection<Column> columns) {
+        this.statements = statements;
+        List<Column> key = table.key().stream()
+                .map(part -> table.column(part.name()).orElseThrow())
+                .toList();
+        this.lookup = ColumnLookup.of(
+                table,
+                key,
+                columns.stream().filter(column -> !key.contains(column)).toList());
+    }
+
+    Table table() {
+        return lookup.table();
+    }
+
+    /** Returns the position of a column in the key, or -1. */
+    int positionInKey(Column column) {
+        return lookup.by().indexOf(column);
+    }
+
+    /** @param written columns of an update; null for an insert or a delete */
+    public boolean mayChangeWith(@Nullable Set<String> written) {
+        for (Column column : lookup.selected()) {
+            if (written == null
+                    || column.generated()
+                    || written.stream().anyMatch(name -> SqlNames.same(name, column.name()))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Returns the values of a row by lower-case column name; empty if there is no such row. */
+    public Map<String, @Nullable Object> read(Connection snapshot, List<@Nullable Object> key) throws SQLException {
+        try (ResultSet row = statements.of(snapshot).bound(lookup.sql(), key).executeQuery()) {
+            return row.next() ? lookup.values(row) : Map.of();
+        }
+    }
+}

@@ -1,0 +1,210 @@
+package dev.corrosion.query.plan;
+
+import dev.corrosion.query.grammar.SQLiteParser.ExprContext;
+import dev.corrosion.query.grammar.SQLiteParser.Expr_andContext;
+import dev.corrosion.query.grammar.SQLiteParser.Expr_orContext;
+import dev.corrosion.query.grammar.SQLiteParser.Function_callContext;
+import dev.corrosion.query.grammar.SQLiteParser.In_listContext;
+import dev.corrosion.query.grammar.SQLiteParser.In_tableContext;
+import dev.corrosion.query.grammar.SQLiteParser.NestedContext;
+import dev.corrosion.query.grammar.SQLiteParser.Over_clauseContext;
+import dev.corrosion.query.grammar.SQLiteParser.Predicate_equalityContext;
+import dev.corrosion.query.grammar.SQLiteParser.Predicate_inContext;
+import dev.corrosion.query.grammar.SQLiteParser.Predicate_isContext;
+import dev.corrosion.query.grammar.SQLiteParser.Primary_columnContext;
+import dev.corrosion.query.grammar.SQLiteParser.Primary_parameterContext;
+import dev.corrosion.query.grammar.SQLiteParser.Primary_parenthesesContext;
+import dev.corrosion.query.grammar.SQLiteParser.Primary_subqueryContext;
+import dev.corrosion.query.grammar.SQLiteParser.SubqueryContext;
+import dev.corrosion.shaded.antlr.ParserRuleContext;
+import dev.corrosion.shaded.antlr.tree.ParseTree;
+import dev.corrosion.sql.PlainSql;
+import dev.corrosion.sql.SqlTokenizer;
+import dev.corrosion.sql.SqlValues;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/** Finds the equalities in the expressions of one SELECT. Each expression must be passed once, so that its subqueries are analysed. */
+final class ExpressionFacts {
+
+    /** Analyses the sources of rows within expressions. */
+    interface Subqueries {
+        /** @param scalar whether only the first row counts */
+        Relation select(SubqueryContext subquery, boolean scalar) throws SQLException;
+
+        Relation table(In_tableContext table) throws SQLException;
+    }
+
+    private final Connection connection;
+    private final DatabaseSchema catalog;
+    private final ParsedSelect parsed;
+    private final NameScope scope;
+    private final Subqueries subqueries;
+
+    boolean hasAggregate;
+    boolean hasWindow;
+
+    /** Whether an aggregate may belong to an outer SELECT, as it does if it names only that SELECT's columns. */
+    boolean mayAggregateOuterRows;
+
+    ExpressionFacts(
+            Connection connection,
+            DatabaseSchema catalog,
+            ParsedSelect parsed,
+            NameScope scope,
+            Subqueries subqueries) {
+        this.connection = connection;
+        this.catalog = catalog;
+        this.parsed = parsed;
+        this.scope = scope;
+        this.subqueries = subqueries;
+    }
+
+    /** Returns what holds if a condition is true. */
+    Facts whenTrue(@Nullable ParserRuleContext condition) throws SQLException {
+        if (condition == null) {
+            return Facts.NONE;
+        }
+        ParserRuleContext at = Expressions.unwrap(condition);
+        if (at instanceof Expr_andContext and) {
+            return whenTrue(and.expr(0)).and(whenTrue(and.expr(1)));
+        }
+        if (at instanceof Expr_orContext or) {
+            return whenTrue(or.expr(0)).or(whenTrue(or.expr(1)));
+        }
+        if (at instanceof Predicate_equalityContext equal && (equal.ASSIGN() != null || equal.EQ() != null)) {
+            return equal(row(equal.predicate()), row(equal.relation()));
+        }
+        if (at instanceof Predicate_isContext is && (is.NOT_() == null) == (is.DISTINCT_() == null)) {
+            return value(is.predicate()).is(value(is.relation()));
+        }
+        if (at instanceof Predicate_inContext in && in.NOT_() == null) {
+            return in.in_list() == null ? inSelect(in) : inList(value(in.predicate()), in.in_list());
+        }
+        if (at instanceof Primary_subqueryContext exists && exists.EXISTS_() != null) {
+            return subqueries.select(exists.subquery(), false).facts();
+        }
+        visit(at);
+        return Facts.NONE;
+    }
+
+    private Facts inSelect(Predicate_inContext in) throws SQLException {
+        List<Operand> left = row(in.predicate());
+        Relation right =
+                in.subquery() == null ? subqueries.table(in.in_table()) : subqueries.select(in.subquery(), false);
+        return right.facts()
+                .and(equal(
+                        left,
+                        right.columns().stream().map(Relation.Output::value).toList()));
+    }
+
+    private Facts inList(Operand left, In_listContext list) throws SQLException {
+        if (list.expr().size() > Equality.MAX_VALUES) {
+            visit(list);
+            return Facts.NONE;
+        }
+        List<Equality.Constant> constants = new ArrayList<>();
+        List<Facts> alternatives = new ArrayList<>();
+        for (ExprContext item : list.expr()) {
+            Operand value = value(item);
+            if (value instanceof Operand.Constants some) {
+                constants.addAll(some.values());
+            } else {
+                alternatives.add(left.equalTo(value));
+            }
+        }
+        if (constants.size() == 2 && LongLists.isShortened(parsed.text(list))) {
+            IntStream.range(constants.get(0).parameter() + 1, constants.get(1).parameter())
+                    .forEach(number -> constants.add(new Equality.Constant(null, number)));
+        }
+        if (!constants.isEmpty()) {
+            alternatives.add(left.equalTo(new Operand.Constants(List.copyOf(constants))));
+        }
+        return alternatives.stream().reduce(Facts::or).orElse(Facts.NONE);
+    }
+
+    private static Facts equal(List<Operand> left, List<Operand> right) {
+        Facts facts = Facts.NONE;
+        for (int i = 0; left.size() == right.size() && i < left.size(); i++) {
+            facts = facts.and(left.get(i).equalTo(right.get(i)));
+        }
+        return facts;
+    }
+
+    /** Returns the parts of a row value, or the single value. */
+    private List<Operand> row(ParserRuleContext expression) throws SQLException {
+        if (!(Expressions.unwrap(expression) instanceof Primary_parenthesesContext row)) {
+            return List.of(value(expression));
+        }
+        List<Operand> parts = new ArrayList<>();
+        for (ExprContext part : row.expr()) {
+            parts.add(value(part));
+        }
+        return parts;
+    }
+
+    Operand value(ParserRuleContext expression) throws SQLException {
+        ParserRuleContext at = Expressions.unwrap(expression);
+        if (at instanceof Primary_columnContext name) {
+            return name.schema != null
+                    ? Operand.UNKNOWN
+                    : scope.resolve(
+                            name.table == null ? null : Expressions.unquote(name.table.getText()),
+                            Expressions.columnName(name));
+        }
+        if (at instanceof Primary_parameterContext) {
+            return new Operand.Constants(List.of(
+                    new Equality.Constant(null, Integer.parseInt(at.getText().substring(1)))));
+        }
+        if (Expressions.isConstant(at)) {
+            return new Operand.Constants(PlainSql.list(
+                    connection, "SELECT " + at.getText(), row -> new Equality.Constant(SqlValues.read(row, 1), 0)));
+        }
+        if (at instanceof Primary_subqueryContext scalar && scalar.EXISTS_() == null) {
+            Relation relation = subqueries.select(scalar.subquery(), true);
+            return relation.columns().size() == 1 ? relation.column(0).nullUnless(relation.facts()) : Operand.UNKNOWN;
+        }
+        visit(at);
+        return Operand.UNKNOWN;
+    }
+
+    /** Looks for subqueries, aggregates and windows in a part whose value does not matter. */
+    void visit(@Nullable ParseTree part) throws SQLException {
+        if (part instanceof SubqueryContext subquery) {
+            subqueries.select(subquery, true);
+        } else if (part instanceof In_tableContext table) {
+            subqueries.table(table);
+        } else if (part instanceof Primary_columnContext name) {
+            value(name);
+        } else if (part instanceof NestedContext nested) {
+            requireNoTable(nested);
+        } else if (part != null) {
+            int resolved = scope.resolved;
+            for (int i = 0; i < part.getChildCount(); i++) {
+                visit(part.getChild(i));
+            }
+            hasWindow |= part instanceof Over_clauseContext;
+            if (part instanceof Function_callContext call
+                    && call.over_clause() == null
+                    && Aggregates.is(call, catalog)) {
+                hasAggregate = true;
+                mayAggregateOuterRows |= resolved == scope.resolved
+                        && !ParsedSelect.all(call, Primary_columnContext.class).isEmpty();
+            }
+        }
+    }
+
+    /** The grammar does not take such parentheses apart. */
+    private void requireNoTable(NestedContext nested) {
+        String text = parsed.text(nested);
+        if (SqlTokenizer.tokenizeStored(text).stream().anyMatch(token -> token.is("SELECT") || token.is("IN"))
+                || Aggregates.isIn(text, catalog)) {
+            throw new NotFollowed(
+                    "it has a subquery, IN or an aggregate in a window, in VALUES or in a table function");
+        }
+    }
+}

@@ -1,0 +1,89 @@
+package dev.corrosion.query.plan;
+
+import dev.corrosion.sql.Affinity;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** What is known about the value of an expression. */
+sealed interface Operand {
+
+    Operand UNKNOWN = new Unknown();
+
+    record Unknown() implements Operand {}
+
+    /** One of these parameters or literals. */
+    record Constants(List<Equality.Constant> values) implements Operand {}
+
+    /**
+     * The value of a table's column.
+     *
+     * @param origins one for each SELECT of a compound, all with one affinity and collation
+     * @param unlessNull holds if the value is not NULL
+     * @param optional whether NULL may stand for a missing row
+     */
+    record Stored(List<Origin> origins, Facts unlessNull, boolean optional) implements Operand {}
+
+    record Origin(TableUse use, Column column, Collation collation) {
+
+        /** Returns whether SQLite compares both columns by one collation, and converts no value. */
+        boolean comparesWith(Origin other) {
+            return collation == other.collation && kind() == other.kind();
+        }
+
+        private Affinity kind() {
+            Affinity affinity = column.affinity();
+            return affinity == Affinity.TEXT || affinity == Affinity.BLOB ? affinity : Affinity.NUMERIC;
+        }
+    }
+
+    /** Returns the value that is NULL unless these facts hold, as on the right of a LEFT JOIN. */
+    default Operand nullUnless(Facts facts) {
+        return this instanceof Stored stored ? new Stored(stored.origins, stored.unlessNull.and(facts), true) : UNKNOWN;
+    }
+
+    /** Returns a column of a compound SELECT. */
+    default Operand union(Operand other) {
+        if (this instanceof Stored left && other instanceof Stored right) {
+            Origin first = left.origins.get(0);
+            Origin second = right.origins.get(0);
+            if (first.collation == second.collation && first.column.affinity() == second.column.affinity()) {
+                return new Stored(
+                        Stream.concat(left.origins.stream(), right.origins.stream())
+                                .toList(),
+                        left.unlessNull.or(right.unlessNull),
+                        left.optional || right.optional);
+            }
+        }
+        return UNKNOWN;
+    }
+
+    /** Returns what holds if {@code this = other} is true. */
+    default Facts equalTo(Operand other) {
+        if (!(this instanceof Stored stored)) {
+            return other instanceof Stored ? other.equalTo(this) : Facts.NONE;
+        }
+        Facts facts = stored.unlessNull;
+        for (Origin origin : stored.origins) {
+            if (other instanceof Constants constants) {
+                facts = facts.and(Facts.of(
+                        new Facts.Equal(origin.use, new Equality(origin.column, origin.collation, constants.values))));
+            } else if (other instanceof Stored joined && origin.comparesWith(joined.origins.get(0))) {
+                for (Origin partner : joined.origins) {
+                    facts = facts.and(Facts.of(new Facts.Join(origin, partner)));
+                }
+            }
+        }
+        return other instanceof Stored joined ? facts.and(joined.unlessNull) : facts;
+    }
+
+    /** Returns what holds if {@code this IS other} is true, which it also is for two NULLs. */
+    default Facts is(Operand other) {
+        if (!(other instanceof Constants constants)) {
+            return this instanceof Constants ? other.is(this) : Facts.NONE;
+        }
+        if (this instanceof Constants tested && constants.values.equals(List.of(new Equality.Constant(null, 0)))) {
+            return Facts.of(new Facts.IsNull(tested.values.get(0)));
+        }
+        return this instanceof Stored stored && !stored.optional ? equalTo(other) : Facts.NONE;
+    }
+}

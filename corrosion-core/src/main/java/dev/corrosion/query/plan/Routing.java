@@ -1,0 +1,118 @@
+package dev.corrosion.query.plan;
+
+import dev.corrosion.sql.FixedQuery;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Which changed rows can affect a query, whatever its tier.
+ *
+ * @param slots the parameters and literals of the conditions
+ * @param obstacle why tables have no condition; completes "because ..."
+ */
+public record Routing(Shape shape, List<Equality> slots, String obstacle) {
+
+    /**
+     * The part that queries share if they differ only in their constants.
+     *
+     * @param routes by lower-case table name. Each change of another table of the read set affects the query
+     */
+    public record Shape(ReadSet readSet, Map<String, Route> routes, int slots) {}
+
+    public record Route(Table table, RowCondition condition) {}
+
+    /** @param fixed the parts of the query; null to parse its text */
+    static Routing of(
+            Connection connection,
+            DatabaseSchema catalog,
+            @Nullable FixedQuery fixed,
+            Supplier<ParsedSelect> text,
+            ReadSet read)
+            throws SQLException {
+        List<TableUse> uses;
+        try {
+            uses = fixed == null
+                    ? TableUses.of(connection, catalog, text.get())
+                    : new FixedPlans(connection, catalog, fixed).uses();
+        } catch (NotFollowed e) {
+            return new Routing(new Shape(read, Map.of(), 0), List.of(), String.valueOf(e.getMessage()));
+        }
+        RowConditions conditions = new RowConditions(connection, read);
+        Map<String, Route> routes = new TreeMap<>();
+        for (String table : read.tables()) {
+            List<TableUse> own =
+                    uses.stream().filter(use -> use.tableName().equals(table)).toList();
+            RowCondition condition = own.isEmpty() ? RowCondition.ALWAYS : conditions.of(own);
+            if (!condition.equals(RowCondition.ALWAYS)) {
+                routes.put(table, new Route(own.get(0).table(), condition));
+            }
+        }
+        // The parser has seen all virtual tables, and these read only their arguments.
+        ReadSet known = fixed == null ? new ReadSet(read.columns(), false) : read;
+        return new Routing(
+                new Shape(known, routes, conditions.slots().size()),
+                conditions.slots(),
+                "no equality restricts all its uses of the table");
+    }
+
+    /** Says for each table whether its writes are routed; completes "writes are ...". */
+    public Map<String, String> describe() {
+        Map<String, String> all = new TreeMap<>();
+        for (String table : shape.readSet().tables()) {
+            Route route = shape.routes().get(table);
+            if (route == null) {
+                all.put(table, "not routed, and reach every such query, because " + obstacle);
+            } else {
+                boolean hasParameters = slots.stream().anyMatch(Routing::isParameter);
+                all.put(
+                        table,
+                        "routed: the queries are found by " + describe(route.condition())
+                                + (hasParameters && !needsParameter(route.condition())
+                                        ? ", but a row that matches the literals reaches every such query"
+                                        : ""));
+            }
+        }
+        return all;
+    }
+
+    private static String describe(RowCondition condition) {
+        if (condition instanceof RowCondition.Equal equal) {
+            return "an index on " + equal.column().name();
+        }
+        if (condition instanceof RowCondition.Joined joined) {
+            return (joined.indexed() ? "a lookup in " : "a scan, for lack of an index, of ")
+                    + joined.lookup().table().name()
+                    + joined.lookup().by().stream().map(Column::name).collect(Collectors.joining(", ", "(", ")"))
+                    + " and then " + describe(joined.partner());
+        }
+        if (condition instanceof RowCondition.And and) {
+            return and.parts().stream().map(Routing::describe).distinct().collect(Collectors.joining(" and "));
+        }
+        return condition instanceof RowCondition.Or or
+                ? or.parts().stream().map(Routing::describe).distinct().collect(Collectors.joining(", or by "))
+                : "a parameter that is NULL";
+    }
+
+    private boolean needsParameter(RowCondition condition) {
+        if (condition instanceof RowCondition.Equal equal) {
+            return isParameter(slots.get(equal.slot()));
+        }
+        if (condition instanceof RowCondition.Joined joined) {
+            return needsParameter(joined.partner());
+        }
+        if (condition instanceof RowCondition.And and) {
+            return and.parts().stream().anyMatch(this::needsParameter);
+        }
+        return !(condition instanceof RowCondition.Or or) || or.parts().stream().allMatch(this::needsParameter);
+    }
+
+    private static boolean isParameter(Equality slot) {
+        return slot.constants().stream().allMatch(constant -> constant.parameter() > 0);
+    }
+}
