@@ -43,7 +43,7 @@ final class QueryReports {
         return new QueryReport(
                 first.statement().sql(),
                 tier,
-                first.analysis().routing().describe(),
+                first.analysis().describeRouting(),
                 queries.size(),
                 subscribers,
                 evaluations,

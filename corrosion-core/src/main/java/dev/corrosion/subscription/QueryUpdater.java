@@ -87,7 +87,7 @@ final class QueryUpdater {
         private boolean routed;
         private boolean concerned;
 
-        /** Longest time from a commit to the update of a query. */
+        /** Longest time from a commit to the update of a query that does not run as a whole. */
         private long lag = -1;
 
         /** The query whose statement has failed. */
@@ -180,8 +180,10 @@ final class QueryUpdater {
     }
 
     private void arrive(Consumer<Step> arrival) {
-        arrivals.add(arrival);
-        workers.wake();
+        synchronized (workers) {
+            arrivals.add(arrival);
+            workers.wake();
+        }
     }
 
     /** Returns false if the query has ended. */
@@ -481,9 +483,10 @@ final class QueryUpdater {
                 return false;
             }
             long ended = engine.now();
-            step.lag = Math.max(step.lag, ended - work.since());
-            // A query that runs again as a whole then pauses for as long, so that it uses at most half of a thread.
-            if (query.evaluation().reruns() && ended - begun >= REST.toNanos()) {
+            if (!query.evaluation().reruns()) {
+                step.lag = Math.max(step.lag, ended - work.since());
+            } else if (ended - begun >= REST.toNanos()) {
+                // The pause is as long as the run, so that the query uses at most half of a thread.
                 pause(entry, true);
                 engine.timer().accept(Duration.ofNanos(ended - begun), () -> pause(entry, false));
             }

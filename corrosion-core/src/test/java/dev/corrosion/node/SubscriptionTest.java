@@ -81,7 +81,7 @@ class SubscriptionTest {
     /** The lock of the updater's queue stops the first subscriber after it has created the query, and before it begins it. */
     @Test
     void servesSubscribersThatAskForANewQueryAtTheSameTime() {
-        Object queue = FieldSupport.extraction().fieldValue("subscriptions.following.arrivals", Object.class, node);
+        Object queue = FieldSupport.extraction().fieldValue("subscriptions.application.workers", Object.class, node);
         List<SubscriptionEvent> first = new CopyOnWriteArrayList<>();
         List<SubscriptionEvent> second = new CopyOnWriteArrayList<>();
         synchronized (queue) {

@@ -3,6 +3,7 @@ package dev.corrosion.query;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.corrosion.ActorId;
 import dev.corrosion.Row;
 import dev.corrosion.SubscriptionEvent;
 import dev.corrosion.store.sqlite.Statements;
@@ -11,6 +12,8 @@ import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -122,6 +125,39 @@ class EvaluationTest {
 
         assertThat(all.update(connection, changed.build())).hasSize(891);
         assertThat(all.update(connection, changed.build())).isEmpty();
+    }
+
+    /** The clock counts the rows that SQLite visits. */
+    @Test
+    void catchesUpAtAboutTheCostOfRunningAgainAndKeepsEachCause() throws SQLException {
+        AtomicLong visited = new AtomicLong();
+        org.sqlite.Function.create(connection, "visit", new org.sqlite.Function() {
+            @Override
+            protected void xFunc() throws SQLException {
+                result(visited.addAndGet(100));
+            }
+        });
+        execute(
+                "WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n LIMIT 400) INSERT INTO u SELECT i, i FROM n");
+        execute("CREATE INDEX u_t ON u (t)");
+        Evaluation evaluation = new QueryEngine(1000, visited::get)
+                .evaluation(
+                        connection,
+                        dev.corrosion.Statement.of("SELECT id, t FROM u WHERE visit(id) AND t BETWEEN 0 AND 40"));
+        evaluation.start(connection);
+        long complete = visited.getAndSet(0);
+        execute("UPDATE u SET t = t - 1");
+        ChangedRows.Builder changed = new ChangedRows.Builder();
+        for (long id = 1; id <= 400; id++) {
+            changed.row("u", List.of(id), new Cause(new ActorId(new UUID(0, 1)), id));
+        }
+
+        List<ResultChange> changes = evaluation.update(connection, changed.build());
+
+        assertThat(visited.get()).isLessThan(3 * complete);
+        assertThat(changes)
+                .hasSize(41)
+                .allMatch(change -> change.row().getLong("id") == change.cause().version());
     }
 
     private Evaluation start(String sql) throws SQLException {

@@ -102,9 +102,11 @@ class QueryEngineTest {
 
     @Test
     void assumesVirtualTableReadsEverything() throws SQLException {
-        ReadSet readSet = analyze("SELECT value FROM json_each('[1]')").readSet();
+        ReadSet readSet = analyze("SELECT name FROM pragma_table_info('nodes')").readSet();
+        ReadSet ofArguments = analyze("SELECT value FROM json_each('[1]')").readSet();
 
         assertThat(updated("nodes", "name").touches(readSet)).isTrue();
+        assertThat(updated("nodes", "name").touches(ofArguments)).isFalse();
     }
 
     @ParameterizedTest

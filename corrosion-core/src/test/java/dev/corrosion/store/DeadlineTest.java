@@ -190,6 +190,9 @@ class DeadlineTest {
         assertThatThrownBy(() -> test.database.read(c -> 1, SHORT))
                 .isInstanceOf(OverloadedException.class)
                 .hasMessageContaining("were busy for 100 ms");
+        assertThat(test.database.<Integer>readReserved(null, c -> 1))
+                .as("subscriptions do not wait")
+                .isEqualTo(1);
         release.countDown();
         assertThat(busy).allSatisfy(CompletableFuture::join);
     }

@@ -19,13 +19,17 @@ import dev.corrosion.query.grammar.SQLiteParser.SubqueryContext;
 import dev.corrosion.shaded.antlr.ParserRuleContext;
 import dev.corrosion.shaded.antlr.tree.ParseTree;
 import dev.corrosion.sql.PlainSql;
+import dev.corrosion.sql.SqlToken;
 import dev.corrosion.sql.SqlTokenizer;
 import dev.corrosion.sql.SqlValues;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the equalities in the expressions of one SELECT. Each expression must be passed once, so that its subqueries are analysed. */
@@ -46,7 +50,9 @@ final class ExpressionFacts {
     private final Subqueries subqueries;
 
     boolean hasAggregate;
-    boolean hasWindow;
+
+    /** The first column of PARTITION BY of each window. */
+    final Set<Operand> partitions = new HashSet<>();
 
     /** Whether an aggregate may belong to an outer SELECT, as it does if it names only that SELECT's columns. */
     boolean mayAggregateOuterRows;
@@ -187,7 +193,9 @@ final class ExpressionFacts {
             for (int i = 0; i < part.getChildCount(); i++) {
                 visit(part.getChild(i));
             }
-            hasWindow |= part instanceof Over_clauseContext;
+            if (part instanceof Over_clauseContext over) {
+                partitions.add(over.nested() == null ? Operand.UNKNOWN : partition(over.nested()));
+            }
             if (part instanceof Function_callContext call
                     && call.over_clause() == null
                     && Aggregates.is(call, catalog)) {
@@ -196,6 +204,22 @@ final class ExpressionFacts {
                         && !ParsedSelect.all(call, Primary_columnContext.class).isEmpty();
             }
         }
+    }
+
+    private Operand partition(NestedContext window) {
+        List<SqlToken> tokens = SqlTokenizer.tokenizeStored(parsed.text(window));
+        if (tokens.size() < 5
+                || !tokens.get(1).is("PARTITION")
+                || !tokens.get(2).is("BY")) {
+            return Operand.UNKNOWN;
+        }
+        int column = tokens.get(4).is(".") ? 5 : 3;
+        SqlToken name = tokens.get(column);
+        boolean alone = Stream.of(",", "ORDER", ")").anyMatch(tokens.get(column + 1)::is);
+        return alone && (name.kind() == SqlToken.Kind.WORD || name.kind() == SqlToken.Kind.QUOTED)
+                ? scope.resolve(
+                        column == 3 ? null : Expressions.unquote(tokens.get(3).text()), name.name())
+                : Operand.UNKNOWN;
     }
 
     /** The grammar does not take such parentheses apart. */

@@ -23,6 +23,9 @@ sealed interface Operand {
      */
     record Stored(List<Origin> origins, Facts unlessNull, boolean optional) implements Operand {}
 
+    /** A column of a compound such as {@code SELECT ?1 UNION SELECT friend FROM ...}. */
+    record Either(Constants constants, Stored stored) implements Operand {}
+
     record Origin(TableUse use, Column column, Collation collation) {
 
         /** Returns whether SQLite compares both columns by one collation, and converts no value. */
@@ -61,6 +64,9 @@ sealed interface Operand {
     default Facts equalTo(Operand other) {
         if (!(this instanceof Stored stored)) {
             return other instanceof Stored ? other.equalTo(this) : Facts.NONE;
+        }
+        if (other instanceof Either either && stored.origins.get(0).comparesWith(either.stored.origins.get(0))) {
+            return equalTo(either.constants).or(equalTo(either.stored));
         }
         Facts facts = stored.unlessNull;
         for (Origin origin : stored.origins) {

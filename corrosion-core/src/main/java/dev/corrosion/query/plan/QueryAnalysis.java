@@ -43,7 +43,9 @@ public final class QueryAnalysis {
         this.columns = List.copyOf(columns);
         this.routing = routing;
         this.pattern = SqlTokenizer.tokenize(sql).stream()
-                .filter(token -> token.kind() == SqlToken.Kind.WORD || token.kind() == SqlToken.Kind.QUOTED)
+                .filter(token -> token.kind() == SqlToken.Kind.WORD
+                        || token.kind() == SqlToken.Kind.QUOTED
+                        || (token.kind() == SqlToken.Kind.SYMBOL && !token.is(",")))
                 .map(SqlToken::text)
                 .toList()
                 .hashCode();
@@ -118,7 +120,7 @@ public final class QueryAnalysis {
             key = null; // SQLite does not accept it in parts
         }
         StringBuilder reason = new StringBuilder(reason());
-        routing.describe().forEach((table, how) -> reason.append("; writes to ")
+        describeRouting().forEach((table, how) -> reason.append("; writes to ")
                 .append(table)
                 .append(" are ")
                 .append(how));
@@ -142,6 +144,12 @@ public final class QueryAnalysis {
 
     public Routing routing() {
         return routing;
+    }
+
+    /** See {@link Routing#describe}. */
+    public Map<String, String> describeRouting() {
+        return routing.describe(
+                SqlTokenizer.tokenize(sql).stream().anyMatch(token -> token.kind() == SqlToken.Kind.PARAMETER));
     }
 
     /** Returns a hash that queries share if they differ only in their constants. */

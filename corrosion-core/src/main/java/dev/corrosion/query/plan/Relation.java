@@ -60,9 +60,20 @@ record Relation(List<Output> columns, Facts facts) {
     Relation union(Relation other) {
         return new Relation(
                 IntStream.range(0, columns.size())
-                        .mapToObj(
-                                i -> new Output(columns.get(i).name(), column(i).union(other.column(i))))
+                        .mapToObj(i -> new Output(columns.get(i).name(), union(other, i)))
                         .toList(),
                 facts.or(other.facts));
+    }
+
+    private Operand union(Relation other, int position) {
+        Operand mine = column(position);
+        Operand theirs = other.column(position);
+        if (mine instanceof Operand.Stored && theirs instanceof Operand.Constants) {
+            return other.union(this, position);
+        }
+        return mine instanceof Operand.Constants constants
+                        && theirs.nullUnless(other.facts) instanceof Operand.Stored stored
+                ? new Operand.Either(constants, stored)
+                : mine.union(theirs);
     }
 }

@@ -62,14 +62,13 @@ public record Routing(Shape shape, List<Equality> slots, String obstacle) {
     }
 
     /** Says for each table whether its writes are routed; completes "writes are ...". */
-    public Map<String, String> describe() {
+    Map<String, String> describe(boolean hasParameters) {
         Map<String, String> all = new TreeMap<>();
         for (String table : shape.readSet().tables()) {
             Route route = shape.routes().get(table);
             if (route == null) {
                 all.put(table, "not routed, and reach every such query, because " + obstacle);
             } else {
-                boolean hasParameters = slots.stream().anyMatch(Routing::isParameter);
                 all.put(
                         table,
                         "routed: the queries are found by " + describe(route.condition())

@@ -125,10 +125,7 @@ final class TableUses {
 
         // A column of an outer SELECT is unknown outside: in a compound, it would be taken for present in every term.
         Relation rows = new Relation(outputs(core, scope, expressions), facts)
-                .map(value -> value instanceof Operand.Stored stored
-                                && stored.origins().stream().allMatch(origin -> input.contains(origin.use()))
-                        ? value
-                        : Operand.UNKNOWN);
+                .map(value -> isMadeOf(value, input) ? value : Operand.UNKNOWN);
         List<Operand> groups = new ArrayList<>();
         for (ExprContext term : core.group_by) {
             groups.add(
@@ -146,7 +143,15 @@ final class TableUses {
         // An aggregate without GROUP BY has a row even if no row meets its conditions.
         boolean oneRow = groups.isEmpty() && (expressions.hasAggregate || core.having != null);
         (oneRow ? input : since(first)).forEach(use -> use.restrict(facts));
-        if (expressions.hasWindow) {
+        Set<Operand> partitions = expressions.partitions;
+        if (!oneRow
+                && groups.isEmpty()
+                && partitions.size() == 1
+                && partitions.iterator().next() instanceof Operand.Stored) {
+            return rows.map(
+                    value -> partitions.contains(value) ? value : Operand.UNKNOWN); // a row affects only its partition
+        }
+        if (!partitions.isEmpty()) {
             TableUse.isolate(since(first));
         }
         if (!oneRow && groups.isEmpty()) {
@@ -159,6 +164,12 @@ final class TableUses {
             grouped = rows.map(value -> extreme.nullUnless(facts));
         }
         return new Relation(grouped.columns(), oneRow ? Facts.NONE : facts);
+    }
+
+    private static boolean isMadeOf(Operand value, List<TableUse> input) {
+        Operand column = value instanceof Operand.Either either ? either.stored() : value;
+        return !(column instanceof Operand.Stored stored)
+                || stored.origins().stream().allMatch(origin -> input.contains(origin.use()));
     }
 
     /** Returns the column of {@code SELECT max(column)} or {@code min}, since the result is its value in some row. */

@@ -1,0 +1,126 @@
+package dev.corrosion.subscription;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.corrosion.query.ChangedRows;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+class UpdateQueueTest {
+
+    private static final long SECOND = 1_000_000_000;
+    private static final ChangedRows CHANGE =
+            new ChangedRows.Builder().all("t", null).build();
+
+    private final UpdateQueue<String> queue = new UpdateQueue<>();
+    private long now;
+    private long step;
+
+    @Test
+    void textsTakeTurns() {
+        change(List.of(started("a1"), started("a2"), started("a3"), started("b")));
+
+        assertThat(List.of(run(0), run(0), run(0), run(0))).containsExactly("a1", "b", "a2", "a3");
+    }
+
+    @Test
+    void costlyQueriesLeaveThreadsToOthers() {
+        var cheap = started("a2");
+        var costly = List.of(started("a1"), started("b"), started("c"));
+        change(costly);
+        costly.forEach(entry -> run(SECOND));
+
+        change(costly);
+        change(List.of(cheap));
+
+        assertThat(beginAll()).containsExactly("a1", "b", "a2");
+    }
+
+    @Test
+    void queriesOfATextThatWasCostlyTwiceAreExpectedToBeCostly() {
+        change(Stream.of("a1", "a2", "a3", "a4", "b1", "b2", "b3", "b4")
+                .map(this::started)
+                .toList());
+        for (int i = 0; i < 4; i++) {
+            run(SECOND);
+        }
+
+        assertThat(beginAll()).containsExactly("a3", "b3");
+    }
+
+    @Test
+    void queriesInLockstepRunTogetherWhenAllOtherThreadsAreBusy() {
+        change(Stream.of("a", "b", "c", "d", "e", "f", "g", "X", "Y")
+                .map(this::started)
+                .toList());
+
+        assertThat(beginAll()).containsExactly("a", "b", "c", "d", "e", "f", "XY");
+    }
+
+    @Test
+    void snapshotServesNoLaterChange() {
+        change(List.of(started("a")));
+
+        assertThat(queue.next(step - 1, null, now)).isNull();
+        assertThat(run(0)).isEqualTo("a");
+    }
+
+    @Test
+    void changeDuringATurnWaitsForItsEnd() {
+        var entry = started("a");
+        change(List.of(entry));
+        var turn = queue.next(step, null, now);
+        change(List.of(entry));
+        assertThat(beginAll()).isEmpty();
+
+        entry.work().clearChanges();
+        queue.finish(turn, step - 1, now);
+
+        assertThat(queue.next(step - 1, null, now)).isNull();
+        assertThat(run(0)).isEqualTo("a");
+    }
+
+    @Test
+    void writtenRowsDoNotServeAQueryThatLacksEarlierOnes() {
+        var entry = started("a");
+        change(List.of(entry));
+        change(List.of(entry));
+
+        assertThat(queue.next(step, query -> true, now)).isNull();
+    }
+
+    /** The first letter stands for the text, and a capital one for lockstep. */
+    private UpdateQueue<String>.Entry started(String name) {
+        var entry = queue.entry(name, name.charAt(0), Character.isUpperCase(name.charAt(0)));
+        change(List.of(entry));
+        run(0);
+        return entry;
+    }
+
+    private void change(List<UpdateQueue<String>.Entry> entries) {
+        step++;
+        entries.forEach(entry -> queue.add(entry, step, now, work -> work.add(CHANGE, now)));
+    }
+
+    private String run(long nanos) {
+        var turn = queue.next(step, null, now);
+        turn.entries.forEach(entry -> entry.work().clearChanges());
+        now += nanos;
+        queue.finish(turn, step, now);
+        return names(turn);
+    }
+
+    private List<String> beginAll() {
+        return Stream.generate(() -> queue.next(step, null, now))
+                .takeWhile(Objects::nonNull)
+                .map(UpdateQueueTest::names)
+                .toList();
+    }
+
+    private static String names(UpdateQueue<String>.Turn turn) {
+        return turn.entries.stream().map(entry -> entry.query).collect(Collectors.joining());
+    }
+}
