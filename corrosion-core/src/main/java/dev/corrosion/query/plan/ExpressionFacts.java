@@ -86,7 +86,7 @@ final class ExpressionFacts {
             return equal(row(equal.predicate()), row(equal.relation()));
         }
         if (at instanceof Predicate_isContext is && (is.NOT_() == null) == (is.DISTINCT_() == null)) {
-            return value(is.predicate()).is(value(is.relation()));
+            return nullable(is.predicate()).is(nullable(is.relation()));
         }
         if (at instanceof Predicate_inContext in && in.NOT_() == null) {
             return in.in_list() == null ? inSelect(in) : inList(value(in.predicate()), in.in_list());
@@ -96,6 +96,14 @@ final class ExpressionFacts {
         }
         visit(at);
         return Facts.NONE;
+    }
+
+    /** The constant of a subquery's column is NULL in an aggregate of no rows. */
+    private Operand nullable(ParserRuleContext expression) throws SQLException {
+        Operand value = value(expression);
+        return value instanceof Operand.Constants && !Expressions.isConstant(Expressions.unwrap(expression))
+                ? Operand.UNKNOWN
+                : value;
     }
 
     private Facts inSelect(Predicate_inContext in) throws SQLException {

@@ -2,6 +2,7 @@ package dev.corrosion.query.plan;
 
 import dev.corrosion.sql.SqlNames;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
@@ -22,7 +23,7 @@ record Relation(List<Output> columns, Facts facts) {
 
     Optional<Operand> column(String name) {
         return columns.stream()
-                .filter(column -> SqlNames.same(name, column.name()))
+                .filter(column -> SqlNames.same(name, column.name()) && !hasTruthName())
                 .map(Output::value)
                 .findFirst();
     }
@@ -33,8 +34,23 @@ record Relation(List<Output> columns, Facts facts) {
                 : Operand.UNKNOWN;
     }
 
+    /** SQLite also makes up a name for a repeated one. */
     boolean hasUnknownNames() {
-        return columns.isEmpty() || columns.stream().anyMatch(column -> column.name() == null);
+        return columns.isEmpty()
+                || hasTruthName()
+                || columns.stream()
+                                .map(Output::name)
+                                .filter(Objects::nonNull)
+                                .map(SqlNames::lower)
+                                .distinct()
+                                .count()
+                        < columns.size();
+    }
+
+    /** SQLite renames such a column, and may thereby hide another. */
+    private boolean hasTruthName() {
+        return columns.stream()
+                .anyMatch(column -> SqlNames.same("true", column.name()) || SqlNames.same("false", column.name()));
     }
 
     Relation map(UnaryOperator<Operand> mapping) {
