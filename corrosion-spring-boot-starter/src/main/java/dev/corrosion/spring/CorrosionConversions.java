@@ -100,6 +100,9 @@ public final class CorrosionConversions {
     /** Converts the value of a column to the given type. */
     @Nullable Object read(@Nullable Object value, ResolvableType type) {
         Class<?> wanted = type.resolve(Object.class);
+        if (wanted == long.class && value instanceof Long && !readable.contains(Long.class)) {
+            return value; // frequent, and the search for a converter would take most of the time of a row
+        }
         ValueClass valueClass = readable.contains(wanted) ? null : ValueClass.of(wanted);
         if (valueClass != null) {
             return readContent(value, type, valueClass);

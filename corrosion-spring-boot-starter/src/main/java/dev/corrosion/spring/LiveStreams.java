@@ -1,5 +1,6 @@
 package dev.corrosion.spring;
 
+import dev.corrosion.spring.internal.LatestValue;
 import dev.corrosion.spring.internal.LiveStreamUse;
 import dev.corrosion.spring.internal.SubscriberErrors;
 import java.lang.ref.WeakReference;
@@ -9,8 +10,6 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.context.event.ContextClosedEvent;
 import reactor.core.publisher.Flux;
-import reactor.core.publisher.Mono;
-import reactor.core.publisher.Sinks;
 
 /**
  * Completes live streams when the application begins to stop. This happens in the first phase of the shutdown, before
@@ -30,7 +29,7 @@ public final class LiveStreams implements SmartLifecycle, ApplicationListener<Co
      */
     private static final String DRAIN = "webServerGracefulShutdown";
 
-    private Sinks.Empty<Void> stop = Sinks.empty();
+    private LatestValue<Void> stop = new LatestValue<>();
     private volatile boolean running;
     private boolean stopped;
     private @Nullable WeakReference<ConfigurableApplicationContext> closing;
@@ -42,18 +41,18 @@ public final class LiveStreams implements SmartLifecycle, ApplicationListener<Co
                     LiveStreamUse.report(context);
                     return context.put(LiveStreams.class, this);
                 })
-                .takeUntilOther(Mono.defer(this::nextStop))
+                .takeUntilOther(Flux.defer(this::nextStop))
                 .transform(SubscriberErrors::signalled);
     }
 
-    private synchronized Mono<Void> nextStop() {
+    private synchronized Flux<Void> nextStop() {
         if (running && closing != null) {
             ConfigurableApplicationContext child = closing.get();
             if (child == null || !child.isActive()) {
                 renew();
             }
         }
-        return stop.asMono();
+        return stop.asFlux();
     }
 
     @Override
@@ -85,19 +84,19 @@ public final class LiveStreams implements SmartLifecycle, ApplicationListener<Co
     }
 
     private void renew() {
-        stop = Sinks.empty();
+        stop = new LatestValue<>();
         stopped = false;
         closing = null;
     }
 
     private void end(@Nullable ConfigurableApplicationContext child) {
-        Sinks.Empty<Void> ending;
+        LatestValue<Void> ending;
         synchronized (this) {
             stopped = true;
             closing = child == null ? null : new WeakReference<>(child);
             ending = stop;
         }
-        ending.tryEmitEmpty(); // no effect if already emitted
+        ending.complete();
     }
 
     @Override

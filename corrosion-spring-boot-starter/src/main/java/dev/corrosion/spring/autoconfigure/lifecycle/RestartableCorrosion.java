@@ -30,6 +30,7 @@ import dev.corrosion.internal.SpooledRows;
 import dev.corrosion.internal.TransactionHook;
 import dev.corrosion.spring.LiveStreams;
 import dev.corrosion.spring.internal.ConcurrencyFailures;
+import dev.corrosion.spring.internal.LatestValue;
 import dev.corrosion.spring.internal.SubscriberErrors;
 import java.lang.ref.WeakReference;
 import java.nio.file.Path;
@@ -56,7 +57,6 @@ import org.springframework.context.SmartLifecycle;
 import org.springframework.core.env.StandardEnvironment;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
-import reactor.core.publisher.Sinks;
 
 /**
  * Node of an application context. It is opened when the bean is created, so that dependent beans can use it
@@ -76,7 +76,7 @@ public final class RestartableCorrosion
     private final Supplier<Corrosion> opener;
     private final BooleanSupplier endsForGood;
     private final HandOverTime handOverTime;
-    private final Sinks.Many<Optional<Corrosion>> nodes = Sinks.many().replay().latest();
+    private final LatestValue<Optional<Corrosion>> nodes = new LatestValue<>();
     private final RestartableOperations operations =
             new RestartableOperations(() -> current().operations());
     private final List<RestartableCorrosion> named = new CopyOnWriteArrayList<>();
@@ -153,7 +153,7 @@ public final class RestartableCorrosion
             needsNewId = false;
             NodeInternals.of(opened).whenRenewalIsDue(() -> needsNewId = true);
             operations.opened(opened.operations());
-            nodes.tryEmitNext(Optional.of(opened)).orThrow();
+            nodes.set(Optional.of(opened));
         }
         named.forEach(RestartableCorrosion::start);
     }
@@ -217,7 +217,7 @@ public final class RestartableCorrosion
             closed = true;
             TransactionHook.release(this);
             closeNode();
-            nodes.tryEmitComplete().orThrow();
+            nodes.complete();
         }
     }
 
@@ -254,7 +254,7 @@ public final class RestartableCorrosion
         Corrosion open = node;
         if (open != null) {
             node = null;
-            nodes.tryEmitNext(Optional.empty()).orThrow();
+            nodes.set(Optional.empty());
             // The next node has the same disk, and a failed one may be unable to hand over.
             boolean recovers = open.equals(renewed.get()) && !closed;
             NodeInternals.of(open).limitHandOver(recovers ? Duration.ZERO : handOverTime.left());
