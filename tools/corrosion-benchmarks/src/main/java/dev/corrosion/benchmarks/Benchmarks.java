@@ -42,6 +42,11 @@ import dev.corrosion.benchmarks.support.Arguments;
 import dev.corrosion.benchmarks.support.BenchmarkException;
 import dev.corrosion.benchmarks.support.Report;
 import dev.corrosion.benchmarks.support.UsageException;
+import dev.corrosion.benchmarks.users.UsersBenchmark;
+import dev.corrosion.benchmarks.users.UsersNode;
+import dev.corrosion.benchmarks.users.WebFluxApplication;
+import dev.corrosion.benchmarks.users.WebFluxBenchmark;
+import dev.corrosion.benchmarks.users.WebFluxClients;
 import java.io.PrintStream;
 import java.nio.file.Path;
 import java.util.List;
@@ -50,7 +55,7 @@ import java.util.List;
 public final class Benchmarks {
 
     private static final String HELP = """
-            usage: java -jar benchmarks.jar figures|store|simulate|regional|propagation|subscriptions|discovery|consul-api|rolling|clients|backup|cost|http-write|postgres|crowd|loads|calls|healthy-calls|beside-consul|start [options]
+            usage: java -jar benchmarks.jar figures|store|simulate|regional|propagation|subscriptions|users|webflux|discovery|consul-api|rolling|clients|backup|cost|http-write|postgres|crowd|loads|calls|healthy-calls|beside-consul|start [options]
 
             Prints the results as lines of the form "name: value", followed by a line for each target.
 
@@ -58,7 +63,8 @@ public final class Benchmarks {
             + SimulateOptions.HELP + "\n"
             + RegionalBenchmark.HELP + "\n"
             + PropagationOptions.HELP + "\n"
-            + SubscriptionOptions.HELP + "\n" + DiscoveryBenchmarkOptions.HELP + "\n" + ConsulApiBenchmark.HELP + "\n"
+            + SubscriptionOptions.HELP + "\n" + UsersBenchmark.HELP + "\n" + WebFluxBenchmark.HELP + "\n"
+            + DiscoveryBenchmarkOptions.HELP + "\n" + ConsulApiBenchmark.HELP + "\n"
             + RollingOptions.HELP + "\n" + ClientsBenchmark.HELP + "\n"
             + BackupBenchmark.HELP + "\n" + CostOptions.HELP + "\n" + HttpWriteBenchmark.HELP + "\n"
             + PostgresBenchmark.HELP + "\n" + CrowdBenchmark.HELP + "\n" + LoadsBenchmark.HELP + "\n"
@@ -89,6 +95,15 @@ public final class Benchmarks {
                 case "simulate" -> new SimulateBenchmark(SimulateOptions.parse(options), report).run();
                 case "regional" -> RegionalBenchmark.run(SimulateOptions.parse(options), report);
                 case "subscriptions" -> new SubscriptionBenchmark(SubscriptionOptions.parse(options), report).run();
+                case "users" ->
+                    Arguments.parse(options, given -> new UsersBenchmark(given, report))
+                            .run();
+                case UsersNode.COMMAND -> Answers.give(new UsersNode(Path.of(options.get(0))));
+                case "webflux" ->
+                    Arguments.parse(options, given -> new WebFluxBenchmark(given, report))
+                            .run();
+                case WebFluxApplication.COMMAND -> Answers.give(new WebFluxApplication(Path.of(options.get(0))));
+                case WebFluxClients.COMMAND -> Answers.give(new WebFluxClients(Path.of(options.get(0))));
                 case "discovery" -> new DiscoveryBenchmark(DiscoveryBenchmarkOptions.parse(options), report).run();
                 case DiscoveryNode.COMMAND -> Answers.give(new DiscoveryNode(Path.of(options.get(0))));
                 case "consul-api" ->

@@ -6,13 +6,15 @@ import java.io.InputStreamReader;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 
 /**
  * Serves the requests of the benchmark in a process that it has started. Requests are lines on the standard input, responses are
  * lines on the standard output, in the same order. A separate thread handles the requests, so that the end of the input is
- * detected at once. The requests {@code clock} and {@code heap} are handled here: they return {@link System#nanoTime} and the used heap.
+ * detected at once. The requests {@code clock}, {@code heap} and {@code cpu} are handled here: they return {@link System#nanoTime},
+ * the used heap, and the CPU time in nanoseconds.
  */
 public final class Answers {
 
@@ -46,6 +48,7 @@ public final class Answers {
             answer = switch (words.get(0)) {
                 case "clock" -> Long.toString(System.nanoTime());
                 case "heap" -> Long.toString(Usage.heapAfterCollection());
+                case "cpu" -> Long.toString(Usage.now(Map.of()).cpuNanos());
                 default -> answerer.answer(words.get(0), words.subList(1, words.size()));
             };
         } catch (InterruptedException e) {
