@@ -119,6 +119,7 @@ class CostlyQueriesTests {
     }
 
     @Test
+    @Tag("long")
     void clientOfAgentFollowsChangesWhileQueriesOfAnotherNeverEnd() throws IOException {
         String agent = startAgent();
         Instance caller = start("--corrosion.agent=" + agent);
