@@ -36,6 +36,7 @@ class SameHistoryTest {
             selectIteration(selectMethod(FleetTest.class, "keepsItsGuarantees", "long"), 0),
             selectIteration(selectMethod(OperatorTest.class, "losesNothing", "long"), 0),
             selectMethod(SubscriptionOracleTest.class, "matchesRepeatedQueries", Path.class.getName()),
+            selectMethod(SubscriptionOracleTest.class, "matchesQueriesOfManyUsers", Path.class.getName()),
             selectIteration(selectMethod(SharedWorkTest.class, "rollingRestartRepeatsNothing", "long"), 0),
             selectMethod(LeavingRowsTest.class, "rowsThatTheOwnerNeverSawAreDelivered"),
             selectMethod(ListenerNamesTest.class, "applicationsThatSharedANameKeepItsMarks"),

@@ -9,10 +9,9 @@ import dev.corrosion.SubscriptionOptions;
 import dev.corrosion.WriteException;
 import dev.corrosion.WriteResult;
 import dev.corrosion.node.SimulatedNode;
-import dev.corrosion.query.OracleQueries;
+import dev.corrosion.query.Chat;
 import dev.corrosion.query.OracleQueries.OracleQuery;
-import dev.corrosion.query.OracleSchema;
-import dev.corrosion.query.OracleWrites;
+import dev.corrosion.query.OracleWorkload;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -23,7 +22,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,6 +29,16 @@ import org.jspecify.annotations.Nullable;
  * and crashes, and subscribers that cancel, resume or are slow.
  */
 final class SubscriptionOracle implements Invariant, AutoCloseable {
+
+    /** Kinds of histories, named like the property with their seeds. */
+    enum Kind {
+        SUBSCRIPTION,
+        /** All queries only copy columns of a table, so that most steps read nothing. */
+        COPYING,
+        CHANGING,
+        /** Each text has subscribers with different parameters. */
+        CHAT
+    }
 
     private static final String MEMBERS = "corrosion_members";
     private static final int QUERIES = 10;
@@ -61,15 +69,13 @@ final class SubscriptionOracle implements Invariant, AutoCloseable {
     private final Random random;
     private final int queries;
 
-    /** Whether all queries only copy columns of a table, so that most steps read nothing. */
-    boolean copies;
+    private final boolean chat;
 
     /** Whether schemas change, in running nodes and at their start, and nodes take new actor IDs. */
     private final boolean changing;
 
     private final OracleReloads reloads;
-    private final OracleSchema schema;
-    private final OracleWrites writes;
+    private final OracleWorkload workload;
     final World world;
     private final boolean installsSnapshots;
     private final boolean smallLimits;
@@ -82,20 +88,20 @@ final class SubscriptionOracle implements Invariant, AutoCloseable {
     private int longWaits;
 
     SubscriptionOracle(long seed, Path directory, PlantedBug plantedBug) {
-        this(seed, directory, plantedBug, false);
+        this(seed, directory, plantedBug, Kind.SUBSCRIPTION);
     }
 
-    SubscriptionOracle(long seed, Path directory, PlantedBug plantedBug, boolean changing) {
-        this.changing = changing;
+    SubscriptionOracle(long seed, Path directory, PlantedBug plantedBug, Kind kind) {
+        chat = kind == Kind.CHAT;
+        changing = kind == Kind.CHANGING;
         random = new Random(seed);
         queries = seed % SINGLE_QUERY_EVERY == SINGLE_QUERY_EVERY - 1 ? 1 : QUERIES;
-        schema = OracleSchema.replicated(random);
-        writes = new OracleWrites(random, schema);
-        installsSnapshots = random.nextInt(changing ? 2 : 8) == 0;
+        workload = chat ? new Chat(random) : new RandomTables(random, kind == Kind.COPYING);
+        installsSnapshots = random.nextInt(changing || chat ? 2 : 8) == 0;
         smallLimits = random.nextInt(3) == 0;
         world = new World(seed, settings(), directory, plantedBug, null);
-        List<String> ddl = schema.ddl(random);
-        reloads = new OracleReloads(random, ddl, schema.tables().size());
+        List<String> ddl = workload.ddl();
+        reloads = new OracleReloads(random, ddl, workload.keys().size());
         boolean slowClocks = random.nextInt(4) == 0;
         Duration flushTime = Duration.ofMillis(random.nextInt(4) == 0 ? 30 : 2);
         quiet = QUIET.plus(flushTime.multipliedBy(10));
@@ -246,12 +252,12 @@ final class SubscriptionOracle implements Invariant, AutoCloseable {
         }
         world.run(Duration.ofMillis(50));
         for (int i = 0; i < queries; i++) {
-            follow(copies ? copying() : new OracleQueries(random, schema).next());
+            workload.queries().forEach(this::follow);
         }
-        if (random.nextInt(3) == 0) {
+        if (!chat && random.nextInt(3) == 0) {
             follow(members());
         }
-        for (int i = 0; changing && i < schema.tables().size(); i++) {
+        for (int i = 0; changing && i < workload.keys().size(); i++) {
             follow(new OracleQuery(
                     Statement.of("SELECT k0 FROM " + (random.nextBoolean() ? "k_t" : "v_t") + i), false));
             follow(new OracleQuery(Statement.of("SELECT k0, a FROM t" + i), false));
@@ -265,17 +271,6 @@ final class SubscriptionOracle implements Invariant, AutoCloseable {
             proceed();
         }
         end();
-    }
-
-    private OracleQuery copying() {
-        OracleSchema.OracleTable table =
-                schema.tables().get(random.nextInt(schema.tables().size()));
-        String columns = table.columns().stream()
-                .filter(column -> !column.constraint().startsWith("AS ") && random.nextBoolean())
-                .map(OracleSchema.OracleColumn::name)
-                .collect(Collectors.joining(", "));
-        return new OracleQuery(
-                Statement.of("SELECT " + (columns.isEmpty() ? "*" : columns) + " FROM " + table.name()), false);
     }
 
     private OracleQuery members() {
@@ -450,12 +445,7 @@ final class SubscriptionOracle implements Invariant, AutoCloseable {
     }
 
     private void write(Machine machine) {
-        List<Statement> statements = new ArrayList<>();
-        int changes = random.nextInt(6) == 0 ? 6 : 1 + random.nextInt(2);
-        for (int i = 0; i < changes; i++) {
-            statements.add(writes.next());
-        }
-        write(machine, statements);
+        write(machine, workload.transaction());
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // both outcomes are handled
@@ -495,7 +485,7 @@ final class SubscriptionOracle implements Invariant, AutoCloseable {
             world.links.healLinks();
             world.run(Duration.ofNanos(random.nextInt(300_000)));
             // These changes arrive before the rows that they change, which other nodes have not fetched yet.
-            world.machines.forEach(machine -> write(machine, List.of(writes.everywhere())));
+            world.machines.forEach(machine -> write(machine, List.of(workload.everywhere())));
             return;
         }
         Machine one = any();
@@ -555,9 +545,7 @@ final class SubscriptionOracle implements Invariant, AutoCloseable {
         subscribers.stream().filter(SubscriptionOracle::canConnect).forEach(OracleSubscriber::connect);
         subscribers.forEach(OracleSubscriber::requestAll);
         settle();
-        Map<String, String> keys = new TreeMap<>();
-        schema.tables().forEach(table -> keys.put(table.name(), String.join(", ", table.keyNames())));
-        new SameRows(keys).check(world);
+        new SameRows(workload.keys()).check(world);
     }
 
     @Override

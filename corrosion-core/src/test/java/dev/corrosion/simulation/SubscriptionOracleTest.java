@@ -8,6 +8,7 @@ import dev.corrosion.SubscriptionEvent.RowChange;
 import dev.corrosion.SubscriptionEvent.RowSnapshot;
 import dev.corrosion.build.LongerAtNight;
 import dev.corrosion.build.Seeds;
+import dev.corrosion.simulation.SubscriptionOracle.Kind;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -67,11 +68,15 @@ class SubscriptionOracleTest {
         run(Seeds.upTo("changing", 1, NIGHTLY), Kind.CHANGING, directory);
     }
 
-    /** Kinds of histories, named like the property with their seeds. */
-    private enum Kind {
-        SUBSCRIPTION,
-        COPYING,
-        CHANGING
+    @Test
+    void matchesQueriesOfManyUsers(@TempDir Path directory) throws IOException {
+        run(Seeds.few("chat", 1), Kind.CHAT, directory);
+    }
+
+    @LongerAtNight
+    @Test
+    void matchesQueriesOfManyUsersWithManySeeds(@TempDir Path directory) throws IOException {
+        run(Seeds.upTo("chat", IN_CI, NIGHTLY), Kind.CHAT, directory);
     }
 
     private static void run(LongStream seeds, Kind kind, Path directory) throws IOException {
@@ -79,9 +84,7 @@ class SubscriptionOracleTest {
         Map<Long, String> failures = new TreeMap<>();
         for (long seed : seeds.toArray()) {
             Path own = Files.createDirectory(directory.resolve("seed" + seed));
-            try (SubscriptionOracle oracle =
-                    new SubscriptionOracle(seed, own, PlantedBug.NONE, kind == Kind.CHANGING)) {
-                oracle.copies = kind == Kind.COPYING;
+            try (SubscriptionOracle oracle = new SubscriptionOracle(seed, own, PlantedBug.NONE, kind)) {
                 oracle.run();
                 oracle.counts().forEach((what, count) -> counts.merge(what, count, Integer::sum));
             } catch (AssertionError e) {

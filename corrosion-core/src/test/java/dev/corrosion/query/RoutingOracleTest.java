@@ -1,0 +1,58 @@
+package dev.corrosion.query;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.corrosion.build.LongerAtNight;
+import dev.corrosion.build.Seeds;
+import java.sql.SQLException;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** A write must reach each query whose result it changes. {@code -Drouting.seeds=SEED..SEED} repeats a seed. */
+@Tag("medium")
+class RoutingOracleTest {
+
+    private final Map<String, Integer> counts = new TreeMap<>();
+
+    @Test
+    void missesNoChange() throws SQLException {
+        run(Seeds.range("routing", 1, 20));
+    }
+
+    @LongerAtNight
+    @Test
+    void missesNoChangeWithManySeeds() throws SQLException {
+        run(Seeds.upTo("routing", 100, 2000));
+    }
+
+    private void run(LongStream seeds) throws SQLException {
+        Map<Long, AssertionError> failures = new TreeMap<>();
+        for (long seed : seeds.toArray()) {
+            try (RoutingRun run = new RoutingRun(seed, counts)) {
+                run.run();
+            } catch (AssertionError e) {
+                System.out.println("routing.seeds=" + seed + ".." + seed + " fails: " + e.getMessage());
+                failures.put(seed, e);
+            }
+        }
+        System.out.println("routing oracle: " + counts);
+        if (!failures.isEmpty()) {
+            throw new AssertionError(
+                    "these seeds fail: " + failures.keySet(),
+                    failures.values().iterator().next());
+        }
+        if (Seeds.areFixed("routing")) {
+            assertThat(percent("rejected", "queries")).isLessThan(10);
+            assertThat(percent("with rows", "checks")).isGreaterThan(33);
+            assertThat(percent("changed", "checks")).isGreaterThan(5);
+            assertThat(counts).containsKeys("tier 1", "tier 2", "tier 3", "tier 4");
+        }
+    }
+
+    private double percent(String part, String all) {
+        return 100.0 * counts.getOrDefault(part, 0) / counts.getOrDefault(all, 1);
+    }
+}

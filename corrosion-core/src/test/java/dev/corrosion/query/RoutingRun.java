@@ -1,0 +1,228 @@
+package dev.corrosion.query;
+
+import dev.corrosion.ActorId;
+import dev.corrosion.Row;
+import dev.corrosion.Statement;
+import dev.corrosion.query.ChatSchema.Relation;
+import dev.corrosion.query.OracleQueries.OracleQuery;
+import dev.corrosion.sql.PlainSql;
+import dev.corrosion.sql.SqlValues;
+import dev.corrosion.store.sqlite.PreparedStatements;
+import dev.corrosion.store.sqlite.Statements;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Random;
+import java.util.Set;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/** Routes the writes of a {@link Chat} in memory, and compares the result of each user with a full run after each step. */
+final class RoutingRun implements AutoCloseable {
+
+    private static final int TEXTS = 10;
+    private static final int STEPS = 25;
+    private static final int MAX_FIRST_ROWS = 30;
+
+    private final Random random;
+    private final Chat chat;
+    private final Connection connection = DriverManager.getConnection("jdbc:sqlite::memory:");
+    private final PreparedStatements prepared = new PreparedStatements(connection, 2 * TEXTS);
+    private final QueryEngine engine = new QueryEngine(1_000_000);
+    private final QueryRouter router = new QueryRouter(engine);
+    private final Map<Evaluation, Statement> users = new LinkedHashMap<>();
+    private final List<Statement> absent = new ArrayList<>();
+    private final List<String> script = new ArrayList<>();
+    private final Map<String, Integer> counts;
+    private long version;
+
+    /** Prepares a run that adds the numbers of its events to the counts. */
+    RoutingRun(long seed, Map<String, Integer> counts) throws SQLException {
+        this.counts = counts;
+        random = new Random(seed);
+        chat = new Chat(random);
+    }
+
+    void run() {
+        try {
+            execute("PRAGMA temp_store = MEMORY");
+            execute(String.join(";\n", chat.ddl()));
+            write();
+            for (int i = 0; i < TEXTS; i++) {
+                for (OracleQuery query : chat.queries()) {
+                    subscribe(Statements.requireQuery(query.statement()));
+                }
+            }
+            for (int i = 0; i < STEPS; i++) {
+                step();
+                comeAndGo();
+            }
+        } catch (AssertionError | RuntimeException | SQLException e) {
+            throw new AssertionError(e.getMessage() + "\n" + String.join(";\n", script), e);
+        }
+    }
+
+    private void subscribe(Statement query) throws SQLException {
+        count("queries");
+        try {
+            if (query(query).size() > MAX_FIRST_ROWS) {
+                return;
+            }
+        } catch (SQLException e) {
+            count("rejected");
+            return;
+        }
+        try {
+            Evaluation evaluation = engine.evaluation(connection, query);
+            router.register(evaluation);
+            evaluation.start(connection);
+            users.put(evaluation, query);
+            count("tier " + evaluation.tier());
+        } catch (RuntimeException | SQLException e) {
+            throw new AssertionError(query + " cannot start: " + e, e);
+        }
+    }
+
+    private void comeAndGo() throws SQLException {
+        if (!absent.isEmpty() && random.nextInt(3) == 0) {
+            subscribe(absent.remove(0));
+        } else if (!users.isEmpty() && random.nextBoolean()) {
+            Evaluation leaving = List.copyOf(users.keySet()).get(random.nextInt(users.size()));
+            router.unregister(leaving);
+            absent.add(Objects.requireNonNull(users.remove(leaving)));
+        }
+    }
+
+    private void step() throws SQLException {
+        script.add("-- step");
+        ChangedRows changed = write();
+        while (random.nextInt(4) == 0) {
+            changed = changed.then(write());
+        }
+        Set<Evaluation> reached = new LinkedHashSet<>();
+        for (RoutedChanges routed : router.route(connection, changed)) {
+            if (!users.containsKey(routed.evaluation()) || !reached.add(routed.evaluation())) {
+                throw new AssertionError("a query is reached twice, or after it has left");
+            }
+            count("reached");
+            if (!routed.evaluation().update(connection, routed.changed()).isEmpty()) {
+                count("changed");
+            }
+        }
+        for (Map.Entry<Evaluation, Statement> user : users.entrySet()) {
+            check(user.getKey(), user.getValue(), reached.contains(user.getKey()));
+        }
+    }
+
+    private void check(Evaluation evaluation, Statement query, boolean reached) throws SQLException {
+        List<Row> expected = query(query);
+        List<Row> kept = evaluation.rows().stream().map(ResultRow::row).toList();
+        count("checks");
+        if (!expected.isEmpty()) {
+            count("with rows");
+        }
+        if (!kept.equals(expected) && !counted(kept).equals(counted(expected))) {
+            throw new AssertionError(query + " in tier " + evaluation.tier() + " was " + (reached ? "" : "not ")
+                    + "reached\nand has " + kept + "\ninstead of " + expected);
+        }
+    }
+
+    private static Map<Row, Integer> counted(List<Row> rows) {
+        Map<Row, Integer> counted = new HashMap<>();
+        rows.forEach(row -> counted.merge(row, 1, Integer::sum));
+        return counted;
+    }
+
+    private ChangedRows write() throws SQLException {
+        List<Map<List<@Nullable Object>, Row>> before = new ArrayList<>();
+        for (Relation table : ChatSchema.TABLES) {
+            before.add(rows(table));
+        }
+        for (Statement statement : chat.transaction()) {
+            execute(statement.sql().replace("INSERT INTO", "INSERT OR IGNORE INTO"));
+        }
+        Cause cause = new Cause(new ActorId(new UUID(1, 2)), ++version);
+        ChangedRows.Builder changed = new ChangedRows.Builder();
+        for (int i = 0; i < before.size(); i++) {
+            addChanges(ChatSchema.TABLES.get(i), before.get(i), changed, cause);
+        }
+        return changed.build();
+    }
+
+    private void addChanges(
+            Relation table, Map<List<@Nullable Object>, Row> before, ChangedRows.Builder changed, Cause cause)
+            throws SQLException {
+        Map<List<@Nullable Object>, Row> after = rows(table);
+        Set<List<@Nullable Object>> keys = new LinkedHashSet<>(before.keySet());
+        keys.addAll(after.keySet());
+        for (List<@Nullable Object> key : keys) {
+            Row old = before.get(key);
+            Row now = after.get(key);
+            if (Objects.equals(old, now)) {
+                continue;
+            }
+            if (old != null && now != null && random.nextInt(4) > 0) {
+                List<String> columns = table.names().stream()
+                        .filter(name ->
+                                !name.equals(ChatSchema.GENERATED) && !Objects.deepEquals(old.get(name), now.get(name)))
+                        .toList();
+                changed.updated(table.sql(), key, columns, cause);
+            } else {
+                changed.row(table.sql(), key, cause);
+            }
+        }
+    }
+
+    private Map<List<@Nullable Object>, Row> rows(Relation table) throws SQLException {
+        Map<List<@Nullable Object>, Row> rows = new LinkedHashMap<>();
+        for (Row row : query(Statement.of("SELECT * FROM " + table.sql()))) {
+            rows.put(row.values().subList(0, table.keys()), row);
+        }
+        return rows;
+    }
+
+    /** Keeps the statement prepared, since preparing it takes longer than running it. */
+    private List<Row> query(Statement query) throws SQLException {
+        PreparedStatement statement = prepared.get(query.sql());
+        for (int i = 0; i < query.parameters().size(); i++) {
+            SqlValues.bind(statement, i + 1, query.parameters().get(i));
+        }
+        List<Row> rows = new ArrayList<>();
+        try (ResultSet read = statement.executeQuery()) {
+            List<String> columns = PlainSql.columns(read);
+            while (read.next()) {
+                @Nullable Object[] values = new @Nullable Object[columns.size()];
+                for (int i = 0; i < values.length; i++) {
+                    values[i] = SqlValues.read(read, i + 1);
+                }
+                rows.add(Row.of(columns, values));
+            }
+        }
+        return rows;
+    }
+
+    private void execute(String sql) throws SQLException {
+        script.add(sql);
+        try (java.sql.Statement statement = connection.createStatement()) {
+            statement.executeUpdate(sql);
+        }
+    }
+
+    private void count(String what) {
+        counts.merge(what, 1, Integer::sum);
+    }
+
+    @Override
+    public void close() throws SQLException {
+        connection.close();
+    }
+}
