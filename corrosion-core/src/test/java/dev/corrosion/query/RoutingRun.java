@@ -37,9 +37,10 @@ final class RoutingRun implements AutoCloseable {
     private final Chat chat;
     private final Connection connection = DriverManager.getConnection("jdbc:sqlite::memory:");
     private final PreparedStatements prepared = new PreparedStatements(connection, 2 * TEXTS);
-    private final QueryEngine engine = new QueryEngine(1_000_000);
-    private final QueryRouter router = new QueryRouter(engine);
+    private final QueryEngine engine = new QueryEngine(1_000_000, () -> 0);
+    private final QueryRouter<Evaluation> router = new QueryRouter<>(engine);
     private final Map<Evaluation, Statement> users = new LinkedHashMap<>();
+    private final Map<Evaluation, ChangedRows> behind = new HashMap<>();
     private final List<Statement> absent = new ArrayList<>();
     private final List<String> script = new ArrayList<>();
     private final Map<String, Integer> counts;
@@ -83,7 +84,7 @@ final class RoutingRun implements AutoCloseable {
         }
         try {
             Evaluation evaluation = engine.evaluation(connection, query);
-            router.register(evaluation);
+            router.register(evaluation, evaluation.analysis().routing(), evaluation.parameters());
             evaluation.start(connection);
             users.put(evaluation, query);
             count("tier " + evaluation.tier());
@@ -104,23 +105,35 @@ final class RoutingRun implements AutoCloseable {
 
     private void step() throws SQLException {
         script.add("-- step");
-        ChangedRows changed = write();
+        List<WrittenRow> written = new ArrayList<>(write());
         while (random.nextInt(4) == 0) {
-            changed = changed.then(write());
+            written.addAll(write());
         }
-        Set<Evaluation> reached = new LinkedHashSet<>();
-        for (RoutedChanges routed : router.route(connection, changed)) {
-            if (!users.containsKey(routed.evaluation()) || !reached.add(routed.evaluation())) {
-                throw new AssertionError("a query is reached twice, or after it has left");
-            }
-            count("reached");
-            if (!routed.evaluation().update(connection, routed.changed()).isEmpty()) {
-                count("changed");
-            }
+        ChangedRows.Builder changed = new ChangedRows.Builder();
+        written.forEach(changed::add);
+        Map<Evaluation, ChangedRows> routed = router.route(connection, written, changed.build());
+        if (!users.keySet().containsAll(routed.keySet())) {
+            throw new AssertionError("a query is reached after it has left");
         }
+        routed.forEach((evaluation, rows) -> behind.merge(evaluation, rows, ChangedRows::then));
         for (Map.Entry<Evaluation, Statement> user : users.entrySet()) {
-            check(user.getKey(), user.getValue(), reached.contains(user.getKey()));
+            if (random.nextInt(10) > 0) {
+                check(user.getKey(), user.getValue(), catchUp(user.getKey()));
+            }
         }
+    }
+
+    /** Returns whether any change has reached the query. */
+    private boolean catchUp(Evaluation evaluation) throws SQLException {
+        ChangedRows changed = behind.remove(evaluation);
+        if (changed == null) {
+            return false;
+        }
+        count("reached");
+        if (!evaluation.update(connection, changed).isEmpty()) {
+            count("changed");
+        }
+        return true;
     }
 
     private void check(Evaluation evaluation, Statement query, boolean reached) throws SQLException {
@@ -142,7 +155,7 @@ final class RoutingRun implements AutoCloseable {
         return counted;
     }
 
-    private ChangedRows write() throws SQLException {
+    private List<WrittenRow> write() throws SQLException {
         List<Map<List<@Nullable Object>, Row>> before = new ArrayList<>();
         for (Relation table : ChatSchema.TABLES) {
             before.add(rows(table));
@@ -151,15 +164,15 @@ final class RoutingRun implements AutoCloseable {
             execute(statement.sql().replace("INSERT INTO", "INSERT OR IGNORE INTO"));
         }
         Cause cause = new Cause(new ActorId(new UUID(1, 2)), ++version);
-        ChangedRows.Builder changed = new ChangedRows.Builder();
+        List<WrittenRow> changed = new ArrayList<>();
         for (int i = 0; i < before.size(); i++) {
             addChanges(ChatSchema.TABLES.get(i), before.get(i), changed, cause);
         }
-        return changed.build();
+        return changed;
     }
 
     private void addChanges(
-            Relation table, Map<List<@Nullable Object>, Row> before, ChangedRows.Builder changed, Cause cause)
+            Relation table, Map<List<@Nullable Object>, Row> before, List<WrittenRow> changed, Cause cause)
             throws SQLException {
         Map<List<@Nullable Object>, Row> after = rows(table);
         Set<List<@Nullable Object>> keys = new LinkedHashSet<>(before.keySet());
@@ -170,15 +183,21 @@ final class RoutingRun implements AutoCloseable {
             if (Objects.equals(old, now)) {
                 continue;
             }
-            if (old != null && now != null && random.nextInt(4) > 0) {
-                List<String> columns = table.names().stream()
-                        .filter(name ->
-                                !name.equals(ChatSchema.GENERATED) && !Objects.deepEquals(old.get(name), now.get(name)))
-                        .toList();
-                changed.updated(table.sql(), key, columns, cause);
-            } else {
-                changed.row(table.sql(), key, cause);
+            boolean update = old != null && now != null && random.nextInt(4) > 0;
+            Map<String, @Nullable Object> former = old == null ? Map.of() : old.asMap();
+            Map<String, @Nullable Object> values = new HashMap<>(now == null ? Map.of() : now.asMap());
+            values.remove(ChatSchema.GENERATED);
+            if (update) {
+                values.entrySet().removeIf(cell -> Objects.deepEquals(cell.getValue(), former.get(cell.getKey())));
             }
+            changed.add(new WrittenRow(
+                    table.sql(),
+                    key,
+                    update ? Set.copyOf(values.keySet()) : null,
+                    random.nextBoolean() ? values : Map.of(),
+                    random.nextInt(30) == 0 ? null : former,
+                    now == null,
+                    cause));
         }
     }
 
