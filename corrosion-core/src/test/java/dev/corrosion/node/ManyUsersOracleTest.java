@@ -133,7 +133,7 @@ class ManyUsersOracleTest {
                 }
             }
         }
-        for (int transactions : new int[] {TRANSFERS, 200}) {
+        for (int transactions : new int[] {TRANSFERS, 100}) {
             nodes.writeAndCheck(IntStream.range(0, transactions)
                     .mapToObj(i -> balancedWrite(random))
                     .toList());

@@ -206,6 +206,7 @@ final class SubscribedNodes implements AutoCloseable {
     public void close() throws SQLException {
         List.copyOf(users).forEach(User::cancel);
         threads.shutdown();
+        cluster.stop(receiver);
         cluster.close();
         plain.close();
     }

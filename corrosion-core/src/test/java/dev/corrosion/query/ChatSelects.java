@@ -40,11 +40,22 @@ final class ChatSelects {
 
     private int names;
 
+    /** Percentages that differ between statements, so that rare constructs also meet each other. */
+    private final int windows;
+
+    private final int constants;
+    private final int compounds;
+    private final int derived;
+
     ChatSelects(Random random, ChatSchema schema, List<Relation> views, boolean parameters) {
         this.random = random;
         this.schema = schema;
         this.named = views;
         this.parameters = parameters;
+windows = chance(15) ? 35 : 2;
+constants = chance(15) ? 30 : 2;
+compounds = chance(20) ? 40 : 8;
+derived = chance(30) ? 65 : 15;
         budget = parameters ? pick(List.of(0, 1, 1, 1, 2, 2, 2, 3, 3, 4)) : random.nextInt(2);
     }
 
@@ -100,7 +111,7 @@ final class ChatSelects {
             with = chance(25) ? "WITH RECURSIVE " + recursive() : "WITH " + common(outer);
             with += spend(25) ? ", " + common(outer) + " " : " ";
         }
-        boolean compound = spend(12);
+        boolean compound = spend(compounds);
         boolean limited = chance(20);
         Core first = core(outer, shape, filtered);
         StringBuilder sql = new StringBuilder(with + first.sql());
@@ -175,6 +186,9 @@ final class ChatSelects {
     private record Core(String sql, List<Term> columns, Scope scope, boolean plain) {}
 
     private Core core(List<Term> outer, List<Domain> shape, int filtered) {
+        if (names > 0 && chance(constants)) {
+            return withoutTables(outer, shape);
+        }
         From from = from(outer);
         Scope scope = from.scope();
         List<String> conditions = conditions(from, filtered);
@@ -215,6 +229,17 @@ final class ChatSelects {
         return new Core(sql, columns, scope, !aggregated && !distinct);
     }
 
+    private Core withoutTables(List<Term> outer, List<Domain> shape) {
+        List<Term> columns = new ArrayList<>();
+        List<String> results = new ArrayList<>();
+        for (Domain domain : shape) {
+            String name = "n" + names++;
+            columns.add(new Term(name, domain));
+            results.add((outer.isEmpty() || chance(70) ? constant(domain) : column(outer, domain).sql()) + " AS " + name);
+        }
+        return new Core("SELECT " + String.join(", ", results), columns, new Scope(List.of(), outer), false);
+    }
+
     private String having(Scope scope, List<Term> groups) {
         Domain domain = pick(scope.own()).domain();
         return groups.isEmpty() || chance(40)
@@ -246,13 +271,13 @@ final class ChatSelects {
     private String result(Scope scope, Term column) {
         if (spend(15)) {
             return chance(70) ? scalar(scope.all(), column.domain()) : "(" + subqueryCondition(scope) + ")";
-        } else if (chance(5)) {
+        } else if (chance(windows)) {
             String partition =
-                    spend(15) ? count(scope.own()) : pick(scope.own()).sql();
+                    spend(15) ? count(scope.own()) : filterable(scope.own()).sql();
             return pick("count(*)", "rank()", "max(" + column.sql() + ")") + " OVER ("
-                    + pick("", "PARTITION BY " + partition)
+                    + (chance(80) ? "PARTITION BY " + partition : "")
                     + pick("", " ORDER BY " + pick(scope.own()).sql()) + ")";
-        } else if (chance(3)) {
+        } else if (chance(constants)) {
             return chance(50) ? constant(column.domain()) : "(" + condition(scope, 0) + ")";
         }
         return operand(chance(5) ? column(scope.all(), column.domain()) : column);
@@ -334,7 +359,7 @@ final class ChatSelects {
     /** Returns a source with its alias, and its qualified columns. */
     private Relation source(List<Term> outer, List<Term> siblings) {
         Relation source;
-        if (spend(20)) {
+        if (spend(derived)) {
             Relation body = chance(25) ? star() : select(chance(30) ? outer : List.of(), shape(), 30);
             source = new Relation("(" + body.sql() + ")", 0, body.columns());
         } else {
