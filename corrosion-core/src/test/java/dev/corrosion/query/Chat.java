@@ -81,6 +81,11 @@ public final class Chat implements OracleWorkload {
                     ? selects.simpleStatement()
                     : selects.statement().sql();
         } while (!PARAMETER.matcher(sql).find());
+        return queries(sql);
+    }
+
+    /** Returns the queries of several users for a text with the parameters of {@link ChatSelects}. */
+    List<OracleQuery> queries(String sql) {
         int style = random.nextInt(3);
         List<OracleQuery> queries = new ArrayList<>();
         for (int i = 0; i < USERS; i++) {

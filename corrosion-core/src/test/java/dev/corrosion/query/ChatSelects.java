@@ -52,10 +52,10 @@ final class ChatSelects {
         this.schema = schema;
         this.named = views;
         this.parameters = parameters;
-windows = chance(15) ? 35 : 2;
-constants = chance(15) ? 30 : 2;
-compounds = chance(20) ? 40 : 8;
-derived = chance(30) ? 65 : 15;
+        windows = chance(15) ? 35 : 2;
+        constants = chance(15) ? 30 : 2;
+        compounds = chance(20) ? 40 : 8;
+        derived = chance(30) ? 65 : 15;
         budget = parameters ? pick(List.of(0, 1, 1, 1, 2, 2, 2, 3, 3, 4)) : random.nextInt(2);
     }
 
@@ -235,7 +235,9 @@ derived = chance(30) ? 65 : 15;
         for (Domain domain : shape) {
             String name = "n" + names++;
             columns.add(new Term(name, domain));
-            results.add((outer.isEmpty() || chance(70) ? constant(domain) : column(outer, domain).sql()) + " AS " + name);
+            results.add((outer.isEmpty() || chance(70)
+                            ? constant(domain)
+                            : column(outer, domain).sql()) + " AS " + name);
         }
         return new Core("SELECT " + String.join(", ", results), columns, new Scope(List.of(), outer), false);
     }

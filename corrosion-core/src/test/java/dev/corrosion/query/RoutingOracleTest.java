@@ -4,8 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.corrosion.build.LongerAtNight;
 import dev.corrosion.build.Seeds;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.sql.SQLException;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
@@ -19,20 +24,31 @@ class RoutingOracleTest {
 
     @Test
     void missesNoChange() throws SQLException {
-        run(Seeds.range("routing", 1, 20));
+        runGenerated(Seeds.range("routing", 1, 20));
     }
 
     @LongerAtNight
     @Test
     void missesNoChangeWithManySeeds() throws SQLException {
-        run(Seeds.upTo("routing", 100, 2000));
+        runGenerated(Seeds.upTo("routing", 100, 2000));
     }
 
-    private void run(LongStream seeds) throws SQLException {
+    @Test
+    void missesNoChangeOfUnusualQueries() throws IOException, SQLException {
+        try (InputStream file = RoutingOracleTest.class.getResourceAsStream("/query/unusual.sql")) {
+            String text = new String(Objects.requireNonNull(file).readAllBytes(), StandardCharsets.UTF_8);
+            run(
+                    Seeds.few("routing", 1, 2),
+                    text.lines().filter(line -> !line.startsWith("--")).toList());
+        }
+        assertThat(counts).doesNotContainKey("rejected");
+    }
+
+    private void run(LongStream seeds, List<String> texts) throws SQLException {
         Map<Long, AssertionError> failures = new TreeMap<>();
         for (long seed : seeds.toArray()) {
             try (RoutingRun run = new RoutingRun(seed, counts)) {
-                run.run();
+                run.run(texts);
             } catch (AssertionError e) {
                 System.out.println("routing.seeds=" + seed + ".." + seed + " fails: " + e.getMessage());
                 failures.put(seed, e);
@@ -44,10 +60,15 @@ class RoutingOracleTest {
                     "these seeds fail: " + failures.keySet(),
                     failures.values().iterator().next());
         }
+    }
+
+    private void runGenerated(LongStream seeds) throws SQLException {
+        run(seeds, List.of());
         if (Seeds.areFixed("routing")) {
             assertThat(percent("rejected", "queries")).isLessThan(10);
             assertThat(percent("with rows", "checks")).isGreaterThan(33);
             assertThat(percent("changed", "checks")).isGreaterThan(5);
+            assertThat(percent("reached", "checks")).isLessThan(45);
             assertThat(counts).containsKeys("tier 1", "tier 2", "tier 3", "tier 4");
         }
     }

@@ -36,7 +36,7 @@ final class RoutingRun implements AutoCloseable {
     private final Random random;
     private final Chat chat;
     private final Connection connection = DriverManager.getConnection("jdbc:sqlite::memory:");
-    private final PreparedStatements prepared = new PreparedStatements(connection, 2 * TEXTS);
+    private final PreparedStatements prepared = new PreparedStatements(connection, StatementCache.STATEMENTS);
     private final QueryEngine engine = new QueryEngine(1_000_000, () -> 0);
     private final QueryRouter<Evaluation> router = new QueryRouter<>(engine);
     private final Map<Evaluation, Statement> users = new LinkedHashMap<>();
@@ -53,13 +53,14 @@ final class RoutingRun implements AutoCloseable {
         chat = new Chat(random);
     }
 
-    void run() {
+    /** Runs with these texts, or with random ones if there are none. */
+    void run(List<String> texts) {
         try {
             execute("PRAGMA temp_store = MEMORY");
             execute(String.join(";\n", chat.ddl()));
             write();
-            for (int i = 0; i < TEXTS; i++) {
-                for (OracleQuery query : chat.queries()) {
+            for (int i = 0; i < (texts.isEmpty() ? TEXTS : texts.size()); i++) {
+                for (OracleQuery query : texts.isEmpty() ? chat.queries() : chat.queries(texts.get(i))) {
                     subscribe(Statements.requireQuery(query.statement()));
                 }
             }
