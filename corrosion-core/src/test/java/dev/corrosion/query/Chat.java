@@ -4,6 +4,7 @@ import dev.corrosion.Statement;
 import dev.corrosion.query.ChatSchema.Domain;
 import dev.corrosion.query.ChatSchema.Relation;
 import dev.corrosion.query.OracleQueries.OracleQuery;
+import dev.corrosion.store.sqlite.Statements;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
@@ -28,12 +29,14 @@ public final class Chat implements OracleWorkload {
     private final ChatWrites writes;
     private final List<Relation> views = new ArrayList<>();
     private final List<String> ddl;
+    private final List<String> firstRows;
     private boolean filled;
 
     public Chat(Random random) {
         this.random = random;
         schema = new ChatSchema(random);
         writes = new ChatWrites(random, schema);
+        firstRows = writes.firstRows();
         ddl = new ArrayList<>(schema.ddl());
         try (Connection connection = DriverManager.getConnection("jdbc:sqlite::memory:");
                 java.sql.Statement trial = connection.createStatement()) {
@@ -72,14 +75,44 @@ public final class Chat implements OracleWorkload {
         return keys;
     }
 
+    /** Prefers texts that give several users some of the first rows, since empty results seldom change. */
     @Override
     public List<OracleQuery> queries() {
+        try (Connection connection = DriverManager.getConnection("jdbc:sqlite::memory:");
+                java.sql.Statement trial = connection.createStatement()) {
+            trial.executeUpdate(String.join(";", ddl) + ";" + String.join(";", firstRows));
+            List<OracleQuery> queries;
+            do {
+                queries = anyQueries();
+            } while (random.nextInt(10) > 0 && !oftenHaveRows(connection, queries));
+            return queries;
+        } catch (SQLException e) {
+            throw new IllegalStateException("SQLite rejects " + firstRows, e);
+        }
+    }
+
+    private static boolean oftenHaveRows(Connection connection, List<OracleQuery> queries) {
+        int withRows = 0;
+        for (int i = 0; i < queries.size() && 2 * withRows < queries.size(); i++) {
+            try {
+                withRows +=
+                        Statements.query(connection, queries.get(i).statement()).isEmpty() ? 0 : 1;
+            } catch (SQLException e) {
+                return false;
+            }
+        }
+        return 2 * withRows >= queries.size();
+    }
+
+    private List<OracleQuery> anyQueries() {
         String sql;
         do {
             ChatSelects selects = new ChatSelects(random, schema, views, true);
-            sql = random.nextInt(4) == 0
-                    ? selects.simpleStatement()
-                    : selects.statement().sql();
+            sql = switch (random.nextInt(5)) {
+                case 0 -> selects.simpleStatement();
+                case 1, 2 -> new ChatLayers(random).statement();
+                default -> selects.statement().sql();
+            };
         } while (!PARAMETER.matcher(sql).find());
         return queries(sql);
     }
@@ -88,7 +121,8 @@ public final class Chat implements OracleWorkload {
     List<OracleQuery> queries(String sql) {
         int style = random.nextInt(3);
         List<OracleQuery> queries = new ArrayList<>();
-        for (int i = 0; i < USERS; i++) {
+        // The router follows all joins for a single user, but not to choose among a few of many.
+        for (int i = random.nextInt(5) == 0 ? 1 : USERS; i > 0; i--) {
             queries.add(new OracleQuery(bind(sql, style), false));
         }
         return queries.stream().distinct().toList();
@@ -128,10 +162,10 @@ public final class Chat implements OracleWorkload {
         return elements.toString();
     }
 
-    /** The first transaction fills the tables. */
+    /** The first transaction fills the tables, and some later ones bring back its rows. */
     @Override
     public List<Statement> transaction() {
-        List<String> statements = filled ? writes.transaction() : writes.firstRows();
+        List<String> statements = filled && random.nextInt(10) > 0 ? writes.transaction() : firstRows;
         filled = true;
         return statements.stream().map(sql -> Statement.of(sql)).toList();
     }

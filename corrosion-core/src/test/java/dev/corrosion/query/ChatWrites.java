@@ -43,12 +43,12 @@ final class ChatWrites {
             case 0, 1 -> List.of(join, post);
             case 2 -> List.of(post, leave);
             case 3 -> random.nextBoolean() ? List.of(join, post, leave) : List.of(leave, post, join);
-            case 4 -> inSeveralTables("DELETE FROM ", " WHERE room = " + room);
+            case 4, 12 -> inSeveralTables("DELETE FROM ", " WHERE room = " + room);
             case 5 ->
                 inSeveralTables("UPDATE OR IGNORE ", " SET room = " + usual(Domain.ROOM) + " WHERE room = " + room);
             case 6 ->
                 List.of(leave, "DELETE FROM messages WHERE usr = " + user, "DELETE FROM users WHERE usr = " + user);
-            case 7, 8 ->
+            case 7, 8, 13, 14 ->
                 ChatSchema.TABLES.stream()
                         .map(table -> "INSERT OR IGNORE" + row(table, both))
                         .toList();

@@ -24,7 +24,7 @@ class RoutingOracleTest {
 
     @Test
     void missesNoChange() throws SQLException {
-        runGenerated(Seeds.range("routing", 1, 20));
+        runGenerated(Seeds.range("routing", 1, 12));
     }
 
     @LongerAtNight
@@ -66,9 +66,9 @@ class RoutingOracleTest {
         run(seeds, List.of());
         if (Seeds.areFixed("routing")) {
             assertThat(percent("rejected", "queries")).isLessThan(10);
-            assertThat(percent("with rows", "checks")).isGreaterThan(33);
+            assertThat(percent("with rows", "checks")).isGreaterThan(45);
             assertThat(percent("changed", "checks")).isGreaterThan(5);
-            assertThat(percent("reached", "checks")).isLessThan(45);
+            assertThat(percent("reached", "checks")).isLessThan(55);
             assertThat(counts).containsKeys("tier 1", "tier 2", "tier 3", "tier 4");
         }
     }

@@ -33,12 +33,16 @@ final class RoutingRun implements AutoCloseable {
     private static final int STEPS = 25;
     private static final int MAX_FIRST_ROWS = 30;
 
+    /** Most runs register each query several times, since the router follows no join to rule out only a few. */
+    private record Registration(Evaluation evaluation, int copy) {}
+
+    private final int copies;
     private final Random random;
     private final Chat chat;
     private final Connection connection = DriverManager.getConnection("jdbc:sqlite::memory:");
     private final PreparedStatements prepared = new PreparedStatements(connection, StatementCache.STATEMENTS);
     private final QueryEngine engine = new QueryEngine(1_000_000, () -> 0);
-    private final QueryRouter<Evaluation> router = new QueryRouter<>(engine);
+    private final QueryRouter<Registration> router = new QueryRouter<>(engine);
     private final Map<Evaluation, Statement> users = new LinkedHashMap<>();
     private final Map<Evaluation, ChangedRows> behind = new HashMap<>();
     private final List<Statement> absent = new ArrayList<>();
@@ -51,6 +55,7 @@ final class RoutingRun implements AutoCloseable {
         this.counts = counts;
         random = new Random(seed);
         chat = new Chat(random);
+        copies = random.nextInt(4) == 0 ? 1 : 3;
     }
 
     /** Runs with these texts, or with random ones if there are none. */
@@ -85,7 +90,10 @@ final class RoutingRun implements AutoCloseable {
         }
         try {
             Evaluation evaluation = engine.evaluation(connection, query);
-            router.register(evaluation, evaluation.analysis().routing(), evaluation.parameters());
+            for (int i = 0; i < copies; i++) {
+                router.register(
+                        new Registration(evaluation, i), evaluation.analysis().routing(), evaluation.parameters());
+            }
             evaluation.start(connection);
             users.put(evaluation, query);
             count("tier " + evaluation.tier());
@@ -99,7 +107,9 @@ final class RoutingRun implements AutoCloseable {
             subscribe(absent.remove(0));
         } else if (!users.isEmpty() && random.nextBoolean()) {
             Evaluation leaving = List.copyOf(users.keySet()).get(random.nextInt(users.size()));
-            router.unregister(leaving);
+            for (int i = 0; i < copies; i++) {
+                router.unregister(new Registration(leaving, i));
+            }
             absent.add(Objects.requireNonNull(users.remove(leaving)));
         }
     }
@@ -112,7 +122,8 @@ final class RoutingRun implements AutoCloseable {
         }
         ChangedRows.Builder changed = new ChangedRows.Builder();
         written.forEach(changed::add);
-        Map<Evaluation, ChangedRows> routed = router.route(connection, written, changed.build());
+        Map<Evaluation, ChangedRows> routed = new HashMap<>();
+        router.route(connection, written, changed.build()).forEach((to, rows) -> routed.put(to.evaluation(), rows));
         if (!users.keySet().containsAll(routed.keySet())) {
             throw new AssertionError("a query is reached after it has left");
         }
