@@ -6,6 +6,7 @@ import dev.corrosion.query.ChatSchema.Term;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Random;
 import java.util.stream.Collectors;
@@ -133,7 +134,12 @@ final class ChatWrites {
     private String value(Relation table, Term column) {
         Object value = schema.value(column.domain());
         boolean key = table.key().contains(column.sql());
-        return key && !(value instanceof String) ? usual(column.domain()) : ChatSchema.literal(value);
+        if (key && value instanceof String text) {
+            // SQLite's automatic index on a table without rowids loses rows whose keys are equal under the
+            // collation of a join, so the result would depend on the plan.
+            return ChatSchema.literal(text.strip().toLowerCase(Locale.ROOT));
+        }
+        return key ? usual(column.domain()) : ChatSchema.literal(value);
     }
 
     private String usual(Domain domain) {
