@@ -5,7 +5,6 @@ import dev.corrosion.benchmarks.support.ProcessGroup;
 import dev.corrosion.benchmarks.support.Report;
 import dev.corrosion.benchmarks.support.Target;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 
 /** Measures live queries from a write on one node to the clients of a WebFlux application on another. */
@@ -22,7 +21,7 @@ public final class WebFluxBenchmark {
               --jvm OPTIONS    options of the processes (default: as for "users")
 
             connect: time until all clients, which begin at once, have their first result.
-            reconnect: the same when all close their connections and open new ones; the median of three.
+            reconnect: the same when all close their connections and open new ones.
             cpu, heap: of the application.
             p50, p99: time from the call of write() until a client has the event, over all clients that it concerns.
             The benchmark fails if a stream ends, or if a client's last event differs from the data of the writing node.
@@ -30,7 +29,6 @@ public final class WebFluxBenchmark {
 
     private static final int CLIENTS = 0;
     private static final int APPLICATION = 1;
-    private static final int RECONNECTS = 3;
 
     private final int clients;
     private final List<String> cases;
@@ -70,7 +68,7 @@ public final class WebFluxBenchmark {
         boolean shared = name.equals("shared");
         String request = "connect " + port + " " + clients + " " + (shared ? 1 : clients);
         long heap = Long.parseLong(group.ask(APPLICATION, "heap"));
-        connect(group, name + ".connect", request, 1);
+        connect(group, name + ".connect", request);
         long grown = Long.parseLong(group.ask(APPLICATION, "heap")) - heap;
         report.line(name + ".heap", "%.1f kB for each client", grown / 1e3 / clients);
 
@@ -79,22 +77,17 @@ public final class WebFluxBenchmark {
         report.result(name + " p99", writes.p99());
         group.ask(CLIENTS, "verify");
 
-        connect(group, name + ".reconnect", request, RECONNECTS);
+        connect(group, name + ".reconnect", request);
         group.ask(CLIENTS, "write " + (shared ? 1 : rate) + " 1");
         report.line(name + ".verified", "%s results", group.ask(CLIENTS, "verify"));
     }
 
-    private void connect(ProcessGroup group, String name, String request, int rounds) {
-        List<Double> times = new ArrayList<>();
-        List<Double> cpu = new ArrayList<>();
-        for (int i = 0; i < rounds; i++) {
-            double before = Writes.cpuMillis(group, APPLICATION);
-            long start = System.nanoTime();
-            group.ask(CLIENTS, request);
-            times.add((System.nanoTime() - start) / 1e9);
-            cpu.add((Writes.cpuMillis(group, APPLICATION) - before) / clients);
-        }
-        report.line(name, "%.2f s", Report.median(times));
-        report.line(name + ".cpu", "%.2f ms for each client", Report.median(cpu));
+    private void connect(ProcessGroup group, String name, String request) {
+        double before = Writes.cpuMillis(group, APPLICATION);
+        long start = System.nanoTime();
+        group.ask(CLIENTS, request);
+        report.elapsed(name, start);
+        double cpu = Writes.cpuMillis(group, APPLICATION) - before;
+        report.line(name + ".cpu", "%.2f ms for each client", cpu / clients);
     }
 }
