@@ -68,6 +68,7 @@ class SubscriptionOracleTest {
         run(Seeds.upTo("changing", 1, NIGHTLY), Kind.CHANGING, directory);
     }
 
+    @Tag("long")
     @Test
     void matchesQueriesOfManyUsers(@TempDir Path directory) throws IOException {
         run(Seeds.few("chat", 1), Kind.CHAT, directory);
