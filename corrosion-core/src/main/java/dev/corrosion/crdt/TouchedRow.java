@@ -31,6 +31,8 @@ public record TouchedRow(
         UPDATED,
         /** It exists, and may be new. */
         CREATED,
+        /** It exists, and did not before. */
+        INSERTED,
         /** It is not in the table. */
         GONE
     }

@@ -102,7 +102,7 @@ final class GroupMatcher<Q> {
         for (RowVersions versions : rows) {
             WrittenRow row = versions.row();
             Routing.Route route = group.shape().routes().get(row.table());
-            if (route == null || !group.shape().readSet().reads(row.table(), row.columns())) {
+            if (route == null || !group.readSet().reads(row.table(), row.columns())) {
                 continue;
             }
             budget += LOOKUP_COST + 2 * ROW_COST;
@@ -110,7 +110,7 @@ final class GroupMatcher<Q> {
                     match(route.condition(), versions.before(), all.size()),
                     match(route.condition(), versions.after(), all.size()));
             budget -= found.size() / ITEMS_PER_UNIT;
-            if (budget < 0 || (found.size() > FEW && isAll(found))) {
+            if (budget < -MAX_BUDGET) {
                 return null;
             }
             Map<@Nullable Matched, Matched> longer = new HashMap<>(2);

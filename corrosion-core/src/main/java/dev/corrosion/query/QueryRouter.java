@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -53,7 +54,7 @@ public final class QueryRouter<Q> {
         if (group.members().isEmpty()) {
             group.eachColumn((table, read) -> count(table, read, 1));
         }
-        group.add(query, routing.slots(), parameters);
+        group.add(query, routing, parameters);
         registered.put(query, group);
     }
 
@@ -131,28 +132,33 @@ public final class QueryRouter<Q> {
         List<RowVersions> versions = new ArrayList<>(rows.size());
         rows.forEach(row -> versions.add(new RowVersions(row, columns.get(row.table()), snapshot)));
         for (QueryGroup<Q> group : groups.values()) {
-            if (!changed.touches(group.shape().readSet())) {
+            if (!changed.touches(group.readSet())) {
                 continue;
             }
-            Map<Q, ChangedRows> some = hasConditions(group.shape(), changed)
+            Map<Q, ChangedRows> some = hasConditions(group, changed)
                     ? new GroupMatcher<>(group, versions, statements, snapshot).route()
                     : null;
+            BiConsumer<Q, ChangedRows> add = (query, rowsOfQuery) -> {
+                if (group.reads(query, rowsOfQuery)) {
+                    routed.put(query, rowsOfQuery);
+                }
+            };
             if (some == null) {
-                ChangedRows read = changed.only(group.shape().readSet());
-                group.members().forEach(query -> routed.put(query, read));
+                ChangedRows read = changed.only(group.readSet());
+                group.members().forEach(query -> add.accept(query, read));
             } else {
-                routed.putAll(some);
+                some.forEach(add);
             }
         }
         return routed;
     }
 
     /** Returns whether all changes of what the queries read are single rows of tables with a condition. */
-    private static boolean hasConditions(Routing.Shape shape, ChangedRows changed) {
+    private static boolean hasConditions(QueryGroup<?> group, ChangedRows changed) {
         for (String name : changed.tables()) {
             ChangedRows.Table table = Objects.requireNonNull(changed.table(name));
-            if (shape.readSet().reads(name, table.columns())
-                    && (table.all() || !shape.routes().containsKey(name))) {
+            if (group.readSet().reads(name, table.columns())
+                    && (table.all() || !group.shape().routes().containsKey(name))) {
                 return false;
             }
         }

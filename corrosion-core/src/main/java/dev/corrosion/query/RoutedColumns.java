@@ -36,7 +36,12 @@ public final class RoutedColumns {
 
     /** Returns the position of a column in the key, or -1. */
     int positionInKey(Column column) {
-        return lookup.by().indexOf(column);
+        for (int i = 0; i < lookup.by().size(); i++) {
+            if (lookup.by().get(i).name().equals(column.name())) {
+                return i;
+            }
+        }
+        return -1;
     }
 
     /** @param written columns of an update; null for an insert or a delete */

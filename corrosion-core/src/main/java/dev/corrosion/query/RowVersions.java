@@ -24,6 +24,8 @@ final class RowVersions {
     private final WrittenRow row;
     private final @Nullable RoutedColumns routed;
     private final Supplier<Connection> snapshot;
+    private final @Nullable Version before;
+    private final @Nullable Version after;
     private @Nullable Map<String, @Nullable Object> current;
 
     /** @param routed null if no query has a condition for the table */
@@ -35,6 +37,8 @@ final class RowVersions {
                 ? null
                 : routed;
         this.snapshot = snapshot;
+        this.before = formerVersion();
+        this.after = newVersion();
     }
 
     WrittenRow row() {
@@ -43,6 +47,10 @@ final class RowVersions {
 
     /** Returns null if the row did not exist, or has kept the values by which it is routed. */
     @Nullable Version before() {
+        return before;
+    }
+
+    private @Nullable Version formerVersion() {
         RoutedColumns columns = routed;
         if (columns == null) {
             return column -> ColumnLookup.UNKNOWN;
@@ -60,6 +68,10 @@ final class RowVersions {
 
     /** Returns null if the row was deleted, or {@link #before} stands for any row. */
     @Nullable Version after() {
+        return after;
+    }
+
+    private @Nullable Version newVersion() {
         RoutedColumns columns = routed;
         if (columns == null || row.gone()) {
             return null;

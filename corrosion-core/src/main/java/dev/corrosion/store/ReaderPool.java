@@ -30,6 +30,9 @@ final class ReaderPool implements AutoCloseable {
     /** The same with {@link Database#readReserved reserved} reads, whose callers have fewer threads. */
     private static final int MAX_CONNECTIONS = 32;
 
+    /** Connections that stay open, each with its cache. */
+    private static final int MAX_IDLE = MAX_READERS + 3;
+
     /** Time for which {@link #close} waits for reads in progress before it cancels them, and then for their end. */
     private static final Duration CLOSE_WAIT = Duration.ofSeconds(5);
 
@@ -182,7 +185,7 @@ final class ReaderPool implements AutoCloseable {
 
     /** Returns a connection to the pool. It is closed after a failure, since something may still be open on it. */
     private void release(Reader reader, boolean reusable) {
-        if (reusable && !closed) {
+        if (reusable && !closed && idle.size() < MAX_IDLE) {
             idle.addFirst(reader);
             return;
         }

@@ -114,7 +114,8 @@ final class ChangeFeed {
                 for (int i = 0; i < commit.rows.size(); i++) {
                     TouchedRow row = commit.rows.get(i);
                     if (wanted.test(SqlNames.lower(row.table().name()))) {
-                        rows.add(written(row, commit.former.get(i)));
+                        rows.add(
+                                written(row, row.kind() == TouchedRow.Kind.INSERTED ? Map.of() : commit.former.get(i)));
                     }
                 }
             }

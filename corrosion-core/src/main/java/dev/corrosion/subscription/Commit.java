@@ -72,7 +72,9 @@ public final class Commit {
         Map<Integer, RoutedColumns> wanted = new LinkedHashMap<>();
         for (int i = 0; i < rows.size(); i++) {
             TouchedRow row = rows.get(i);
-            RoutedColumns columns = routed.apply(SqlNames.lower(row.table().name()));
+            RoutedColumns columns = row.kind() == TouchedRow.Kind.INSERTED
+                    ? null
+                    : routed.apply(SqlNames.lower(row.table().name()));
             if (columns != null
                     && !whole.containsKey(row.table().name())
                     && columns.mayChangeWith(row.kind() == TouchedRow.Kind.UPDATED ? row.columns() : null)) {

@@ -144,12 +144,15 @@ final class QueryUpdater {
     void begin(SharedQuery query) {
         readers.add(query.readSet()); // before the snapshot of its first run, so that all later commits are reported
         arrive(step -> {
-            var entry = queue.entry(query, query.analysis().pattern(), query.isLockstep());
+            UpdateQueue.Kind kind = query.evaluation().reruns() ? UpdateQueue.Kind.RERUN : UpdateQueue.Kind.INCREMENTAL;
+            var entry = queue.entry(
+                    query, query.analysis().pattern(), query.isLockstep() ? UpdateQueue.Kind.LOCKSTEP : kind);
             synchronized (workers) {
                 entries.put(query, entry);
                 queue.hold(entry);
                 add(query, step, work -> {});
             }
+            holdWhileJournalIsFull(entry);
             query.open(() -> release(entry), reason -> failLater(query, reason));
             register(query, step);
         });
@@ -201,6 +204,13 @@ final class QueryUpdater {
     private void hold(UpdateQueue<SharedQuery>.Entry entry) {
         synchronized (workers) {
             queue.hold(entry);
+        }
+    }
+
+    /** While the disk cannot keep up, the next turn is postponed, and so covers more. */
+    private void holdWhileJournalIsFull(UpdateQueue<SharedQuery>.Entry entry) {
+        if (entry.query.identity().durable() && engine.journals().isFull(() -> release(entry))) {
+            hold(entry);
         }
     }
 
@@ -450,10 +460,7 @@ final class QueryUpdater {
                 work.tasks.forEach(Runnable::run);
                 work.tasks.clear();
             }
-            // While the disk cannot keep up, the next turn is postponed, and so covers more.
-            if (query.identity().durable() && engine.journals().isFull(() -> release(entry))) {
-                hold(entry);
-            }
+            holdWhileJournalIsFull(entry);
             completed = true;
             return current;
         } catch (SQLException e) {

@@ -22,7 +22,7 @@ final class UpdateQueue<Q> {
     /** Turns at a time, besides that of the queries in lockstep. */
     static final int MAX_RUNNING = 6;
 
-    /** Turns at a time of one line, and of each cost but the lowest. */
+    /** Turns at a time of one line, and of each kind and cost but the lowest. */
     private static final int SHARE = 2;
 
     /** Time after which other work no longer waits for a turn. */
@@ -50,9 +50,22 @@ final class UpdateQueue<Q> {
         }
     }
 
-    private record Key(int pattern, Cost cost, boolean lockstep) {}
+    /** How a query is updated. */
+    enum Kind {
+        INCREMENTAL,
+        /** It runs again as a whole, so its first run shows its cost. */
+        RERUN,
+        /** It is updated in one turn with all others of this kind. */
+        LOCKSTEP
+    }
 
-    private static final Key LOCKSTEP = new Key(0, Cost.LOW, true);
+    private record Key(int pattern, Cost cost, Kind kind) {
+        boolean lockstep() {
+            return kind == Kind.LOCKSTEP;
+        }
+    }
+
+    private static final Key LOCKSTEP = new Key(0, Cost.LOW, Kind.LOCKSTEP);
 
     private final class Line {
         private final Key key;
@@ -74,7 +87,7 @@ final class UpdateQueue<Q> {
     final class Entry {
         final Q query;
         private final int pattern;
-        private final boolean lockstep;
+        private final Kind kind;
         private @Nullable PendingWork pending;
         private @Nullable PendingWork taken;
         private @Nullable Line line;
@@ -88,10 +101,10 @@ final class UpdateQueue<Q> {
         /** Number of the last step that added work. An earlier snapshot must not be used for it. */
         private long step;
 
-        private Entry(Q query, int pattern, boolean lockstep) {
+        private Entry(Q query, int pattern, Kind kind) {
             this.query = query;
             this.pattern = pattern;
-            this.lockstep = lockstep;
+            this.kind = kind;
         }
 
         /** Returns the work of the running turn. What the turn leaves in it waits for the next one. */
@@ -116,14 +129,15 @@ final class UpdateQueue<Q> {
         private final Line line;
         private final Cost expected;
         private final long begun;
-        private final boolean updates;
+        private final boolean showsCost;
 
         private Turn(Line line, List<Entry> entries, long begun) {
             this.line = line;
             this.entries = entries;
             this.expected = line.expected;
             this.begun = begun;
-            this.updates = entries.get(0).started && entries.get(0).work().hasChanges();
+            this.showsCost =
+                    entries.get(0).started ? entries.get(0).work().hasChanges() : entries.get(0).kind == Kind.RERUN;
         }
 
         boolean isLockstep() {
@@ -138,10 +152,9 @@ final class UpdateQueue<Q> {
 
     /**
      * @param pattern equal for queries that share a line
-     * @param lockstep whether the query is updated in one turn with all others of this kind
      */
-    Entry entry(Q query, int pattern, boolean lockstep) {
-        return new Entry(query, pattern, lockstep);
+    Entry entry(Q query, int pattern, Kind kind) {
+        return new Entry(query, pattern, kind);
     }
 
     void add(Entry entry, long step, long now, Consumer<PendingWork> addition) {
@@ -187,11 +200,11 @@ final class UpdateQueue<Q> {
         }
         Key key;
         if (!entry.started) {
-            key = new Key(entry.pattern, Cost.MEDIUM, false);
+            key = new Key(entry.pattern, Cost.MEDIUM, Kind.RERUN);
         } else {
-            key = entry.lockstep
+            key = entry.kind == Kind.LOCKSTEP
                     ? LOCKSTEP
-                    : new Key(entry.pattern, pending.hasChanges() ? entry.cost : Cost.LOW, false);
+                    : new Key(entry.pattern, pending.hasChanges() ? entry.cost : Cost.LOW, entry.kind);
         }
         if (entry.line == null || !entry.line.key.equals(key)) {
             leave(entry);
@@ -268,7 +281,7 @@ final class UpdateQueue<Q> {
             PendingWork left = entry.work();
             entry.taken = null;
             entry.started = true;
-            entry.cost = turn.updates ? cost : entry.cost;
+            entry.cost = turn.showsCost ? cost : entry.cost;
             if (!entry.removed && (left.hasChanges() || !left.joining.isEmpty() || !left.tasks.isEmpty())) {
                 if (entry.pending != null) {
                     left.addAll(entry.pending);
@@ -285,16 +298,35 @@ final class UpdateQueue<Q> {
         if (line.waiting.isEmpty() || line.running >= (line.key.lockstep() ? 1 : SHARE)) {
             return false;
         }
-        int all = 0;
-        int alike = 0;
+        if (line.key.lockstep()) {
+            return true;
+        }
+        Kind kind = line.key.kind();
+        Cost cost = line.expected;
+        // The last thread is for cheap incremental updates, since a query that runs again can become slow at any time.
+        boolean cheapest = cost == Cost.LOW && kind == Kind.INCREMENTAL;
+        if (count(null, Cost.LOW, Cost.HIGH, now) >= (cheapest ? MAX_RUNNING : MAX_RUNNING - 1)) {
+            return false;
+        }
+        // Each limit leaves a thread to the queries that it does not count.
+        return cost == Cost.LOW
+                || (count(kind, cost, cost, now) < SHARE
+                        && count(kind, Cost.MEDIUM, Cost.HIGH, now) < SHARE + 1
+                        && count(null, cost, cost, now) < SHARE + 1
+                        && count(null, Cost.MEDIUM, Cost.HIGH, now) < MAX_RUNNING - 2);
+    }
+
+    /** Counts the running turns with a cost in a range, of one kind or of all but lockstep. */
+    private int count(@Nullable Kind kind, Cost from, Cost to, long now) {
+        int count = 0;
         for (Turn turn : running) {
-            if (!turn.isLockstep()) {
-                all++;
-                alike += Cost.of(now - turn.begun).atLeast(turn.expected) == line.expected ? 1 : 0;
+            Cost cost = Cost.of(now - turn.begun).atLeast(turn.expected);
+            if (cost.atLeast(from).atMost(to) == cost
+                    && (kind == null ? !turn.isLockstep() : turn.line.key.kind() == kind)) {
+                count++;
             }
         }
-        return line.key.lockstep()
-                || (line.expected == Cost.LOW ? all < MAX_RUNNING : all < MAX_RUNNING - 1 && alike < SHARE);
+        return count;
     }
 
     /** Returns how long the query that is next has waited; negative if none may run now. */

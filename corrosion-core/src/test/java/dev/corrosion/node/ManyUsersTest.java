@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -94,6 +95,10 @@ class ManyUsersTest {
         assertThat(evaluationsOf("UPDATE messages SET room = 4, author = 4")).isEqualTo(2);
         assertThat(evaluationsOf("REPLACE INTO messages VALUES (1, 5, 5, 0, 'replaced')"))
                 .isEqualTo(2);
+        assertThat(evaluationsOf(
+                        "UPDATE messages SET id = 2, room = 6, author = 6",
+                        "INSERT INTO messages VALUES (1, 6, 6, 0, 'same key')"))
+                .isEqualTo(2);
         assertThat(evaluationsOf("DELETE FROM messages")).isEqualTo(1);
         assertThat(node.explain(Statement.of(sql, 0)).reason())
                 .contains("writes to messages are routed")
@@ -166,12 +171,12 @@ class ManyUsersTest {
     }
 
     /** Writes, and waits until all results are right. */
-    private long evaluationsOf(String write) {
+    private long evaluationsOf(String... writes) {
         long before = evaluations();
-        node.write(Statement.of(write));
+        node.write(Stream.of(writes).map(Statement::of).toArray(Statement[]::new));
         // A further subscriber gets its first result when its query has no update left to do.
-        results.keySet()
-                .forEach(query -> assertThat(node.live(query).blockFirst()).isEqualTo(node.query(query)));
+        results.keySet().forEach(query -> assertThat(node.live(query).blockFirst())
+                .containsExactlyInAnyOrderElementsOf(node.query(query)));
         return evaluations() - before;
     }
 

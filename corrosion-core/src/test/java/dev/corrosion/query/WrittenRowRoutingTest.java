@@ -68,6 +68,21 @@ class WrittenRowRoutingTest {
         assertThat(mayConcern(updated("2", Map.of("service", "c")))).isFalse();
     }
 
+    /** With many other rows, a query would run as a whole, and its changes would lose their causes. */
+    @Test
+    void leavesOutOtherRowsWhenOneConcernsAllQueries() throws SQLException {
+        for (int port = 0; port < 3; port++) {
+            register("SELECT id FROM s WHERE service = 'a' AND port > " + port);
+        }
+        List<WrittenRow> rows = List.of(inserted("3", "a", 80), deleted("2"));
+        ChangedRows.Builder changed = new ChangedRows.Builder();
+        rows.forEach(changed::add);
+
+        assertThat(router.routeWithoutReading(rows, changed.build()).values())
+                .extracting(ChangedRows::size)
+                .containsExactly(1, 1, 1);
+    }
+
     @Test
     void considersAllColumnsForGeneratedColumn() throws SQLException {
         register("SELECT id FROM s WHERE service = 'b' AND high");

@@ -6,8 +6,11 @@ import dev.corrosion.query.ChangedRows;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class UpdateQueueTest {
 
@@ -60,6 +63,24 @@ class UpdateQueueTest {
         assertThat(beginAll()).containsExactly("a", "b", "c", "d", "e", "f", "XY");
     }
 
+    @ParameterizedTest
+    @CsvSource({"0, 0, 6", "1, 0, 3", "1, 1, 3"})
+    void queriesThatRunAgainLeaveAThreadToOthers(long firstRunSeconds, long importSeconds, int turns) {
+        var cheap = started("a");
+        change(List.of(cheap));
+        run(importSeconds * SECOND);
+        var reruns = IntStream.range(0, 8)
+                .mapToObj(text -> queue.entry("rerun", text, UpdateQueue.Kind.RERUN))
+                .toList();
+        change(reruns);
+        reruns.forEach(entry -> run(firstRunSeconds * SECOND));
+
+        change(reruns);
+        change(List.of(cheap));
+
+        assertThat(beginAll()).hasSize(turns).endsWith("a");
+    }
+
     @Test
     void snapshotServesNoLaterChange() {
         change(List.of(started("a")));
@@ -94,7 +115,10 @@ class UpdateQueueTest {
 
     /** The first letter stands for the text, and a capital one for lockstep. */
     private UpdateQueue<String>.Entry started(String name) {
-        var entry = queue.entry(name, name.charAt(0), Character.isUpperCase(name.charAt(0)));
+        var entry = queue.entry(
+                name,
+                name.charAt(0),
+                Character.isUpperCase(name.charAt(0)) ? UpdateQueue.Kind.LOCKSTEP : UpdateQueue.Kind.INCREMENTAL);
         change(List.of(entry));
         run(0);
         return entry;

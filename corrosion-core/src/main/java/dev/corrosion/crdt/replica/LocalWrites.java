@@ -47,6 +47,7 @@ final class LocalWrites {
     private boolean merging;
     private boolean skipsTriggers;
     private boolean hasMoved;
+    private boolean hasOverwritten;
     private Timestamp ts = Timestamp.of(NO_TIMESTAMP);
     private long micros;
     private long lastTable = -1;
@@ -85,6 +86,7 @@ final class LocalWrites {
         this.active = true;
         this.skipsTriggers = false;
         this.hasMoved = false;
+        this.hasOverwritten = false;
         this.ts = Timestamp.of(ts);
         this.version = version;
         this.seq = 0;
@@ -149,6 +151,11 @@ final class LocalWrites {
         return hasMoved;
     }
 
+    /** Returns whether a row was updated or deleted. A change of its key need not count. */
+    boolean hasOverwritten() {
+        return hasOverwritten;
+    }
+
     private void moved(Call key) throws SQLException {
         hasMoved = true;
         key.blob(PackedKey.pack(key.values()));
@@ -173,6 +180,7 @@ final class LocalWrites {
     private long recording(Call texts) throws SQLException {
         long recording = recording();
         if (recording == 1) {
+            hasOverwritten = hasOverwritten || texts.argument(2) != WrittenText.ALL;
             byte[] bytes = texts.bytes(0);
             if (!UnicodeText.isValid(bytes)) {
                 throw new SQLException(

@@ -127,6 +127,12 @@ public final class Recorder {
      */
     public void rows(LocalTransaction transaction, ChangePage page, int limit, Consumer<TouchedRow> consumer)
             throws SQLException {
+        // A change of a key also shows in the column versions of the moved row.
+        boolean onlyInserts = !local.hasOverwritten()
+                && !local.hasMoved()
+                && page.last()
+                && page.changes().stream().allMatch(change -> change.isSentinel() || change.colVersion() == 1);
+        Kind created = onlyInserts ? Kind.INSERTED : Kind.CREATED;
         for (String name : transaction.tables()) {
             UserTable table = Objects.requireNonNull(catalog.writable(writer.statements(), name));
             Map<ByteBuffer, Written> rows = new LinkedHashMap<>();
@@ -149,7 +155,7 @@ public final class Recorder {
                 // A new row has changes of all its columns; a deleted or restored one has a change of the row itself.
                 boolean some = !cells.keySet().remove(Change.SENTINEL)
                         && cells.size() < table.columns().size();
-                Kind kind = some ? Kind.UPDATED : Kind.CREATED;
+                Kind kind = some ? Kind.UPDATED : created;
                 consumer.accept(new TouchedRow(
                         table.clock().table(),
                         row.key(),

@@ -253,6 +253,8 @@ final class RowMerge {
         Kind kind = existed && !removed ? Kind.UPDATED : Kind.CREATED;
         if (refusal != null || row.causalLength() % 2 == 0) {
             kind = Kind.GONE;
+        } else if (!existed && !removed) {
+            kind = Kind.INSERTED;
         }
         return new TouchedRow(clock.table(), key, kind, written.keySet(), written, last.site(), last.dbVersion());
     }

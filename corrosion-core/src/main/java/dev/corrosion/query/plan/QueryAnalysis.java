@@ -139,7 +139,7 @@ public final class QueryAnalysis {
     }
 
     public ReadSet readSet() {
-        return routing.shape().readSet();
+        return routing.readSet();
     }
 
     public Routing routing() {

@@ -5,6 +5,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -16,14 +17,14 @@ import org.jspecify.annotations.Nullable;
  * @param slots the parameters and literals of the conditions
  * @param obstacle why tables have no condition; completes "because ..."
  */
-public record Routing(Shape shape, List<Equality> slots, String obstacle) {
+public record Routing(ReadSet readSet, Shape shape, List<Equality> slots, String obstacle) {
 
     /**
-     * The part that queries share if they differ only in their constants.
+     * The part that queries share if they have the same tables, and the same conditions but for their constants.
      *
      * @param routes by lower-case table name. Each change of another table of the read set affects the query
      */
-    public record Shape(ReadSet readSet, Map<String, Route> routes, int slots) {}
+    public record Shape(Set<String> tables, boolean everything, Map<String, Route> routes, int slots) {}
 
     public record Route(Table table, RowCondition condition) {}
 
@@ -41,7 +42,11 @@ public record Routing(Shape shape, List<Equality> slots, String obstacle) {
                     ? TableUses.of(connection, catalog, text.get())
                     : new FixedPlans(connection, catalog, fixed).uses();
         } catch (NotFollowed e) {
-            return new Routing(new Shape(read, Map.of(), 0), List.of(), String.valueOf(e.getMessage()));
+            return new Routing(
+                    read,
+                    new Shape(read.tables(), read.everything(), Map.of(), 0),
+                    List.of(),
+                    String.valueOf(e.getMessage()));
         }
         RowConditions conditions = new RowConditions(connection, read);
         Map<String, Route> routes = new TreeMap<>();
@@ -56,7 +61,12 @@ public record Routing(Shape shape, List<Equality> slots, String obstacle) {
         // The parser has seen all virtual tables, and these read only their arguments.
         ReadSet known = fixed == null ? new ReadSet(read.columns(), false) : read;
         return new Routing(
-                new Shape(known, routes, conditions.slots().size()),
+                known,
+                new Shape(
+                        known.tables(),
+                        known.everything(),
+                        routes,
+                        conditions.slots().size()),
                 conditions.slots(),
                 "no equality restricts all its uses of the table");
     }
@@ -64,7 +74,7 @@ public record Routing(Shape shape, List<Equality> slots, String obstacle) {
     /** Says for each table whether its writes are routed; completes "writes are ...". */
     Map<String, String> describe(boolean hasParameters) {
         Map<String, String> all = new TreeMap<>();
-        for (String table : shape.readSet().tables()) {
+        for (String table : readSet.tables()) {
             Route route = shape.routes().get(table);
             if (route == null) {
                 all.put(table, "not routed, and reach every such query, because " + obstacle);
