@@ -44,7 +44,11 @@ public final class RoutedColumns {
         return -1;
     }
 
-    /** @param written columns of an update; null for an insert or a delete */
+    /**
+     * Returns whether a write can change these columns.
+     *
+     * @param written columns of an update; null for an insert or a delete
+     */
     public boolean mayChangeWith(@Nullable Set<String> written) {
         for (Column column : lookup.selected()) {
             if (written == null
