@@ -14,6 +14,7 @@ import dev.corrosion.internal.NodeInternals;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -146,7 +147,10 @@ class ManyUsersTest {
                     assertThat(report.lagMillis()).isPositive();
                 }));
         released.complete(true);
-        await().until(() -> NodeInternals.of(node).subscribedQueries().get(0).lagMillis() == 0);
+        await().until(() -> Objects.requireNonNull(NodeInternals.of(node).subscribedQueries())
+                        .get(0)
+                        .lagMillis()
+                == 0);
     }
 
     /** Blocks the thread that updates the query, as a costly statement would. */

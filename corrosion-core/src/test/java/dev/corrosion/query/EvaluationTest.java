@@ -12,6 +12,7 @@ import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.List;
+import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
@@ -157,7 +158,8 @@ class EvaluationTest {
         assertThat(visited.get()).isLessThan(3 * complete);
         assertThat(changes)
                 .hasSize(41)
-                .allMatch(change -> change.row().getLong("id") == change.cause().version());
+                .allMatch(change -> change.row().getLong("id")
+                        == Objects.requireNonNull(change.cause()).version());
     }
 
     private Evaluation start(String sql) throws SQLException {

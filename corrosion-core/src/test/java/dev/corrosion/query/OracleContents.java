@@ -71,11 +71,13 @@ record OracleContents(OracleSchema schema, Map<OracleTable, Map<List<@Nullable O
             for (List<@Nullable Object> key : changes) {
                 List<@Nullable Object> before = old.get(key);
                 List<@Nullable Object> after = now.get(key);
-                boolean update = columnsKnown && before != null && after != null && isUpdate(before, after);
+                Set<String> columns = columnsKnown && before != null && after != null && isUpdate(before, after)
+                        ? Set.copyOf(changedColumns(table, before, after))
+                        : null;
                 WrittenRow row = new WrittenRow(
                         table.name(),
                         plain(key),
-                        update ? Set.copyOf(changedColumns(table, before, after)) : null,
+                        columns,
                         named(table, random.nextBoolean() ? after : null),
                         random.nextInt(20) == 0 ? null : named(table, before),
                         after == null,

@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -207,11 +208,12 @@ class QueryRouterTest {
     private List<Evaluation> routed(ChangedRows changed) throws SQLException {
         List<WrittenRow> rows = new ArrayList<>();
         for (String table : changed.tables()) {
-            for (ChangedRows.Key key : changed.table(table).keys()) {
+            for (ChangedRows.Key key :
+                    Objects.requireNonNull(changed.table(table)).keys()) {
                 rows.add(new WrittenRow(
                         table,
                         key.key(),
-                        changed.table(table).columns(),
+                        Objects.requireNonNull(changed.table(table)).columns(),
                         Map.of(),
                         former.getOrDefault(key.key().get(0), Map.of()),
                         false,
@@ -220,7 +222,7 @@ class QueryRouterTest {
         }
         Map<Evaluation, ChangedRows> routed = router.route(connection, rows, changed);
         for (Evaluation each : routed.keySet()) {
-            each.update(connection, routed.get(each));
+            each.update(connection, Objects.requireNonNull(routed.get(each)));
         }
         rememberRows();
         return List.copyOf(routed.keySet());

@@ -12,6 +12,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -78,7 +79,8 @@ class WrittenRowRoutingTest {
         ChangedRows.Builder changed = new ChangedRows.Builder();
         rows.forEach(changed::add);
 
-        assertThat(router.routeWithoutReading(rows, changed.build()).values())
+        assertThat(Objects.requireNonNull(router.routeWithoutReading(rows, changed.build()))
+                        .values())
                 .extracting(ChangedRows::size)
                 .containsExactly(1, 1, 1);
     }

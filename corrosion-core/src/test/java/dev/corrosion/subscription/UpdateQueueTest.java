@@ -93,7 +93,7 @@ class UpdateQueueTest {
     void changeDuringATurnWaitsForItsEnd() {
         var entry = started("a");
         change(List.of(entry));
-        var turn = queue.next(step, null, now);
+        var turn = Objects.requireNonNull(queue.next(step, null, now));
         change(List.of(entry));
         assertThat(beginAll()).isEmpty();
 
@@ -130,7 +130,7 @@ class UpdateQueueTest {
     }
 
     private String run(long nanos) {
-        var turn = queue.next(step, null, now);
+        var turn = Objects.requireNonNull(queue.next(step, null, now));
         turn.entries.forEach(entry -> entry.work().clearChanges());
         now += nanos;
         queue.finish(turn, step, now);

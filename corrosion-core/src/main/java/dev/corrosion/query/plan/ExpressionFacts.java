@@ -37,7 +37,7 @@ final class ExpressionFacts {
 
     /** Analyses the sources of rows within expressions. */
     interface Subqueries {
-        /** @param scalar whether only the first row counts */
+        /** Analyses a subquery. Of a scalar one, only the first row counts. */
         Relation select(SubqueryContext subquery, boolean scalar) throws SQLException;
 
         Relation table(In_tableContext table) throws SQLException;
@@ -102,7 +102,7 @@ final class ExpressionFacts {
     private Operand nullable(ParserRuleContext expression) throws SQLException {
         Operand value = value(expression);
         return value instanceof Operand.Constants && !Expressions.isConstant(Expressions.unwrap(expression))
-                ? Operand.UNKNOWN
+                ? Operand.unknown()
                 : value;
     }
 
@@ -165,7 +165,7 @@ final class ExpressionFacts {
         ParserRuleContext at = Expressions.unwrap(expression);
         if (at instanceof Primary_columnContext name) {
             return name.schema != null
-                    ? Operand.UNKNOWN
+                    ? Operand.unknown()
                     : scope.resolve(
                             name.table == null ? null : Expressions.unquote(name.table.getText()),
                             Expressions.columnName(name));
@@ -180,10 +180,10 @@ final class ExpressionFacts {
         }
         if (at instanceof Primary_subqueryContext scalar && scalar.EXISTS_() == null) {
             Relation relation = subqueries.select(scalar.subquery(), true);
-            return relation.columns().size() == 1 ? relation.column(0).nullUnless(relation.facts()) : Operand.UNKNOWN;
+            return relation.columns().size() == 1 ? relation.column(0).nullUnless(relation.facts()) : Operand.unknown();
         }
         visit(at);
-        return Operand.UNKNOWN;
+        return Operand.unknown();
     }
 
     /** Looks for subqueries, aggregates and windows in a part whose value does not matter. */
@@ -202,7 +202,7 @@ final class ExpressionFacts {
                 visit(part.getChild(i));
             }
             if (part instanceof Over_clauseContext over) {
-                partitions.add(over.nested() == null ? Operand.UNKNOWN : partition(over.nested()));
+                partitions.add(over.nested() == null ? Operand.unknown() : partition(over.nested()));
             }
             if (part instanceof Function_callContext call
                     && call.over_clause() == null
@@ -219,7 +219,7 @@ final class ExpressionFacts {
         if (tokens.size() < 5
                 || !tokens.get(1).is("PARTITION")
                 || !tokens.get(2).is("BY")) {
-            return Operand.UNKNOWN;
+            return Operand.unknown();
         }
         int column = tokens.get(4).is(".") ? 5 : 3;
         SqlToken name = tokens.get(column);
@@ -227,7 +227,7 @@ final class ExpressionFacts {
         return alone && (name.kind() == SqlToken.Kind.WORD || name.kind() == SqlToken.Kind.QUOTED)
                 ? scope.resolve(
                         column == 3 ? null : Expressions.unquote(tokens.get(3).text()), name.name())
-                : Operand.UNKNOWN;
+                : Operand.unknown();
     }
 
     /** The grammar does not take such parentheses apart. */

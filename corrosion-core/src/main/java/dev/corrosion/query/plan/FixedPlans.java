@@ -10,14 +10,12 @@ import java.util.List;
 final class FixedPlans {
 
     private final Connection connection;
-    private final DatabaseSchema catalog;
     private final FixedQuery query;
     private final List<FromTable> sources = new ArrayList<>();
 
     /** @throws NotFollowed if a table is a view or has no key */
     FixedPlans(Connection connection, DatabaseSchema catalog, FixedQuery query) {
         this.connection = connection;
-        this.catalog = catalog;
         this.query = query;
         for (FixedQuery.Source source : query.tables()) {
             sources.add(FromTable.of(catalog, source.table(), source.alias(), source.on() != null));

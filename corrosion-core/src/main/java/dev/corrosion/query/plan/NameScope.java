@@ -50,12 +50,12 @@ final class NameScope {
                 Optional<Operand> found = source.relation().column(column);
                 if (found.isPresent()) {
                     resolved++;
-                    return i < joined ? found.get() : Operand.UNKNOWN;
+                    return i < joined ? found.get() : Operand.unknown();
                 }
                 uncertain |= source.relation().hasUnknownNames();
             }
         }
-        return uncertain || outer == null ? Operand.UNKNOWN : outer.resolve(table, column);
+        return uncertain || outer == null ? Operand.unknown() : outer.resolve(table, column);
     }
 
     /** Returns the columns of {@code *} or {@code table.*}; empty if some are unknown. */

@@ -7,7 +7,9 @@ import java.util.stream.Stream;
 /** What is known about the value of an expression. */
 sealed interface Operand {
 
-    Operand UNKNOWN = new Unknown();
+    static Operand unknown() {
+        return new Unknown();
+    }
 
     record Unknown() implements Operand {}
 
@@ -41,7 +43,9 @@ sealed interface Operand {
 
     /** Returns the value that is NULL unless these facts hold, as on the right of a LEFT JOIN. */
     default Operand nullUnless(Facts facts) {
-        return this instanceof Stored stored ? new Stored(stored.origins, stored.unlessNull.and(facts), true) : UNKNOWN;
+        return this instanceof Stored stored
+                ? new Stored(stored.origins, stored.unlessNull.and(facts), true)
+                : unknown();
     }
 
     /** Returns a column of a compound SELECT. */
@@ -57,7 +61,7 @@ sealed interface Operand {
                         left.optional || right.optional);
             }
         }
-        return UNKNOWN;
+        return unknown();
     }
 
     /** Returns what holds if {@code this = other} is true. */

@@ -31,7 +31,7 @@ record Relation(List<Output> columns, Facts facts) {
     Operand column(int position) {
         return position >= 0 && position < columns.size()
                 ? columns.get(position).value()
-                : Operand.UNKNOWN;
+                : Operand.unknown();
     }
 
     /** SQLite also makes up a name for a repeated one. */

@@ -53,8 +53,8 @@ public record Routing(ReadSet readSet, Shape shape, List<Equality> slots, String
         for (String table : read.tables()) {
             List<TableUse> own =
                     uses.stream().filter(use -> use.tableName().equals(table)).toList();
-            RowCondition condition = own.isEmpty() ? RowCondition.ALWAYS : conditions.of(own);
-            if (!condition.equals(RowCondition.ALWAYS)) {
+            RowCondition condition = own.isEmpty() ? null : conditions.of(own);
+            if (condition != null) {
                 routes.put(table, new Route(own.get(0).table(), condition));
             }
         }

@@ -6,8 +6,6 @@ import java.util.stream.Stream;
 /** Condition that a row of a table must meet to affect a query. A slot is a position in {@link Routing#slots}. */
 public sealed interface RowCondition {
 
-    RowCondition ALWAYS = new And(List.of());
-
     /** The column has one of the values of a slot. */
     record Equal(Column column, Collation collation, int slot) implements RowCondition {}
 
@@ -24,7 +22,7 @@ public sealed interface RowCondition {
             List<Column> own, List<Collation> collations, ColumnLookup lookup, boolean indexed, RowCondition partner)
             implements RowCondition {}
 
-    /** @param parts joins come last, since they must read */
+    /** All parts hold. Joins come last, since they must read */
     record And(List<RowCondition> parts) implements RowCondition {}
 
     record Or(List<RowCondition> parts) implements RowCondition {}

@@ -11,6 +11,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /** Turns the facts about the uses of a table into one condition for its rows. */
 final class RowConditions {
@@ -32,8 +33,8 @@ final class RowConditions {
         return List.copyOf(slots);
     }
 
-    /** @param uses all uses of one table */
-    RowCondition of(List<TableUse> uses) throws SQLException {
+    /** Returns the condition for all uses of one table; null if any row may matter. */
+    @Nullable RowCondition of(List<TableUse> uses) throws SQLException {
         Set<RowCondition> alternatives = new LinkedHashSet<>();
         for (TableUse use : uses) {
             for (Set<Facts.Fact> facts : use.required().alternatives()) {
@@ -46,7 +47,7 @@ final class RowConditions {
                 }
                 parts.addAll(conditions(use, facts, new HashSet<>(Set.of(use))));
                 if (parts.isEmpty() || !isObserved(use)) {
-                    return RowCondition.ALWAYS;
+                    return null;
                 }
                 alternatives.add(new RowCondition.And(List.copyOf(parts)));
             }
@@ -64,7 +65,9 @@ final class RowConditions {
                 Equality equality = equal.equality();
                 parts.add(new RowCondition.Equal(equality.column(), equality.collation(), slot(equality)));
             } else if (fact instanceof Facts.Join join && join.uses().contains(use)) {
-                Facts.Join outward = join.one().use() == use ? join : new Facts.Join(join.other(), join.one());
+                Facts.Join outward = join.one().use() == use
+                        ? join
+                        : new Facts.Join(/* one= */ join.other(), /* other= */ join.one());
                 TableUse other = outward.other().use();
                 if (!visited.contains(other) && facts.contains(new Facts.Present(other)) && isObserved(other)) {
                     joins.computeIfAbsent(other, first -> new ArrayList<>()).add(outward);

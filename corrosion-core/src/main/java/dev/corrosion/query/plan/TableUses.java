@@ -109,7 +109,7 @@ final class TableUses {
                 && select.order_by_stmt() != null
                 && !ParsedSelect.all(select.order_by_stmt(), Relation_collateContext.class)
                         .isEmpty();
-        return collated ? all.map(value -> Operand.UNKNOWN) : all;
+        return collated ? all.map(value -> Operand.unknown()) : all;
     }
 
     private Relation core(
@@ -125,7 +125,7 @@ final class TableUses {
 
         // A column of an outer SELECT is unknown outside: in a compound, it would be taken for present in every term.
         Relation rows = new Relation(outputs(core, scope, expressions), facts)
-                .map(value -> isMadeOf(value, input) ? value : Operand.UNKNOWN);
+                .map(value -> isMadeOf(value, input) ? value : Operand.unknown());
         List<Operand> groups = new ArrayList<>();
         for (ExprContext term : core.group_by) {
             groups.add(
@@ -148,8 +148,8 @@ final class TableUses {
                 && groups.isEmpty()
                 && partitions.size() == 1
                 && partitions.iterator().next() instanceof Operand.Stored) {
-            return rows.map(
-                    value -> partitions.contains(value) ? value : Operand.UNKNOWN); // a row affects only its partition
+            return rows.map(value ->
+                    partitions.contains(value) ? value : Operand.unknown()); // a row affects only its partition
         }
         if (!partitions.isEmpty()) {
             TableUse.isolate(since(first));
@@ -158,7 +158,7 @@ final class TableUses {
             return rows;
         }
         Operand extreme = extreme(core, expressions);
-        Relation grouped = rows.map(value -> groups.contains(value) ? value : Operand.UNKNOWN);
+        Relation grouped = rows.map(value -> groups.contains(value) ? value : Operand.unknown());
         if (extreme instanceof Operand.Stored) {
             TableUse.isolate(since(first));
             grouped = rows.map(value -> extreme.nullUnless(facts));
@@ -184,7 +184,7 @@ final class TableUses {
                 && Expressions.unwrap(call.expr(0)) instanceof Primary_columnContext name) {
             return expressions.value(name);
         }
-        return Operand.UNKNOWN;
+        return Operand.unknown();
     }
 
     /** Returns the result columns; empty if their number or a name that could hide another is unknown. */
@@ -360,7 +360,7 @@ final class TableUses {
                     catalog.collation(connection, table, column)
                             .<Operand>map(collation -> new Operand.Stored(
                                     List.of(new Operand.Origin(use, column, collation)), Facts.NONE, false))
-                            .orElse(Operand.UNKNOWN)));
+                            .orElse(Operand.unknown())));
         }
         return new Relation(columns, Facts.of(new Facts.Present(use)));
     }
@@ -387,7 +387,7 @@ final class TableUses {
         expanding.put(common, false);
         Relation relation = select(common.subquery().select_stmt(), place, null).renamed(names);
         return Objects.requireNonNull(expanding.remove(common))
-                ? new Relation(relation.columns(), Facts.NONE).map(value -> Operand.UNKNOWN)
+                ? new Relation(relation.columns(), Facts.NONE).map(value -> Operand.unknown())
                 : relation;
     }
 
