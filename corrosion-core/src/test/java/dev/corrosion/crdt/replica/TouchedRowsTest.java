@@ -96,7 +96,7 @@ class TouchedRowsTest {
 
     @Test
     void reportsRowForUpdateBeforeInsert() {
-        assertThat(merge(2)).containsExactly("CREATED [x] [b] {b=3}");
+        assertThat(merge(2)).containsExactly("INSERTED [x] [b] {b=3}");
     }
 
     @Test
@@ -123,7 +123,7 @@ class TouchedRowsTest {
 
         assertThat(write("DELETE FROM t")).containsExactly("GONE [x] [] {}").isEqualTo(merge(3));
         assertThat(write("INSERT INTO t VALUES ('x', 5, 6)"))
-                .containsExactly("CREATED [x] [a, b] {a=5, b=6}")
+                .containsExactly("INSERTED [x] [a, b] {a=5, b=6}")
                 .isEqualTo(merge(4));
     }
 
