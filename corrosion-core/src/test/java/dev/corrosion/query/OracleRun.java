@@ -14,6 +14,7 @@ import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -228,7 +229,7 @@ final class OracleRun implements AutoCloseable {
             tracked.remove(each);
             return;
         }
-        assertThat(each.reported.values()).as("%s", each).containsExactlyInAnyOrderElementsOf(expected);
+        assertThat(counted(each.reported.values())).as("%s", each).isEqualTo(counted(expected));
         List<ResultRow> rows = each.evaluation.rows();
         assertThat(rows.stream().collect(Collectors.toMap(ResultRow::id, ResultRow::row)))
                 .as("rows of %s", each)
@@ -269,5 +270,10 @@ final class OracleRun implements AutoCloseable {
     @Override
     public void close() throws SQLException {
         connection.close();
+    }
+
+    /** AssertJ takes quadratic time to compare in any order. */
+    private static <T> Map<T, Long> counted(Collection<T> rows) {
+        return rows.stream().collect(Collectors.groupingBy(row -> row, Collectors.counting()));
     }
 }
