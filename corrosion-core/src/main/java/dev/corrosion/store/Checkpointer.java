@@ -12,6 +12,7 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
+import java.util.function.IntSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -34,10 +35,16 @@ final class Checkpointer {
      */
     static final int FLUSH_INTERVAL = 64;
 
+    /** Growth of the WAL from which a transaction is large. */
+    private static final long LARGE_BYTES = 3L << 20;
+
+    /** Small transactions for which the checkpoint of a large one may wait. */
+    static final int MAX_POSTPONED = 16;
+
     /** Size from which reads are paused for a moment, to empty the WAL if no long read is in progress. */
     static final long PAUSE_BYTES = 32L << 20;
 
-    /** Size from which long reads are cancelled. The WAL grows beyond it by one transaction at most. */
+    /** Size from which long reads are cancelled. The WAL grows beyond it by two large transactions at most. */
     static final long STOP_BYTES = 64L << 20;
 
     /** Size from which copies of the database are cancelled. */
@@ -60,6 +67,7 @@ final class Checkpointer {
 
     private final Connection connection;
     private final ConnectionSetup setup;
+    private final Path file;
     private final Path wal;
     private final ReaderPool readers;
     private final FileGuard files;
@@ -69,13 +77,16 @@ final class Checkpointer {
     private long due = nextAfter(0);
     private long last;
 
+    /** Small transactions until a postponed checkpoint. */
+    private int postponed;
+
     /** Whether the last checkpoint has moved all of the WAL into the file. */
     private boolean complete;
 
     Checkpointer(
             Connection connection,
             ConnectionSetup setup,
-            Path wal,
+            Path file,
             ReaderPool readers,
             FileGuard files,
             RunningCopies copies,
@@ -83,7 +94,8 @@ final class Checkpointer {
         this.flushSoon = flushSoon;
         this.connection = connection;
         this.setup = setup;
-        this.wal = wal;
+        this.file = file;
+        this.wal = SqliteDatabase.wal(file);
         this.readers = readers;
         this.files = files;
         this.copies = copies;
@@ -92,9 +104,10 @@ final class Checkpointer {
     /**
      * Runs a checkpoint if the WAL has grown enough; called after each transaction.
      *
+     * @param waiting returns the number of tasks that wait for the writer
      * @throws SQLException if the file or its disk is no longer reliable
      */
-    void afterTransaction() throws SQLException {
+    void afterTransaction(IntSupplier waiting) throws SQLException {
         if (++unflushed == FLUSH_INTERVAL) {
             unflushed = 0;
             flushSoon.run();
@@ -104,10 +117,15 @@ final class Checkpointer {
             // The WAL has restarted: its file was truncated to one step and is filled from the start.
             due = nextAfter(bytes);
         }
+        long growth = bytes - last;
         last = bytes;
         if (bytes < due || (bytes < COPY_BYTES && copies.isAny())) {
             return;
         }
+        if (isPostponed(bytes, growth, waiting)) {
+            return;
+        }
+        postponed = 0;
         copies.cancel();
         due = bytes + SizeLimits.WAL_STEP_BYTES;
         try {
@@ -128,13 +146,31 @@ final class Checkpointer {
             if (complete) {
                 note(() -> setup.checkpointed(connection));
             }
-            due = nextAfter(walBytes());
+            last = walBytes();
+            due = nextAfter(last);
         } catch (SQLException e) {
             if (SqlErrors.isFatal(e)) {
                 throw e;
             }
             log.warn("Failed to checkpoint the WAL {}: {}", wal, SqlErrors.explain(e));
         }
+    }
+
+    /** Returns whether a checkpoint that is due waits for further transactions. */
+    private boolean isPostponed(long bytes, long growth, IntSupplier waiting) {
+        if (growth < LARGE_BYTES) {
+            return --postponed > 0 && (bytes < STOP_BYTES || waiting.getAsInt() > 0);
+        }
+        flushSoon.run();
+        if (bytes + growth < Math.min(STOP_BYTES - SizeLimits.WAL_STEP_BYTES, SqliteDatabase.size(file) / 4)) {
+            // The transactions of an import change the same pages of the indexes, which one checkpoint writes once.
+            postponed = MAX_POSTPONED;
+            return true;
+        }
+        // Those that have waited for a long transaction do not wait for its checkpoint as well.
+        postponed =
+                growth >= STOP_BYTES && bytes - growth < STOP_BYTES ? Math.min(waiting.getAsInt(), MAX_POSTPONED) : 0;
+        return postponed > 0;
     }
 
     private static long nextAfter(long bytes) {

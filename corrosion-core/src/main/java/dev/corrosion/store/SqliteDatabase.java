@@ -67,7 +67,7 @@ final class SqliteDatabase implements Database {
         Lock commits = new ReentrantLock();
         this.readers = new ReaderPool(file, files, watchdog, commits);
         Checkpointer checkpoints =
-                new Checkpointer(connection, setup, wal(file), readers, files, copies, () -> whenDurable(() -> {}));
+                new Checkpointer(connection, setup, file, readers, files, copies, () -> whenDurable(() -> {}));
         this.writer = new WriterThread(
                 connection, setup, watchdog, checkpoints, files, commits, new DiskState(file), limits, damageSigns);
         this.flusher = wal == null ? null : new WalFlusher(wal, writer::end);
@@ -152,7 +152,7 @@ final class SqliteDatabase implements Database {
         return size(file) + size(wal(file));
     }
 
-    private static Path wal(Path file) {
+    static Path wal(Path file) {
         return file.resolveSibling(file.getFileName() + "-wal");
     }
 

@@ -12,6 +12,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -111,7 +112,8 @@ final class WriterThread implements AutoCloseable {
 
     private void checkpoint() throws SQLException {
         try {
-            checkpoints.afterTransaction();
+            checkpoints.afterTransaction(() ->
+                    Arrays.stream(WriteLane.values()).mapToInt(queue::waiting).sum());
         } catch (SQLException e) {
             if (damageSigns.endsWrites(e)) {
                 throw e;

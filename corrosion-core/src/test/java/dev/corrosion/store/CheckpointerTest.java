@@ -72,6 +72,34 @@ class CheckpointerTest {
         await().until(() -> test.database.load().flushes() > 0);
     }
 
+    @Test
+    void largeTransactionsShareACheckpointThatWaitingWritesPrecede() {
+        TestDatabase.Hold hold = test.hold();
+        CompletableFuture<Long> large = insert(100);
+        CompletableFuture<Long> seenByWaiting = walBytes();
+        hold.release();
+
+        assertThat(large.join()).isEqualTo(100);
+        assertThat(seenByWaiting.join()).isGreaterThan(Checkpointer.STOP_BYTES);
+        assertThat(walBytes().join()).isLessThan(TRANSACTION_BYTES);
+
+        for (int i = 0; i < 3; i++) {
+            insert(5).join();
+        }
+        assertThat(walBytes().join()).isGreaterThan(15L * TRANSACTION_BYTES);
+    }
+
+    private CompletableFuture<Long> insert(int megabytes) {
+        return test.database.writeInternal(c -> TestDatabase.run(
+                c,
+                "INSERT INTO large (bytes) WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n LIMIT "
+                        + megabytes + ") SELECT zeroblob(" + TRANSACTION_BYTES + ") FROM n"));
+    }
+
+    private CompletableFuture<Long> walBytes() {
+        return test.database.writeInternal(c -> SqliteDatabase.size(wal));
+    }
+
     @Tag("long")
     @Test
     void walStaysBoundedUnderOverlappingReads() throws IOException, InterruptedException {
