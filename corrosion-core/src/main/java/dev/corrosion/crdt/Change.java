@@ -42,6 +42,10 @@ public record Change(
         return cid.equals(SENTINEL);
     }
 
+    public boolean isOfSameRow(Change other) {
+        return table.equals(other.table) && Arrays.equals(pk, other.pk);
+    }
+
     public SiteStamp stamp() {
         return new SiteStamp(colVersion, site, dbVersion, seq, ts);
     }

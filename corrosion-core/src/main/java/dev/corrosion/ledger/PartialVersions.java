@@ -59,6 +59,12 @@ public final class PartialVersions {
         return statements.exists("SELECT 1 FROM __corrosion_partial LIMIT 1");
     }
 
+    /** Returns whether the part that begins last ends the version. Unlike {@link #isWhole}, it does not read all parts. */
+    public static boolean hasEnd(Connection connection, ActorId actor, long version) throws SQLException {
+        String highest = "SELECT last FROM __corrosion_partial" + KEY + " ORDER BY from_seq DESC, to_seq DESC LIMIT 1";
+        return PlainSql.number(connection, "SELECT coalesce((" + highest + "), 0)", actor.bytes(), version) != 0;
+    }
+
     public static boolean isWhole(Connection connection, ActorId actor, long version) throws SQLException {
         long covered = -1;
         try (PreparedStatement select = connection.prepareStatement(

@@ -53,6 +53,12 @@ public final class Commit {
         valueBytes = bytes > MAX_VALUE_BYTES ? valueBytes : bytes;
     }
 
+    /** Notes that any row of a table may have changed. */
+    public void addWhole(String table, Cause cause) {
+        counts.put(table, MAX_ROWS);
+        whole.put(table, cause);
+    }
+
     /** Returns the number of rows. */
     public int size() {
         return rows.size();

@@ -1,13 +1,14 @@
 package dev.corrosion.crdt.replica;
 
+import dev.corrosion.ActorId;
 import dev.corrosion.crdt.Change;
 import dev.corrosion.store.sqlite.PreparedStatements;
 import java.sql.SQLException;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,6 +24,7 @@ public final class CollectedTombstones {
     private final ReplicatedTables catalog;
     private final OwnActor own;
     private final Map<String, Long> floors = new HashMap<>();
+    private final Map<ActorId, Long> horizons = new HashMap<>();
 
     CollectedTombstones(PreparedStatements statements, ReplicatedTables catalog, OwnActor own) {
         this.statements = statements;
@@ -42,12 +44,10 @@ public final class CollectedTombstones {
         Change checked = null;
         for (Change change : changes) {
             if (change.cl() <= floor(change.table())) {
-                if (change.cl() % 2 == 0 && isBelowHorizon(change)) {
+                if (isCollected(change)) {
                     continue;
                 }
-                if (checked == null
-                        || !checked.table().equals(change.table())
-                        || !Arrays.equals(checked.pk(), change.pk())) {
+                if (checked == null || !checked.isOfSameRow(change)) {
                     dropStored(change.table(), change.pk());
                     checked = change;
                 }
@@ -57,7 +57,7 @@ public final class CollectedTombstones {
         return rest;
     }
 
-    private long floor(String table) throws SQLException {
+    long floor(String table) throws SQLException {
         Long floor = floors.get(table);
         if (floor == null) {
             floor = statements.number("SELECT coalesce(max(cl), 0) FROM __corrosion_floor WHERE name = ?", table);
@@ -66,9 +66,19 @@ public final class CollectedTombstones {
         return floor == null ? 0 : floor;
     }
 
-    private boolean isBelowHorizon(Change change) throws SQLException {
-        String select = "SELECT 1 FROM __corrosion_horizon WHERE actor = ? AND version >= ?";
-        return statements.exists(select, change.site().bytes(), change.dbVersion());
+    /** Returns whether a change is a tombstone below the horizon. */
+    boolean isCollected(Change change) throws SQLException {
+        if (change.cl() % 2 == 1 || change.cl() > floor(change.table())) {
+            return false;
+        }
+        Long horizon = horizons.get(change.site());
+        if (horizon == null) {
+            String select = "SELECT version FROM __corrosion_horizon WHERE actor = ?";
+            horizon = Objects.requireNonNullElse(
+                    statements.number(select, change.site().bytes()), -1L);
+            horizons.put(change.site(), horizon);
+        }
+        return change.dbVersion() <= horizon;
     }
 
     private void dropStored(String name, byte[] pk) throws SQLException {

@@ -68,6 +68,10 @@ public final class IncompleteRows {
         return changed;
     }
 
+    boolean mayExistIn(String table) {
+        return affected.contains(table);
+    }
+
     /** Returns by how many the incomplete rows have grown in this transaction. */
     public int added() {
         return added;

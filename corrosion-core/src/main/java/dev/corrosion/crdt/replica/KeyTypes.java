@@ -35,9 +35,20 @@ final class KeyTypes {
         } catch (IllegalArgumentException e) {
             return false; // M15
         }
-        if (key.isEmpty() || key.contains(null)) {
-            return false;
+        return !key.isEmpty() && !key.contains(null) && !holds(key);
+    }
+
+    /** Returns whether the table holds a key without any REAL, which could equal an INTEGER. */
+    boolean isExact(List<@Nullable Object> key) {
+        for (int i = 0; i < key.size(); i++) {
+            if (key.get(i) instanceof Double) {
+                return false;
+            }
         }
+        return !affinities.contains("REAL") && holds(key);
+    }
+
+    private boolean holds(List<@Nullable Object> key) {
         boolean holds = key.size() == affinities.size();
         for (int i = 0; holds && i < key.size(); i++) {
             Object part = key.get(i);
@@ -48,6 +59,6 @@ final class KeyTypes {
                 default -> !(part instanceof String text && NUMBER.matcher(text).matches());
             };
         }
-        return !holds;
+        return holds;
     }
 }

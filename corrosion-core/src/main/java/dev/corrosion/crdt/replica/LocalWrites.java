@@ -3,6 +3,7 @@ package dev.corrosion.crdt.replica;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.crdt.PackedKey;
 import dev.corrosion.sql.UnicodeText;
+import dev.corrosion.store.sqlite.ConnectionFactory;
 import dev.corrosion.store.sqlite.SizeLimits;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
@@ -16,6 +17,8 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.sqlite.Function;
 import org.sqlite.SQLiteConnection;
 import org.sqlite.SQLiteLimits;
@@ -39,6 +42,11 @@ final class LocalWrites {
     /** SQL function that is true, and lets the further writes of its transaction count as old ones (W5). */
     private static final String BACKDATE = "corrosion_backdate";
 
+    /** Records from which a transaction gets a larger cache. */
+    static final int MANY_RECORDS = 10_000;
+
+    private static final Logger log = LoggerFactory.getLogger(LocalWrites.class);
+
     private final ReplicatedTables catalog;
     private final HiddenRows hidden;
     private final Set<Long> tables = new HashSet<>();
@@ -53,6 +61,7 @@ final class LocalWrites {
     private long lastTable = -1;
     private long version;
     private long seq;
+    private long records;
 
     LocalWrites(ReplicatedTables catalog, HiddenRows hidden) {
         this.hidden = hidden;
@@ -190,7 +199,30 @@ final class LocalWrites {
         return recording;
     }
 
-    private long nextSeq(long table, long count) {
+    /** Counts records that the SQLite transaction writes. With random keys, each is on another page of the clocks. */
+    void countRecords(int count) throws SQLException {
+        boolean wasLarge = records >= MANY_RECORDS;
+        records += count;
+        if (!wasLarge && records >= MANY_RECORDS) {
+            ConnectionFactory.enlargeCache(Objects.requireNonNull(limits));
+        }
+    }
+
+    /** Called after a COMMIT or ROLLBACK. */
+    void transactionEnded() {
+        end();
+        try {
+            if (records >= MANY_RECORDS) {
+                ConnectionFactory.shrinkCache(Objects.requireNonNull(limits));
+            }
+            records = 0;
+        } catch (SQLException e) {
+            log.debug("Failed to shrink the cache; the next transaction tries again: {}", e.toString());
+        }
+    }
+
+    private long nextSeq(long table, long count) throws SQLException {
+        countRecords(1);
         if (table != lastTable) {
             tables.add(table);
             lastTable = table;

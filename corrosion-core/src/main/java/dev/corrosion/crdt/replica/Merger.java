@@ -10,7 +10,6 @@ import dev.corrosion.store.sqlite.PreparedStatements;
 import dev.corrosion.store.sqlite.SqlErrors;
 import java.sql.SQLException;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -105,7 +104,7 @@ final class Merger {
     }
 
     private boolean isOfCurrentRow(Change change) {
-        return first != null && first.table().equals(change.table()) && Arrays.equals(first.pk(), change.pk());
+        return first != null && first.isOfSameRow(change);
     }
 
     /** Returns whether the change belongs to a table or column that this database may still get. */

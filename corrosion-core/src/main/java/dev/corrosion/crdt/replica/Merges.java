@@ -117,6 +117,15 @@ public final class Merges {
         prepared.get("RELEASE __corrosion_repair").execute();
     }
 
+    /**
+     * Begins the merge of one large version, with the result of {@link #applyVersions}.
+     *
+     * @param minRows see {@link SetMerge#MIN_ROWS}
+     */
+    public SetMerge inSets(IncompleteRows incomplete, SetMerge.Target target, int minRows) {
+        return new SetMerge(writer, catalog, local, own, incomplete, target, minRows);
+    }
+
     /** Forgets the cached numbers of actors, after the caller has rolled back to a savepoint of its own. */
     public void mergeUndone() {
         writer.actors().forget();

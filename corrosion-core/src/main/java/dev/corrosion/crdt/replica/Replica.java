@@ -144,7 +144,7 @@ public final class Replica implements ConnectionSetup {
     @Override
     public void committed() {
         versions.commit(); // whatever happens next, a version is used only once
-        local.end();
+        local.transactionEnded();
         catalog.commit();
         hidden.publish();
     }
@@ -152,7 +152,7 @@ public final class Replica implements ConnectionSetup {
     /** Updates the state after a ROLLBACK. Called by {@link dev.corrosion.store.Database}. */
     @Override
     public void rolledBack() {
-        local.end();
+        local.transactionEnded();
         schema.rolledBack();
         catalog.rollBack();
         writer.actors().forget();

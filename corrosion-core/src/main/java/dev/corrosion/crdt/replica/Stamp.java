@@ -27,7 +27,7 @@ record Stamp(long colVersion, long actor, long version, long seq, Timestamp ts) 
                 rows.getLong(column + 1),
                 rows.getLong(column + 2),
                 rows.getLong(column + 3),
-                Timestamp.of(rows.getString(column + 4)));
+                Timestamp.read(rows, column + 4));
     }
 
     void bind(PreparedStatement statement, int index) throws SQLException {

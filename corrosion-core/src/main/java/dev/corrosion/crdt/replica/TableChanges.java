@@ -38,9 +38,15 @@ final class TableChanges {
         String columns = table.columns().stream()
                 .map(column -> ", t." + SqlNames.quote(column))
                 .collect(Collectors.joining());
-        this.selectRows = "SELECT " + clock.keys("r.") + ", r.cl, r.n, r.cv, r.seq, r.ts, (SELECT group_concat(c.col)"
-                + " FROM " + clock.cells() + " c WHERE " + clock.sameKeys("c.", "r.") + ")" + columns + " FROM "
-                + clock.rows() + " r INDEXED BY " + clock.rows() + "_version" + join + clock.sameKey("r.", "t.")
+        // A tombstone needs no search in the cells and the table.
+        this.selectRows = "SELECT " + clock.keys("r.")
+                + ", r.cl, r.n, r.cv, r.seq, r.ts, iif(r.n = 0, NULL, (SELECT group_concat(c.col)"
+                + " FROM " + clock.cells() + " c WHERE " + clock.sameKeys("c.", "r.") + "))" + columns + " FROM "
+                + clock.rows() + " r INDEXED BY " + clock.rows() + "_version" + join
+                + IntStream.range(0, keyParts)
+                        .mapToObj(i -> "t." + SqlNames.quote(table.key().get(i)) + " = iif(r.n = 0, NULL, r."
+                                + ClockTables.key(i) + ")")
+                        .collect(Collectors.joining(" AND "))
                 + " WHERE r.actor = ? AND r.version = ? AND r.seq >= ? ORDER BY r.seq";
         String value = IntStream.range(0, table.columns().size())
                 .mapToObj(i -> " WHEN " + table.columnIds().get(i) + " THEN t."
@@ -64,10 +70,14 @@ final class TableChanges {
 
     /** See {@link KeyTypes#isForeign}. */
     boolean hasOtherKey(byte[] pk) throws SQLException {
+        return keyTypes().isForeign(pk);
+    }
+
+    KeyTypes keyTypes() throws SQLException {
         if (keyTypes == null) {
             keyTypes = new KeyTypes(statements, table);
         }
-        return keyTypes.isForeign(pk);
+        return keyTypes;
     }
 
     /** Returns the causal length of a row; 0 if it was never seen. */
@@ -116,7 +126,7 @@ final class TableChanges {
         int n = row.getInt(keyParts + 2);
         long cv = row.getLong(keyParts + 3);
         long seq = rowSeq(row);
-        String ts = row.getString(keyParts + 5);
+        String ts = Timestamp.read(row, keyParts + 5).text();
         Set<Integer> apart = numbers(row.getString(keyParts + 6));
         List<Change> changes = new ArrayList<>();
         if (n == 0 || (cl > 1 && !apart.contains(ClockTables.SENTINEL))) {
@@ -169,7 +179,7 @@ final class TableChanges {
                 site,
                 row.getLong(keyParts + 5),
                 cellSeq(row),
-                String.valueOf(row.getString(keyParts + 4)));
+                Timestamp.read(row, keyParts + 4).text());
     }
 
     private byte[] key(ResultSet row) throws SQLException {

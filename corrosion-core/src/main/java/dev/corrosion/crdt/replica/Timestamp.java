@@ -1,24 +1,37 @@
 package dev.corrosion.crdt.replica;
 
+import dev.corrosion.sql.SqlValues;
 import java.sql.PreparedStatement;
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Stored form of a change's timestamp, which may be any text (rule T1). A number needs half the space of its digits.
  *
- * @param text original text
- * @param number the same as a number, if it is one in canonical form
+ * @param number the text as a number, if it is one in canonical form
+ * @param other any other text
  */
-record Timestamp(String text, @Nullable Long number) {
+record Timestamp(@Nullable Long number, @Nullable String other) {
 
     static Timestamp of(String text) {
         try {
             long number = Long.parseLong(text);
-            return new Timestamp(text, Long.toString(number).equals(text) ? number : null);
+            return Long.toString(number).equals(text) ? new Timestamp(number, null) : new Timestamp(null, text);
         } catch (NumberFormatException e) {
-            return new Timestamp(text, null);
+            return new Timestamp(null, text);
         }
+    }
+
+    /** Reads a column. The driver takes several times as long to return a number as text. */
+    static Timestamp read(ResultSet rows, int column) throws SQLException {
+        return SqlValues.read(rows, column) instanceof Long number
+                ? new Timestamp(number, null)
+                : of(rows.getString(column));
+    }
+
+    String text() {
+        return other == null ? String.valueOf(number) : other;
     }
 
     /** Binds the value; reading the column as text returns the original. */
@@ -26,7 +39,7 @@ record Timestamp(String text, @Nullable Long number) {
         if (number != null) {
             statement.setLong(index, number);
         } else {
-            statement.setString(index, text);
+            statement.setString(index, other);
         }
     }
 }

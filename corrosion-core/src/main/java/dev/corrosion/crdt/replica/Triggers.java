@@ -62,7 +62,7 @@ final class Triggers {
     /** Number of columns up to which each has its own trigger. */
     static final int MAX_UPDATE_TRIGGERS = 32;
 
-    private static final String STAMP =
+    static final String STAMP =
             " actor = excluded.actor, version = excluded.version, seq = excluded.seq, ts = excluded.ts";
 
     private final ReplicatedTable table;

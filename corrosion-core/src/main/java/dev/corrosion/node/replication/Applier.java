@@ -109,6 +109,16 @@ public final class Applier {
         this.saver = saver;
     }
 
+    /** How a batch is merged. Each method is slower than the one before, and handles what makes that one fail. */
+    enum Method {
+        /** Large versions are merged in sets, which may end with a {@code SetMergeException}. */
+        SETS,
+        /** All versions are merged row by row. */
+        ROWS,
+        /** Rejected versions are left out, which costs a savepoint for each version. */
+        SAVEPOINTS
+    }
+
     /** Result of a batch. */
     static final class Outcome {
         private final ApplyTransaction transaction;
@@ -124,16 +134,15 @@ public final class Applier {
 
     /** Returns the transaction that applies a batch. It fails as a whole if one version is rejected. */
     WriteTask<Outcome> task(List<? extends ApplyEvent> batch) {
-        return task(batch, false);
+        return task(batch, Method.SETS);
     }
 
-    /** @param savepoints whether rejected versions are left out, which costs a savepoint for each version */
-    WriteTask<Outcome> task(List<? extends ApplyEvent> batch, boolean savepoints) {
+    WriteTask<Outcome> task(List<? extends ApplyEvent> batch, Method method) {
         long given = counters.timings.now();
         return new WriteTask<>() {
             @Override
             public Outcome run(Connection connection) throws SQLException {
-                return apply(connection, batch, savepoints);
+                return apply(connection, batch, method);
             }
 
             @Override
@@ -144,10 +153,12 @@ public final class Applier {
         };
     }
 
-    private Outcome apply(Connection connection, List<? extends ApplyEvent> batch, boolean savepoints)
-            throws SQLException {
+    private Outcome apply(Connection connection, List<? extends ApplyEvent> batch, Method method) throws SQLException {
         ApplyTransaction transaction = new ApplyTransaction(
-                connection, replica.merges(), replica.statements(), ledger, rejections, savepoints);
+                connection, replica.merges(), replica.statements(), ledger, rejections, method == Method.SAVEPOINTS);
+        if (method == Method.SETS) {
+            transaction.useSets();
+        }
         Outcome outcome = new Outcome(transaction);
         long now = holdBack.advance(counters.timings.now());
         if (failed) {
@@ -291,7 +302,8 @@ public final class Applier {
         byte[] bytes = Wire.encode(new Changes(List.of(part)));
         PartialVersions.add(
                 connection, actor, version, part.fromSeq(), part.toSeq(), part.last(), clock.millis(), bytes);
-        return PartialVersions.isWhole(connection, actor, version);
+        return (part.last() || PartialVersions.hasEnd(connection, actor, version))
+                && PartialVersions.isWhole(connection, actor, version);
     }
 
     /** Records the replication lag. Clocks of two hosts differ, so a negative lag counts as zero. */

@@ -3,8 +3,10 @@ package dev.corrosion.node.replication;
 import dev.corrosion.ActorId;
 import dev.corrosion.NodeActivity;
 import dev.corrosion.crdt.MergeException;
+import dev.corrosion.crdt.replica.SetMergeException;
 import dev.corrosion.ledger.RangeSet;
 import dev.corrosion.ledger.VersionRange;
+import dev.corrosion.node.replication.Applier.Method;
 import dev.corrosion.node.runtime.EventLoop;
 import dev.corrosion.protocol.broadcast.Changes;
 import dev.corrosion.protocol.broadcast.VersionPart;
@@ -245,7 +247,7 @@ public final class ApplyQueue {
             }
         }
         released.forEach(room -> room.complete(null));
-        apply(batch);
+        apply(batch, Method.SETS);
     }
 
     /** Guarded by this. */
@@ -295,14 +297,17 @@ public final class ApplyQueue {
         applyNext();
     }
 
-    private void apply(List<Item> batch) {
+    private void apply(List<Item> batch, Method method) {
         List<ApplyEvent> events = new ArrayList<>(batch.size());
         for (Item item : batch) {
             events.add(item.event());
         }
-        whenWritten(applier.task(events), failure -> {
-            if (failure instanceof MergeException) {
-                whenWritten(applier.task(events, true), again -> done(batch, again));
+        whenWritten(applier.task(events, method), failure -> {
+            if (failure instanceof SetMergeException) {
+                log.debug("Merging a batch row by row: {}", failure.getMessage());
+                apply(batch, Method.ROWS);
+            } else if (failure instanceof MergeException && method != Method.SAVEPOINTS) {
+                apply(batch, Method.SAVEPOINTS);
             } else {
                 done(batch, failure);
             }

@@ -4,12 +4,15 @@ import dev.corrosion.ActorId;
 import dev.corrosion.Timing;
 import dev.corrosion.crdt.Change;
 import dev.corrosion.crdt.MergeException;
+import dev.corrosion.crdt.TouchedRow;
 import dev.corrosion.crdt.replica.CollectedTombstones;
 import dev.corrosion.crdt.replica.IncompleteRow;
 import dev.corrosion.crdt.replica.IncompleteRows;
 import dev.corrosion.crdt.replica.IncompleteRows.Evidence;
 import dev.corrosion.crdt.replica.Merges;
 import dev.corrosion.crdt.replica.ReplacedRow;
+import dev.corrosion.crdt.replica.SetMerge;
+import dev.corrosion.crdt.replica.SetMergeException;
 import dev.corrosion.ledger.ActorVersions;
 import dev.corrosion.ledger.Ledger;
 import dev.corrosion.ledger.PartialVersions;
@@ -19,6 +22,7 @@ import dev.corrosion.protocol.Wire;
 import dev.corrosion.protocol.broadcast.Changes;
 import dev.corrosion.protocol.broadcast.VersionId;
 import dev.corrosion.protocol.broadcast.VersionPart;
+import dev.corrosion.query.Cause;
 import dev.corrosion.sql.SqlConsumer;
 import dev.corrosion.store.sqlite.PreparedStatements;
 import dev.corrosion.subscription.Commit;
@@ -64,6 +68,10 @@ final class ApplyTransaction implements HoldBackQueue.Target {
     private final RejectedVersions rejections;
 
     private final boolean savepoints;
+    private boolean usesSets;
+
+    /** A version whose merge in sets must find out whether inserts are missing. */
+    private @Nullable PendingVersion unchecked;
 
     /** @param savepoints whether an invalid version is left out; otherwise it fails the transaction */
     ApplyTransaction(
@@ -85,6 +93,20 @@ final class ApplyTransaction implements HoldBackQueue.Target {
         this.savepoints = savepoints;
     }
 
+    /** Lets large versions be merged in sets. The transaction may then fail with a {@link SetMergeException}. */
+    void useSets() {
+        usesSets = true;
+    }
+
+    private boolean suitsSets(PendingVersion version) {
+        VersionPart part = version.part;
+        return usesSets
+                && !version.triedSets
+                && !version.lackedInsert
+                && part != null
+                && (!part.isWhole() || part.changes().size() >= SetMerge.MIN_ROWS);
+    }
+
     @Override
     public ActorVersions applied(ActorId actor) {
         return update.of(actor);
@@ -97,6 +119,11 @@ final class ApplyTransaction implements HoldBackQueue.Target {
 
     @Override
     public boolean lacksInsert(PendingVersion version) throws SQLException {
+        if (suitsSets(version)) {
+            // Inserts are rarely missing, and a search for them would take half as long as the merge.
+            unchecked = version;
+            return false;
+        }
         VersionPart part = version.part;
         if (part == null || part.isWhole()) {
             return part != null && incomplete.lacksInsert(part.changes(), version.evidence());
@@ -128,7 +155,7 @@ final class ApplyTransaction implements HoldBackQueue.Target {
         if (part != null) {
             // With savepoints, a version on which the evidence rests may turn out to be invalid.
             if (update.of(version.actor).contains(part.version())
-                    || !merge(part, savepoints ? version.evidence() : evidence)) {
+                    || !merge(version, part, savepoints ? version.evidence() : evidence)) {
                 return;
             }
             versions++;
@@ -149,9 +176,13 @@ final class ApplyTransaction implements HoldBackQueue.Target {
     }
 
     /** Returns whether the version is valid. */
-    private boolean merge(VersionPart part, Evidence evidence) throws SQLException {
+    private boolean merge(PendingVersion version, VersionPart part, Evidence evidence) throws SQLException {
         if (!part.isWhole() && !PartialVersions.isWhole(connection, part.actor(), part.version())) {
             return false; // another copy of it was rejected
+        }
+        if (suitsSets(version)) {
+            mergeInSets(version, part, evidence);
+            return true;
         }
         MergeException failure = attempt(() -> forEachPart(part, each -> mergePart(each, evidence)));
         if (failure != null) {
@@ -160,6 +191,40 @@ final class ApplyTransaction implements HoldBackQueue.Target {
             rejected.put(new VersionId(part.actor(), part.version()), failure);
         }
         return failure == null;
+    }
+
+    private void mergeInSets(PendingVersion version, VersionPart last, Evidence evidence) throws SQLException {
+        version.triedSets = true;
+        SetMerge.Target target = new SetMerge.Target() {
+            @Override
+            public void merge(List<Change> some) throws SQLException {
+                if (version == unchecked && incomplete.lacksInsert(some, version.evidence())) {
+                    throw new SetMergeException("an insert is missing");
+                }
+                mergeChanges(incomplete.admit(collected.remove(some), evidence));
+            }
+
+            @Override
+            public int maxTouchedRows() {
+                return Commit.MAX_ROWS;
+            }
+
+            @Override
+            public void touched(TouchedRow row) {
+                commit.add(row);
+            }
+
+            @Override
+            public void touchedMany(String table) {
+                commit.addWhole(table, new Cause(last.actor(), last.version()));
+            }
+        };
+        SetMerge merge = merges.inSets(incomplete, target, SetMerge.MIN_ROWS);
+        forEachPart(last, part -> {
+            merge.add(part.changes(), part.isWhole());
+            changes += part.changes().size();
+        });
+        merge.add(List.of(), true);
     }
 
     private void mergePart(VersionPart part, Evidence evidence) throws SQLException {

@@ -38,6 +38,9 @@ final class PendingVersion {
     /** Whether its parts on disk were found to update a missing row. They are not read again to ask that. */
     boolean lackedInsert;
 
+    /** Whether a merge in sets has begun. If the version is still pending, that has failed and is not tried again. */
+    boolean triedSets;
+
     PendingVersion(ReceivedVersions received, VersionPart part, boolean priority, long since) {
         this(
                 received.with(new Changes(List.of(part))),

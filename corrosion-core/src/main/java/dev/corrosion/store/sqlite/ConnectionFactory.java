@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.List;
 import java.util.Objects;
 import java.util.Properties;
 import org.sqlite.SQLiteConfig;
@@ -23,6 +24,9 @@ public final class ConnectionFactory {
 
     /** Page cache of the writer in KiB. */
     private static final int WRITER_CACHE_KIB = 16 * 1024;
+
+    /** The same during a transaction that writes many rows. */
+    private static final int LARGE_CACHE_KIB = 60 * 1024;
 
     public static final int READER_CACHE_KIB = 4 * 1024;
 
@@ -59,6 +63,16 @@ public final class ConnectionFactory {
         } catch (SQLException e) {
             throw closeAfter(file, e, connection);
         }
+    }
+
+    /** Enlarges the cache of the writer until {@link #shrinkCache}. A statement may be running. */
+    public static void enlargeCache(Connection writer) throws SQLException {
+        PlainSql.execute(writer, "PRAGMA cache_size = -" + LARGE_CACHE_KIB);
+    }
+
+    /** Frees all pages, since any that stayed would keep the allocator from returning the others to the system. */
+    public static void shrinkCache(Connection writer) throws SQLException {
+        PlainSql.execute(writer, List.of("PRAGMA shrink_memory", "PRAGMA cache_size = -" + WRITER_CACHE_KIB));
     }
 
     /** Writes the header of the file without a change of content, which makes other connections notice a commit. */
