@@ -3,6 +3,7 @@ package dev.corrosion.jdbc;
 import dev.corrosion.DataSourceOptions;
 import dev.corrosion.Statement;
 import dev.corrosion.WriteException;
+import dev.corrosion.jdbc.WriterTurn.Place;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
@@ -111,7 +112,9 @@ final class BorrowedWriter extends BorrowedConnection implements SQLiteCommitLis
         String sql = writes ? writer.cache().complete(driver, statement.sql()) : statement.sql();
         writer.functions()
                 .beginStatement(
-                        driver, new Statement(sql, statement.parameters(), statement.named()), statements.isComplete());
+                        driver,
+                        new Statement(sql, statement.parameters(), statement.named()),
+                        statements.isComplete() ? statements : null);
     }
 
     @Override
@@ -195,7 +198,11 @@ final class BorrowedWriter extends BorrowedConnection implements SQLiteCommitLis
     }
 
     private WriterTurn enqueue(boolean next) {
-        WriterTurn queued = new WriterTurn(this::serve, next, mode.statements());
+        return enqueueAt(next ? Place.NEXT : Place.LAST);
+    }
+
+    private WriterTurn enqueueAt(Place place) {
+        WriterTurn queued = new WriterTurn(this::serve, place, mode.statements());
         turn = queued;
         queued.enqueue(runner, taskTimeout());
         if (!isOpen()) {
@@ -209,7 +216,8 @@ final class BorrowedWriter extends BorrowedConnection implements SQLiteCommitLis
         return options.waitTimeout().plus(options.transactionTimeout()).plus(GRACE);
     }
 
-    private void await(WriterTurn queued, Wait wait) throws SQLException {
+    private void await(WriterTurn queued, Wait given) throws SQLException {
+        Wait wait = queued.resumes() ? new Wait(taskTimeout(), null, given.cancelled()) : given;
         try {
             // A transaction that has begun would not notice an interrupt either if it had kept the writer.
             Throwable refusal = queued.awaitGrant(wait, writer.database().deadlines(), !wasSuspended);
@@ -272,10 +280,10 @@ final class BorrowedWriter extends BorrowedConnection implements SQLiteCommitLis
     }
 
     /** Suspends the transaction, and gets the writer back directly after the tasks that {@code queueing} lets run next. */
-    void suspendFor(@Nullable Rehearsal rehearsal, Runnable queueing) throws SQLException {
+    void suspendFor(Place place, @Nullable Rehearsal rehearsal, Runnable queueing) throws SQLException {
         suspend(rehearsal, () -> {
             passedOthers = true;
-            enqueue(true);
+            enqueueAt(place);
             queueing.run();
             return true;
         });
@@ -420,7 +428,7 @@ final class BorrowedWriter extends BorrowedConnection implements SQLiteCommitLis
                 writer.functions().serve(null);
             }
         };
-        new WriterTurn(body, true, null).enqueue(runner, taskTimeout());
+        new WriterTurn(body, Place.NEXT, null).enqueue(runner, taskTimeout());
     }
 
     /** Replays the suspended transaction for a trial. Another result fails the trial, and not the transaction. */

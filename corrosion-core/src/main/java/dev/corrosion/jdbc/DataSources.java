@@ -20,7 +20,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
-import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
@@ -53,7 +52,6 @@ public final class DataSources implements AutoCloseable {
      * @param timeouts apply to the calls of the template
      * @param transactions runs transactions on the same database
      * @param onRead called before each read
-     * @param urgent whether a change with priority waits for the writer
      */
     public DataSources(
             Database database,
@@ -61,11 +59,11 @@ public final class DataSources implements AutoCloseable {
             TransactionRunner transactions,
             RunningTransaction running,
             Runnable onRead,
-            BooleanSupplier urgent) {
+            PriorityChanges priority) {
         this.onRead = onRead;
         this.timeouts = timeouts;
         this.transactions = transactions;
-        this.writer = new SharedWriter(database, running, urgent, timer);
+        this.writer = new SharedWriter(database, running, priority, timer);
         this.readers = new JdbcReaderPool(() -> database.openReader(JdbcReaderPool.CACHE_KIB), timer);
         readers.reportTo(database.damageSigns());
         database.registerReaders(readers);

@@ -13,7 +13,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds out whether a waiting write of another thread can pass a transaction without harm. The write is tried after the
+ * Finds out whether a waiting write of another thread or node can pass a transaction without harm. The write is tried after the
  * transaction and before it, and both orders must give the same rows and results. The same must hold for all else that the
  * write would pass: the outer transactions, and the writes that wait ahead of it. The caller rolls back after each step, so
  * no failure of the write matters. On the writer thread.
@@ -31,8 +31,9 @@ final class PassingTrial {
 
     private final SharedWriter writer;
     private final BorrowedWriter transaction;
-    private final QueuedWrite candidate;
-    private final Writes write;
+    private final List<Object> keys;
+    private final Runnable advance;
+    private final Statements write;
     private final Writes ahead;
     private RunningTransaction.@Nullable Draft expected;
 
@@ -40,13 +41,27 @@ final class PassingTrial {
             SharedWriter writer, BorrowedWriter transaction, QueuedWrite candidate, List<QueuedWrite> ahead) {
         this.writer = writer;
         this.transaction = transaction;
-        this.candidate = candidate;
+        this.keys = List.of(candidate);
+        this.advance = candidate::advance;
         this.write = new Writes(List.of(candidate));
         this.ahead = new Writes(ahead);
     }
 
+    /** Received versions have no order among the local writes that wait, so none of these counts as ahead. */
+    PassingTrial(SharedWriter writer, BorrowedWriter transaction, PriorityChanges.Received candidate) {
+        this.writer = writer;
+        this.transaction = transaction;
+        this.keys = candidate.keys();
+        this.advance = candidate::advance;
+        this.write = connection -> {
+            writer.functions().serve(null);
+            candidate.rehearse(connection);
+        };
+        this.ahead = new Writes(List.of());
+    }
+
     /** Returns the trial of the first untried write whose thread has no earlier write waiting, or null. */
-    static @Nullable PassingTrial next(SharedWriter writer, BorrowedWriter transaction, Set<QueuedWrite> tried) {
+    static @Nullable PassingTrial next(SharedWriter writer, BorrowedWriter transaction, Set<Object> tried) {
         List<QueuedWrite> waiting = writer.database().queuedWrites();
         Set<Thread> threads = new HashSet<>();
         for (int i = 0; i < waiting.size(); i++) {
@@ -58,8 +73,14 @@ final class PassingTrial {
         return null;
     }
 
-    QueuedWrite candidate() {
-        return candidate;
+    /** Returns what identifies the write among those that were tried. */
+    List<Object> keys() {
+        return keys;
+    }
+
+    /** Lets the write run next. */
+    void advance() {
+        advance.run();
     }
 
     /** Runs the write on top of the transaction. */

@@ -66,10 +66,12 @@ public final class RepeatableFunctions implements AutoCloseable {
 
     /** Called before a statement is prepared. All its calls get one time, until {@link #endStatement}. */
     public void beginStatement(Connection connection, Statement next) throws SQLException {
-        beginStatement(connection, next, statement != null);
+        beginStatement(connection, next, statement == null ? null : statement.log());
     }
 
-    void beginStatement(Connection connection, Statement next, boolean replayable) throws SQLException {
+    /** @param log null if the statement is never replayed */
+    void beginStatement(Connection connection, Statement next, @Nullable StatementLog log) throws SQLException {
+        boolean replayable = log != null;
         inStatement = true;
         now = null;
         if (!replayable && !replacesClock) {
@@ -89,6 +91,9 @@ public final class RepeatableFunctions implements AutoCloseable {
             }
         }
         expirePreparedStatements(connection);
+        if (log != null && (found.readsCounters() || (stale != null && !used.isEmpty()))) {
+            log.noteUnrepeatable();
+        }
     }
 
     public void endStatement() {

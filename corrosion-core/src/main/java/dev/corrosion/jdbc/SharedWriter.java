@@ -7,7 +7,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import reactor.core.scheduler.Scheduler;
@@ -23,19 +22,18 @@ final class SharedWriter {
 
     private final Database database;
     private final RunningTransaction running;
-    private final BooleanSupplier urgent;
+    private final PriorityChanges priority;
     private final Scheduler timer;
     private final WriterStatementCache cache = new WriterStatementCache();
 
     /** In the order of their beginning. One that has failed by a conflict stays until its thread knows of that. */
     private final Queue<BorrowedWriter> borrowers = new ConcurrentLinkedQueue<>();
 
-    /** @param urgent whether a change with priority waits for the writer */
-    SharedWriter(Database database, RunningTransaction running, BooleanSupplier urgent, Scheduler timer) {
+    SharedWriter(Database database, RunningTransaction running, PriorityChanges priority, Scheduler timer) {
         this.timer = timer;
         this.database = database;
         this.running = running;
-        this.urgent = urgent;
+        this.priority = priority;
     }
 
     Database database() {
@@ -58,8 +56,8 @@ final class SharedWriter {
         return timer;
     }
 
-    boolean isUrgentWaiting() {
-        return urgent.getAsBoolean();
+    PriorityChanges priority() {
+        return priority;
     }
 
     void add(BorrowedWriter borrower) {

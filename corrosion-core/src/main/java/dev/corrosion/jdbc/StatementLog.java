@@ -47,6 +47,7 @@ final class StatementLog {
     private long bytesLeft;
     private volatile boolean writes;
     private volatile boolean interleaved;
+    private volatile boolean repeatable = true;
     private int entriesAtLastWrite;
 
     StatementLog(RepeatableFunctions functions, long maxBytes) {
@@ -66,6 +67,15 @@ final class StatementLog {
     /** Returns whether a result was read after a later write. A replay reads it before that write, and may see other rows. */
     boolean isInterleaved() {
         return interleaved;
+    }
+
+    /** Returns false if a function may give another value in a replay, although no row has changed. */
+    boolean isRepeatable() {
+        return repeatable;
+    }
+
+    void noteUnrepeatable() {
+        repeatable = false;
     }
 
     /** Returns a value that the application cannot change before the replay. */
@@ -157,6 +167,10 @@ final class StatementLog {
             this.kind = kind;
             this.sql = sql;
             this.rerun = rerun;
+        }
+
+        StatementLog log() {
+            return StatementLog.this;
         }
 
         void count(long rows) {

@@ -27,6 +27,14 @@ public interface TransactionRunner {
             return false;
         }
 
+        /**
+         * Returns whether it continues the running transaction, which submits it on the writer thread. It then has the same
+         * timestamp, and runs even if new writes are refused.
+         */
+        default boolean resumes() {
+            return false;
+        }
+
         /** See {@link dev.corrosion.store.WriteTask#statements}. */
         default @Nullable List<Statement> statements() {
             return null;

@@ -2,13 +2,14 @@ package dev.corrosion.jdbc;
 
 import dev.corrosion.DataSourceOptions;
 import dev.corrosion.internal.TransactionTimeoutException;
-import dev.corrosion.store.QueuedWrite;
+import dev.corrosion.jdbc.WriterTurn.Place;
 import java.sql.SQLException;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,6 +33,9 @@ final class TransactionSupervisor {
     /** A trial delays the next call of the method. So the method must have been idle for a multiple of that delay. */
     private static final int IDLE_PER_REPLAY = 4;
 
+    /** Time that received changes may take from a transaction before they are limited to a share of its time. */
+    private static final long FREE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
     private final BorrowedWriter transaction;
     private final SharedWriter writer;
     private final DataSourceOptions options;
@@ -42,7 +46,7 @@ final class TransactionSupervisor {
     /** Ends a transaction that does not go on after its idle timeout. */
     private final Disposable.Swap expiry = Disposables.swap();
 
-    private final Set<QueuedWrite> tried = new HashSet<>();
+    private final Set<Object> tried = new HashSet<>();
     private long deadline;
     private long trialNanos;
 
@@ -54,6 +58,12 @@ final class TransactionSupervisor {
 
     private long idleSince;
 
+    /** Begin of the last trial of received changes. */
+    private long receivingSince;
+
+    /** Time from which the next such trial may begin. */
+    private long receivesFrom;
+
     TransactionSupervisor(
             BorrowedWriter transaction, SharedWriter writer, DataSourceOptions options, @Nullable Lock calls) {
         this.transaction = transaction;
@@ -64,6 +74,7 @@ final class TransactionSupervisor {
 
     void begun() {
         deadline = System.nanoTime() + options.transactionTimeout().toNanos();
+        receivesFrom = System.nanoTime() - IDLE_PER_REPLAY * FREE_NANOS;
     }
 
     /** Any thread. */
@@ -75,6 +86,11 @@ final class TransactionSupervisor {
     /** Returns when the turn is over. */
     void supervise(WriterTurn turn) {
         expiry.update(null);
+        if (turn.resumes()) {
+            long taken = System.nanoTime() - receivingSince;
+            receivesFrom += IDLE_PER_REPLAY * taken;
+            extend(taken);
+        }
         long interval = passedUses == transaction.uses() ? MIN_CHECK_NANOS : CHECK_NANOS;
         while (!turn.isOver()) {
             check(turn);
@@ -92,7 +108,9 @@ final class TransactionSupervisor {
         long urgentTimeout = options.urgentIdleTimeout().toNanos();
         if (deadline - System.nanoTime() <= 0) {
             expire();
-        } else if (idle >= urgentTimeout && urgentTimeout < idleTimeout && writer.isUrgentWaiting()) {
+        } else if (idle >= urgentTimeout
+                && urgentTimeout < idleTimeout
+                && writer.priority().isWaiting()) {
             rollBackIfIdle(
                     urgentTimeout,
                     "it was idle for " + options.urgentIdleTimeout()
@@ -132,13 +150,10 @@ final class TransactionSupervisor {
             if (transaction.awaitsPeers() && writer.database().isInternalWriteWaiting()) {
                 keepIdleTime(idle);
                 passReceivedChanges();
-            } else if (idle >= Math.max(CHECK_NANOS, IDLE_PER_REPLAY * Math.max(transaction.busyNanos(), trialNanos))
-                    && !transaction.log().isInterleaved()) {
-                PassingTrial trial = PassingTrial.next(writer, transaction, tried);
-                if (trial != null) {
-                    keepIdleTime(idle);
-                    run(trial);
-                }
+            } else if (idle >= Math.max(CHECK_NANOS, IDLE_PER_REPLAY * transaction.busyNanos())
+                    && !transaction.log().isInterleaved()
+                    && !tryReceivedWithPriority(idle)) {
+                tryLocalWrite(idle);
             }
         } catch (SQLException e) {
             refusedUses = transaction.uses();
@@ -153,26 +168,58 @@ final class TransactionSupervisor {
         }
     }
 
-    private void run(PassingTrial trial) throws SQLException {
-        long started = System.nanoTime();
+    /** Returns whether a trial has begun. The method does not wait for these changes, so they must not put it at risk. */
+    private boolean tryReceivedWithPriority(long idle) throws SQLException {
+        long now = System.nanoTime();
+        PriorityChanges.Received received =
+                now - receivesFrom >= 0 && transaction.log().isRepeatable()
+                        ? writer.priority().received(tried)
+                        : null;
+        if (received == null) {
+            return false;
+        }
+        keepIdleTime(idle);
+        receivingSince = now;
+        PassingTrial trial = new PassingTrial(writer, transaction, received);
+        run(trial, Place.RESUMED, harmless -> {});
+        tried.addAll(trial.keys()); // also harmless ones, which would be tried forever if they cannot be stored
+        return true;
+    }
+
+    private void tryLocalWrite(long idle) throws SQLException {
+        PassingTrial trial =
+                idle >= IDLE_PER_REPLAY * trialNanos ? PassingTrial.next(writer, transaction, tried) : null;
+        if (trial != null) {
+            keepIdleTime(idle);
+            long started = System.nanoTime();
+            run(trial, Place.NEXT, harmless -> {
+                if (!harmless) {
+                    tried.addAll(trial.keys());
+                }
+                trialNanos = System.nanoTime() - started;
+            });
+        }
+    }
+
+    private void run(PassingTrial trial, Place place, Consumer<Boolean> verdict) throws SQLException {
         List<BorrowedWriter> outer = writer.outerOf(transaction);
         transaction.suspendFor(
+                place,
                 (driver, written) -> trial.runAfter(driver),
                 () -> transaction.runNext(connection -> {
-                    if (trial.runBefore(connection, outer)) {
+                    boolean harmless = trial.runBefore(connection, outer);
+                    if (harmless) {
                         transaction.notePassedTrial();
-                        trial.candidate().advance();
-                    } else {
-                        tried.add(trial.candidate());
+                        trial.advance();
                     }
-                    trialNanos = System.nanoTime() - started;
+                    verdict.accept(harmless);
                 }));
     }
 
     /** Outer transactions accept what their own thread has written, so they are checked before and after the changes. */
     private void passReceivedChanges() throws SQLException {
         List<BorrowedWriter> outer = writer.outerOf(transaction);
-        transaction.suspendFor(null, () -> {
+        transaction.suspendFor(Place.NEXT, null, () -> {
             // What is queued last runs first.
             outer.forEach(passed -> passed.runNext(connection -> passed.validate(connection, false)));
             writer.database().advanceInternalWrites();
@@ -205,7 +252,7 @@ final class TransactionSupervisor {
         expiry.update(writer.timer().schedule(this::expire, deadline - System.nanoTime(), TimeUnit.NANOSECONDS));
     }
 
-    /** The time of a deadlock does not count, or a method could not survive several. */
+    /** The time of a deadlock does not count, or a method could not survive several. Nor does that of received changes. */
     void extend(long nanos) {
         deadline += nanos;
     }

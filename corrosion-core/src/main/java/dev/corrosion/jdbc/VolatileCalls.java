@@ -28,6 +28,7 @@ final class VolatileCalls {
     private static final int MAX_CACHED = 256;
     private static final int MAX_CACHED_LENGTH = 16_384;
     private static final Set<String> WRITES = Set.of("insert", "replace", "update", "delete");
+    private static final Set<String> COUNTERS = Set.of("changes", "total_changes", "last_insert_rowid");
 
     /** SQLite selects a function by its name and its number of arguments. */
     record Signature(String name, int arguments) {
@@ -42,8 +43,9 @@ final class VolatileCalls {
      *
      * @param always those that are volatile with any parameters
      * @param withNow those that are volatile if a parameter means the present
+     * @param readsCounters whether its own text asks what the connection has done before, which a rollback does not undo
      */
-    record Calls(Set<Signature> always, Set<Signature> withNow) {}
+    record Calls(Set<Signature> always, Set<Signature> withNow, boolean readsCounters) {}
 
     private record Text(Calls calls, Set<String> names) {}
 
@@ -95,7 +97,9 @@ final class VolatileCalls {
 
     private static Text parse(String sql) {
         List<SqlToken> tokens = SqlTokenizer.tokenizeStored(sql);
-        Calls calls = new Calls(new HashSet<>(), new HashSet<>());
+        Set<Signature> always = new HashSet<>();
+        Set<Signature> withNow = new HashSet<>();
+        boolean readsCounters = false;
         Set<String> names = new HashSet<>();
         for (int i = 0; i < tokens.size(); i++) {
             SqlToken token = tokens.get(i);
@@ -105,18 +109,18 @@ final class VolatileCalls {
             String name = SqlNames.lower(token.name());
             names.add(name);
             boolean called = i + 1 < tokens.size() && tokens.get(i + 1).is("(");
+            readsCounters |= called && COUNTERS.contains(name);
             if (TimeFunctions.KEYWORDS.containsKey(name) || (called && name.equals("random"))) {
-                calls.always().add(new Signature(name, 0));
+                always.add(new Signature(name, 0));
             } else if (called && name.equals("randomblob")) {
-                calls.always().add(new Signature(name, 1));
+                always.add(new Signature(name, 1));
             } else if (called && !TimeFunctions.timeArguments(name).isEmpty()) {
                 List<List<SqlToken>> arguments = Nesting.items(tokens, i + 1);
-                (readsClock(name, arguments) ? calls.always() : calls.withNow())
-                        .add(new Signature(name, arguments.size()));
+                (readsClock(name, arguments) ? always : withNow).add(new Signature(name, arguments.size()));
             }
         }
-        calls.withNow().addAll(calls.always());
-        return new Text(calls, names);
+        withNow.addAll(always);
+        return new Text(new Calls(always, withNow, readsCounters), names);
     }
 
     private static boolean readsClock(String function, List<List<SqlToken>> arguments) {

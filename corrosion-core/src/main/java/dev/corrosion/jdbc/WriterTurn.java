@@ -23,8 +23,17 @@ final class WriterTurn implements TransactionRunner.Body {
 
     private static final Logger log = LoggerFactory.getLogger(WriterTurn.class);
 
+    /** Where the turn is queued. */
+    enum Place {
+        LAST,
+        NEXT,
+
+        /** Next, and as if the transaction had kept the writer; see {@link TransactionRunner.Body#resumes}. */
+        RESUMED
+    }
+
     private final BiConsumer<WriterTurn, Connection> borrower;
-    private final boolean next;
+    private final Place place;
     private final @Nullable List<Statement> statements;
     private final CompletableFuture<Boolean> granted = new CompletableFuture<>();
     private final CountDownLatch over = new CountDownLatch(1);
@@ -33,9 +42,9 @@ final class WriterTurn implements TransactionRunner.Body {
     private volatile @Nullable CompletableFuture<?> outcome;
 
     /** @param borrower runs on the writer thread, and returns when the turn is over */
-    WriterTurn(BiConsumer<WriterTurn, Connection> borrower, boolean next, @Nullable List<Statement> statements) {
+    WriterTurn(BiConsumer<WriterTurn, Connection> borrower, Place place, @Nullable List<Statement> statements) {
         this.borrower = borrower;
-        this.next = next;
+        this.place = place;
         this.statements = statements;
     }
 
@@ -55,7 +64,12 @@ final class WriterTurn implements TransactionRunner.Body {
 
     @Override
     public boolean runsNext() {
-        return next;
+        return place != Place.LAST;
+    }
+
+    @Override
+    public boolean resumes() {
+        return place == Place.RESUMED;
     }
 
     @Override

@@ -8,7 +8,8 @@
  * <ul>
  *   <li>{@code SharedWriter} suspends a transaction for writes of its own thread, and {@code TransactionSupervisor} decides
  *       when that happens for other work.
- *   <li>{@code PassingTrial} lets a write of another thread pass early only if that cannot fail the transaction.
+ *   <li>{@code PassingTrial} lets a write of another thread, or received {@code PriorityChanges}, pass early only if
+ *       that cannot fail the transaction.
  *   <li>{@code StatementLog} replays the statements, and fails the transaction if a result differs.
  *   <li>{@code RunningTransaction.Draft} and {@code SeparateWrite} check what results do not show: that the changed order
  *       of the writes loses none of them.

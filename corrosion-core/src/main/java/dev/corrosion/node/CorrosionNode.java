@@ -171,7 +171,7 @@ final class CorrosionNode implements Corrosion, NodeInternals, SpooledRows.Sourc
                 replication.writer()::writeAlone,
                 replication.writer(),
                 replication::beforeRead,
-                replication::isPriorityWaiting);
+                replication.priorityChanges());
         ClockSkew clocks = new ClockSkew(context, membership);
         this.parts = new NodeParts(
                 context,

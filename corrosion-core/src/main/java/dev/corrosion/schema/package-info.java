@@ -8,7 +8,7 @@
  *   <li>The line {@code -- corrosion:library config} in its schema lets applications have different versions of the
  *       table without a warning. Configuration uses it.
  *   <li>The line {@code -- corrosion:priority services checks} does the same, and lets changes of these tables overtake
- *       others at the writer and in the apply queue. Such changes also end an idle transaction that has an
+ *       others at the writer and in the apply queue. Such changes also pass an idle JDBC transaction, or end one that has an
  *       {@code urgentIdleTimeout}. An agent recognizes these writes of its clients by the table that they name.
  *       Discovery uses it.
  *   <li>The line {@code -- corrosion:rewritten services checks} says that the owners of these rows write them again

@@ -35,7 +35,7 @@ class BorrowedWriterTest {
                 return outcome;
             };
             BorrowedWriter borrowed = new BorrowedWriter(
-                    new SharedWriter(database, TestNode.NEVER_RUNNING, () -> false, Schedulers.immediate()),
+                    new SharedWriter(database, TestNode.NEVER_RUNNING, TestNode.NO_PRIORITY, Schedulers.immediate()),
                     runner,
                     hasty,
                     BorrowedWriter.Mode.REMOTE,

@@ -6,6 +6,7 @@ import dev.corrosion.DataSourceOptions;
 import dev.corrosion.Row;
 import dev.corrosion.Statement;
 import dev.corrosion.WriteResult;
+import dev.corrosion.broadcast.BroadcastEvent.Received;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -13,6 +14,8 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /** Node without peers, unless it is given seed nodes. */
 final class TestNode implements AutoCloseable {
@@ -39,6 +42,18 @@ final class TestNode implements AutoCloseable {
         @Override
         public Draft draft(Connection connection, long maxBytes) {
             throw new AssertionError("no suspension is expected");
+        }
+    };
+
+    static final PriorityChanges NO_PRIORITY = new PriorityChanges() {
+        @Override
+        public boolean isWaiting() {
+            return false;
+        }
+
+        @Override
+        public @Nullable Received received(Set<Object> tried) {
+            return null;
         }
     };
 

@@ -25,6 +25,8 @@ import dev.corrosion.sync.SyncEvent;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Clock;
+import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -175,6 +177,11 @@ public final class Applier {
             }
         }
         holdBack.release(transaction);
+        return store(connection, outcome);
+    }
+
+    private Outcome store(Connection connection, Outcome outcome) throws SQLException {
+        ApplyTransaction transaction = outcome.transaction;
         if (transaction.incomplete.hasChanged()) {
             outcome.incomplete = HoldBackStatus.Incomplete.read(replica.statements());
         }
@@ -210,6 +217,62 @@ public final class Applier {
         if (outcome.unknownOwnVersion) {
             reportOutdated();
         }
+    }
+
+    /** Returns the held versions with priority that have waited for this time. Writer thread. */
+    List<PendingVersion> heldWithPriority(Duration age) {
+        return holdBack.withPriority(age, counters.timings.now());
+    }
+
+    /**
+     * Returns a transaction that runs next, and releases none of the held versions.
+     *
+     * @param versions whole ones, with times that are relative to the present
+     */
+    WriteTask<Outcome> taskAhead(Collection<PendingVersion> versions) {
+        return new WriteTask<>() {
+            @Override
+            public boolean runsNext() {
+                return true;
+            }
+
+            @Override
+            public Outcome run(Connection connection) throws SQLException {
+                HoldBackQueue own = new HoldBackQueue(0);
+                Outcome outcome = mergeAhead(connection, versions, own);
+                holdBack.passedBy(own, counters.timings.now());
+                return store(connection, outcome);
+            }
+
+            @Override
+            public void committed(Outcome outcome) {
+                publish(outcome);
+            }
+        };
+    }
+
+    /** Writes the rows that {@link #taskAhead} would write, and keeps nothing in memory. The caller rolls back. */
+    void rehearse(Connection connection, Collection<PendingVersion> versions) throws SQLException {
+        try {
+            mergeAhead(connection, versions, new HoldBackQueue(0));
+        } finally {
+            replica.merges().mergeUndone();
+        }
+    }
+
+    private Outcome mergeAhead(Connection connection, Collection<PendingVersion> versions, HoldBackQueue own)
+            throws SQLException {
+        Outcome outcome = new Outcome(
+                new ApplyTransaction(connection, replica.merges(), replica.statements(), ledger, rejections, false));
+        for (PendingVersion version : versions) {
+            if (!admitted.test(version.received)
+                    || version.actor.equals(replica.own().id())) {
+                throw new CorrosionException("may not be merged: " + version.received);
+            }
+            own.add(version);
+        }
+        own.release(outcome.transaction);
+        return outcome;
     }
 
     /** Records an invalid version. It stays a gap and is requested again later. */

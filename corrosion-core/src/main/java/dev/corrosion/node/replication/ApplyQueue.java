@@ -24,6 +24,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -37,7 +38,8 @@ import org.slf4j.event.Level;
  * meanwhile forms the next batch, so batches grow with the load. Messages that are not urgent are gathered for {@link
  * #GATHERING} or until the next local read or write, since a transaction costs more than the changes in it.
  *
- * <p>Pushed versions with priority overtake a backlog after {@link HoldBackQueue#MAX_PRIORITY_DELAY}.
+ * <p>Pushed versions with priority overtake a backlog after {@link HoldBackQueue#MAX_PRIORITY_DELAY}. While a JDBC
+ * transaction has the writer, {@link PassingVersions} chooses among them.
  *
  * <p>If a batch fails because of one version, it runs again with a savepoint for each, so that the others succeed.
  *
@@ -61,7 +63,7 @@ public final class ApplyQueue {
     private static final long MAX_WAITING_BYTES = 32L << 20;
 
     /** Bytes of one batch, which is one SQLite transaction. Changes with priority wait for its end. */
-    private static final long MAX_BATCH_BYTES = 1L << 20;
+    static final long MAX_BATCH_BYTES = 1L << 20;
 
     private static final int MAX_BATCH_MESSAGES = 1000;
 
@@ -78,8 +80,8 @@ public final class ApplyQueue {
 
     private record Item(ApplyEvent event, long bytes, CompletableFuture<Void> settled) {}
 
-    /** The versions of a queued message that have priority, and the time from which they overtake. */
-    private record Overtaker(CompletableFuture<Void> settled, ReceivedVersions versions, long due) {}
+    /** The versions of a queued message that have priority, and the time of their arrival. */
+    private record Overtaker(CompletableFuture<Void> settled, ReceivedVersions versions, long since) {}
 
     private static final CompletableFuture<Void> NOTHING = CompletableFuture.completedFuture(null);
 
@@ -90,6 +92,7 @@ public final class ApplyQueue {
     private final Predicate<ReceivedVersions> urgent;
     private final Deque<Item> waiting = new ArrayDeque<>();
     private final Deque<Overtaker> overtakers = new ArrayDeque<>();
+    private final List<Overtaker> overtakersInBatch = new ArrayList<>();
     private final List<CompletableFuture<Void>> heldBack = new ArrayList<>();
     private final AtomicBoolean ticking = new AtomicBoolean();
     private CompletableFuture<Void> lastWithPriority = NOTHING;
@@ -135,8 +138,7 @@ public final class ApplyQueue {
             waiting.add(new Item(event, bytes, settled));
             if (overtaking != null) {
                 lastWithPriority = settled;
-                overtakers.add(
-                        new Overtaker(settled, overtaking, loop.now() + HoldBackQueue.MAX_PRIORITY_DELAY.toNanos()));
+                overtakers.add(new Overtaker(settled, overtaking, loop.now()));
             }
             waitingBytes += bytes;
             if (waitingBytes > MAX_WAITING_BYTES) {
@@ -191,6 +193,17 @@ public final class ApplyQueue {
 
     synchronized boolean isPriorityWaiting() {
         return !lastWithPriority.isDone();
+    }
+
+    /** Passes on the pushed versions with priority, also those of the batch in progress, and for how long they have waited. */
+    void forEachWithPriority(BiConsumer<ReceivedVersions, Duration> action) {
+        List<Overtaker> all = new ArrayList<>();
+        synchronized (this) {
+            all.addAll(overtakersInBatch);
+            all.addAll(overtakers);
+        }
+        long now = loop.now();
+        all.forEach(one -> action.accept(one.versions(), Duration.ofNanos(now - one.since())));
     }
 
     /** Returns whether more is queued than one batch takes. */
@@ -257,7 +270,7 @@ public final class ApplyQueue {
             bytes += item.bytes();
             batch.add(waiting.remove());
             if (!overtakers.isEmpty() && overtakers.element().settled() == item.settled()) {
-                overtakers.remove();
+                overtakersInBatch.add(overtakers.remove());
             }
             item = batch.size() < MAX_BATCH_MESSAGES ? waiting.peek() : null;
         }
@@ -267,8 +280,11 @@ public final class ApplyQueue {
     /** Their messages stay queued, and these versions are skipped as known when their turn comes. Guarded by this. */
     private void takeOvertaking(List<Item> batch) {
         long bytes = 0;
-        while (!overtakers.isEmpty() && begun - overtakers.element().due() >= 0 && bytes < MAX_BATCH_BYTES) {
-            ReceivedVersions versions = overtakers.remove().versions();
+        while (!overtakers.isEmpty()
+                && begun - overtakers.element().since() >= HoldBackQueue.MAX_PRIORITY_DELAY.toNanos()
+                && bytes < MAX_BATCH_BYTES) {
+            ReceivedVersions versions = overtakers.element().versions();
+            overtakersInBatch.add(overtakers.remove());
             bytes += bytes(versions.message());
             batch.add(new Item(new ApplyEvent.Overtaking(versions), 0, new CompletableFuture<>()));
         }
@@ -340,6 +356,7 @@ public final class ApplyQueue {
         synchronized (this) {
             state = state.endBatch();
             applying = List.of();
+            overtakersInBatch.clear();
             if (failure instanceof DatabaseClosedException) {
                 batch = new ArrayList<>(batch);
                 batch.addAll(waiting);

@@ -221,6 +221,21 @@ final class HoldBackQueue {
         }
     }
 
+    /** Takes the place of {@link #release} in a transaction that applies only what another queue has released. */
+    void passedBy(HoldBackQueue other, long nanos) {
+        if (isEmpty()) { // otherwise this is a pause, since what the versions wait for cannot get the writer
+            advance(nanos);
+        }
+        released.clear();
+        fetches.values().forEach(fetch -> fetch.released = false);
+        skip(other.skipped);
+    }
+
+    /** Returns the pushed versions with priority that have this age at a monotonic time. */
+    List<PendingVersion> withPriority(Duration age, long nanos) {
+        return olderThan(pushed.withPriority(), age.minusNanos(nanos - lastEvent));
+    }
+
     private void releasePushed(Target target) throws SQLException {
         int before;
         do {

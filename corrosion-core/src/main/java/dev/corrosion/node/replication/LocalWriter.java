@@ -35,9 +35,11 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Clock;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -91,6 +93,9 @@ public final class LocalWriter implements RunningTransaction {
 
     private volatile CompletableFuture<?> lastWithPriority = CompletableFuture.completedFuture(true);
 
+    /** Timestamp of the running transaction. Writer thread only. */
+    private Instant runningTime = Instant.EPOCH;
+
     /**
      * @param beforeWrite called before each transaction, to apply received changes first: the writer may have heard of
      *     them, and its own must win
@@ -130,12 +135,17 @@ public final class LocalWriter implements RunningTransaction {
         List<Executed> run(Connection connection) throws SQLException;
     }
 
-    /** How a transaction is queued; see {@link WriteTask}. */
+    /**
+     * How a transaction is queued; see {@link WriteTask}.
+     *
+     * @param time timestamp of its changes; null for the time at which it runs
+     */
     private record Queueing(
             boolean alone,
             boolean urgent,
             boolean next,
-            @Nullable List<Statement> statements) {}
+            @Nullable List<Statement> statements,
+            @Nullable Instant time) {}
 
     public CompletableFuture<WriteResult> write(List<Statement> statements) {
         return write(statements, false, null);
@@ -155,7 +165,7 @@ public final class LocalWriter implements RunningTransaction {
                 connection -> requireRows(rowsAffected, execute(connection, statements, "nothing was written")),
                 restriction == null ? tables -> {} : restriction::check,
                 () -> {},
-                new Queueing(next, urgent, next, statements)));
+                new Queueing(next, urgent, next, statements, null)));
         if (urgent) {
             lastWithPriority = written;
         }
@@ -203,9 +213,10 @@ public final class LocalWriter implements RunningTransaction {
             body.run(connection);
             return List.of();
         };
-        Queueing queueing = new Queueing(true, false, body.runsNext(), body.statements());
+        Queueing queueing =
+                new Queueing(true, false, body.runsNext(), body.statements(), body.resumes() ? runningTime : null);
         return counted(
-                refusal == null
+                refusal == null || body.resumes()
                         ? database.write(new Transaction(alone, body::check, committed, queueing), timeout)
                                 .thenApply(Committed::result)
                         : refused());
@@ -336,7 +347,8 @@ public final class LocalWriter implements RunningTransaction {
         @Override
         public Committed run(Connection connection) throws SQLException {
             begun = counters.timings.now();
-            replica.recorder().begin(clock.instant());
+            runningTime = Objects.requireNonNullElseGet(queueing.time(), clock::instant);
+            replica.recorder().begin(runningTime);
             List<Executed> executed = body.run(connection);
             LocalTransaction transaction = replica.recorder().finish();
             check.accept(transaction.tables());

@@ -36,6 +36,10 @@ public final class PriorityTables {
         return true;
     }
 
+    boolean haveAllChangesOf(VersionPart part) {
+        return part.changes().stream().allMatch(change -> names.contains(SqlNames.lower(change.table())));
+    }
+
     boolean areChangedBy(VersionPart part) {
         for (Change change : part.changes()) {
             if (names.contains(SqlNames.lower(change.table()))) {

@@ -1,5 +1,6 @@
 package dev.corrosion.node.replication;
 
+import dev.corrosion.jdbc.PriorityChanges;
 import dev.corrosion.ledger.Horizon;
 import dev.corrosion.node.runtime.Bandwidth;
 import dev.corrosion.node.runtime.MemberView;
@@ -35,6 +36,7 @@ public final class Replication {
 
     private final Acknowledgements acknowledgements;
     private final LocalWriter writer;
+    private final PriorityChanges priorityChanges;
     private @Nullable Consumer<SyncEvent> scheduler;
     private Runnable outdated = () -> {};
 
@@ -75,6 +77,7 @@ public final class Replication {
                 new Broadcaster(context, members, bandwidth.pushed(), queue, guard, admitted, horizons, this::report);
         this.acknowledgements = new Acknowledgements(context, members, this::applyGathered);
         this.writer = new LocalWriter(context, guard, priority, new WriterListener(), this::applyGathered);
+        this.priorityChanges = new PassingVersions(context, writer, queue, applier, priority, admitted);
     }
 
     /**
@@ -130,9 +133,8 @@ public final class Replication {
         broadcaster.contentReplaced();
     }
 
-    /** Returns whether a local or pushed change with priority waits for the writer. Any thread. */
-    public boolean isPriorityWaiting() {
-        return writer.isPriorityWaiting() || queue.isPriorityWaiting();
+    public PriorityChanges priorityChanges() {
+        return priorityChanges;
     }
 
     public PriorityTables priority() {

@@ -43,6 +43,7 @@ class ApplyQueueTest {
     private final NodeCounters counters = new NodeCounters(System::nanoTime);
     private final PriorityTables priority = new PriorityTables();
     private final Database database;
+    private final Applier applier;
     private final ApplyQueue queue;
 
     ApplyQueueTest(@TempDir Path directory) {
@@ -54,7 +55,7 @@ class ApplyQueueTest {
                     return Ledger.load(connection, SELF, 0);
                 })
                 .join();
-        Applier applier = new Applier(
+        applier = new Applier(
                 replica,
                 ledger,
                 counters,
@@ -116,6 +117,44 @@ class ApplyQueueTest {
         queue.applyGathered().join();
 
         assertThat(gathered).isCompleted();
+    }
+
+    @Test
+    void versionThatPassesATransactionReleasesNoHeldOne() {
+        priority.set(Set.of("services"));
+        queue.submit(late("todo", 2).received).settled().join();
+
+        database.writeInternal(applier.taskAhead(List.of(late("services", 1)))).join();
+
+        assertThat(counters.versionsApplied.sum()).isOne();
+        queue.submit(new ApplyEvent.Tick()).settled().join();
+        assertThat(counters.versionsApplied.sum()).isEqualTo(2);
+    }
+
+    @Test
+    void heldVersionThatPassesLeavesTheNodeInconsistentUntilEarlierOnesArrive() {
+        priority.set(Set.of("services"));
+        queue.submit(late("services", 2).received).settled().join();
+        assertThat(applier.heldWithPriority(Duration.ZERO)).hasSize(1);
+        assertThat(applier.heldWithPriority(Duration.ofDays(1))).isEmpty();
+
+        database.writeInternal(applier.taskAhead(List.of(late("services", 2)))).join();
+
+        assertThat(applier.holdBack().versions()).isEmpty();
+        assertThat(applier.holdBack().isConsistent()).isFalse();
+        queue.submit(late("todo", 1).received).settled().join();
+        assertThat(applier.holdBack().isConsistent()).isTrue();
+    }
+
+    private static PendingVersion late(String table, long version) {
+        Change change =
+                new Change(table, PackedKey.pack(List.of(1L)), Change.SENTINEL, null, 1, version, PEER, 1, 0, "0");
+        VersionPart part = new VersionPart(PEER, version, 0, 0, true, List.of(change));
+        return new PendingVersion(
+                new ReceivedVersions(PEER, new Changes(List.of(part)), null),
+                part,
+                true,
+                -HoldBackQueue.MAX_PRIORITY_DELAY.toNanos());
     }
 
     @ParameterizedTest
