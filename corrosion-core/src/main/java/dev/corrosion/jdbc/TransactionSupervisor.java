@@ -34,7 +34,10 @@ final class TransactionSupervisor {
     private static final int IDLE_PER_REPLAY = 4;
 
     /** Time that received changes may take from a transaction before they are limited to a share of its time. */
-    private static final long FREE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+    private static final long FREE_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    /** A trial with its replays and comparisons takes about so many times as long as the statements of the transaction. */
+    private static final int TRIAL_COST = 8;
 
     private final BorrowedWriter transaction;
     private final SharedWriter writer;
@@ -61,7 +64,7 @@ final class TransactionSupervisor {
     /** Begin of the last trial of received changes. */
     private long receivingSince;
 
-    /** Time from which the next such trial may begin. */
+    /** Time whose share those trials have used up. */
     private long receivesFrom;
 
     TransactionSupervisor(
@@ -171,10 +174,11 @@ final class TransactionSupervisor {
     /** Returns whether a trial has begun. The method does not wait for these changes, so they must not put it at risk. */
     private boolean tryReceivedWithPriority(long idle) throws SQLException {
         long now = System.nanoTime();
-        PriorityChanges.Received received =
-                now - receivesFrom >= 0 && transaction.log().isRepeatable()
-                        ? writer.priority().received(tried)
-                        : null;
+        long expected = TRIAL_COST * transaction.busyNanos();
+        PriorityChanges.Received received = now - receivesFrom >= IDLE_PER_REPLAY * expected
+                        && transaction.log().isRepeatable()
+                ? writer.priority().received(tried)
+                : null;
         if (received == null) {
             return false;
         }
