@@ -5,22 +5,28 @@ import static org.awaitility.Awaitility.await;
 
 import com.sun.net.httpserver.HttpServer;
 import dev.corrosion.agent.AgentApplication;
+import dev.corrosion.build.BusyWriter;
 import dev.corrosion.build.TestJvm;
 import dev.corrosion.client.ClientOptions;
 import dev.corrosion.client.CorrosionClient;
 import dev.corrosion.discovery.registration.CorrosionRegistration;
 import dev.corrosion.discovery.registration.CorrosionServiceRegistry;
+import dev.corrosion.spring.CorrosionDatabases;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.SQLException;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntFunction;
 import java.util.stream.Stream;
@@ -51,7 +57,7 @@ import reactor.core.scheduler.Scheduler;
 import reactor.core.scheduler.Schedulers;
 import reactor.util.context.Context;
 
-/** Discovery and configuration go on while the live queries of an application make no progress at all. */
+/** Discovery and configuration go on while the live queries or a statement of an application make no progress at all. */
 @Tag("medium")
 @NullUnmarked
 class CostlyQueriesTests {
@@ -116,6 +122,34 @@ class CostlyQueriesTests {
 
         release.complete(null);
         await().untilAsserted(() -> assertThat(held).hasValue(MESSAGES));
+    }
+
+    @Test
+    @Tag("long")
+    void applicationFollowsChangesDuringAnEndlessStatementInItsNamedDatabase() throws IOException, SQLException {
+        Instance caller = withNode("caller", "", "chat");
+        Corrosion global = caller.context().getBean(CorrosionDatabases.class).global();
+        String seed = "127.0.0.1:" + global.status().address().getPort();
+        Instance paused = withNode("paused", seed);
+        Instance stopped = withNode("stopped", seed);
+        awaitListed(caller, caller, paused, stopped);
+
+        try (Connection connection = caller.node().dataSource().getConnection();
+                PreparedStatement insert = connection.prepareStatement(
+                        "WITH RECURSIVE n(i) AS (SELECT 0 UNION ALL SELECT i + 1 FROM n) INSERT INTO messages SELECT i, i FROM n WHERE i < 100")) {
+            BusyWriter.occupy(connection); // from now on, however late the statement begins
+            FutureTask<Integer> inserted = new FutureTask<>(insert::executeUpdate);
+            new Thread(inserted).start();
+            try {
+                assertFollowsChanges(caller, paused, stopped);
+                assertThat(inserted.isDone()).isFalse();
+            } finally {
+                await().until(() -> {
+                    insert.cancel();
+                    return inserted.isDone();
+                });
+            }
+        }
     }
 
     @Test
@@ -230,7 +264,12 @@ class CostlyQueriesTests {
     }
 
     private Instance withNode(String name, String seed) throws IOException {
+        return withNode(name, seed, "");
+    }
+
+    private Instance withNode(String name, String seed, String database) throws IOException {
         return start(
+                "--corrosion.database.name=" + database,
                 "--corrosion.node.data-directory=" + directory.resolve(name),
                 "--corrosion.schema.locations="
                         + directory.resolve("schema/chat.sql").toUri(),
