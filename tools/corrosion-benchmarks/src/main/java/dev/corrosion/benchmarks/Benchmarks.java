@@ -21,6 +21,7 @@ import dev.corrosion.benchmarks.discovery.DiscoveryBenchmark;
 import dev.corrosion.benchmarks.discovery.DiscoveryBenchmarkOptions;
 import dev.corrosion.benchmarks.discovery.DiscoveryNode;
 import dev.corrosion.benchmarks.figures.FiguresBenchmark;
+import dev.corrosion.benchmarks.growth.GrowthBenchmark;
 import dev.corrosion.benchmarks.postgres.PostgresBenchmark;
 import dev.corrosion.benchmarks.propagation.PropagationBenchmark;
 import dev.corrosion.benchmarks.propagation.PropagationNode;
@@ -55,7 +56,7 @@ import java.util.List;
 public final class Benchmarks {
 
     private static final String HELP = """
-            usage: java -jar benchmarks.jar figures|store|simulate|regional|propagation|subscriptions|users|webflux|discovery|consul-api|rolling|clients|backup|cost|http-write|postgres|crowd|loads|calls|healthy-calls|beside-consul|start [options]
+            usage: java -jar benchmarks.jar figures|store|simulate|regional|propagation|subscriptions|users|webflux|discovery|consul-api|rolling|clients|backup|cost|http-write|postgres|crowd|loads|calls|healthy-calls|beside-consul|start|growth [options]
 
             Prints the results as lines of the form "name: value", followed by a line for each target.
 
@@ -69,7 +70,7 @@ public final class Benchmarks {
             + BackupBenchmark.HELP + "\n" + CostOptions.HELP + "\n" + HttpWriteBenchmark.HELP + "\n"
             + PostgresBenchmark.HELP + "\n" + CrowdBenchmark.HELP + "\n" + LoadsBenchmark.HELP + "\n"
             + CallsBenchmark.HELP + "\n" + HealthyCallsBenchmark.HELP + "\n"
-            + BesideConsulBenchmark.HELP + "\n" + StartBenchmark.HELP;
+            + BesideConsulBenchmark.HELP + "\n" + StartBenchmark.HELP + "\n" + GrowthBenchmark.HELP;
 
     private Benchmarks() {}
 
@@ -148,6 +149,9 @@ public final class Benchmarks {
                             .run();
                 case "start" ->
                     Arguments.parse(options, given -> new StartBenchmark(given, report))
+                            .run();
+                case "growth" ->
+                    Arguments.parse(options, given -> new GrowthBenchmark(given, report))
                             .run();
                 default -> throw new UsageException("unknown benchmark " + arguments.get(0));
             }

@@ -29,6 +29,11 @@ public record Program(Process process, int port, Path log) {
         return new Usage(System.nanoTime(), cpu.toNanos(), Usage.residentBytes(Long.toString(process.pid())), Map.of());
     }
 
+    /** Returns the highest resident memory so far, or 0 if unknown. */
+    public long peakResidentBytes() {
+        return Usage.status(Long.toString(process.pid()), "VmHWM:") << 10;
+    }
+
     public long threads() {
         return Usage.status(Long.toString(process.pid()), "Threads:");
     }
@@ -40,7 +45,11 @@ public record Program(Process process, int port, Path log) {
 
     /** Waits until the response to a GET is as expected. Fails at once if the process ends. */
     public void await(String path, Predicate<String> expected) throws InterruptedException {
-        long deadline = System.nanoTime() + PATIENCE.toNanos();
+        await(path, expected, PATIENCE);
+    }
+
+    public void await(String path, Predicate<String> expected, Duration patience) throws InterruptedException {
+        long deadline = System.nanoTime() + patience.toNanos();
         String last = "nothing";
         while (process.isAlive() && System.nanoTime() - deadline < 0) {
             try {
@@ -63,7 +72,8 @@ public record Program(Process process, int port, Path log) {
         process.destroyForcibly().onExit().join();
     }
 
-    private BenchmarkException failure(String what) {
+    /** Returns an exception with the end of the log. */
+    public BenchmarkException failure(String what) {
         return new BenchmarkException("process " + process.pid() + " " + what + NodeProcess.endOf(log));
     }
 }
