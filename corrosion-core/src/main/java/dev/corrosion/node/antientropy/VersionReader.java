@@ -34,6 +34,9 @@ final class VersionReader {
     /** Bytes of changes in one frame; a single change may be larger. */
     static final int FRAME_BYTES = 128 << 10;
 
+    /** Frames of a large version that are read at once. A reader loses its cache with each commit between two reads. */
+    private static final int FRAMES_OF_A_READ = 8;
+
     /** Ranges of empty versions in one frame. */
     private static final int MAX_EMPTY_RANGES = 1000;
 
@@ -128,7 +131,9 @@ final class VersionReader {
             }
             do {
                 frames.add(read(reader));
-            } while (!isDone() && allBytes - before < maxBytes);
+            } while (!isDone()
+                    && allBytes - before
+                            < Math.max(maxBytes, isBetweenVersions() ? 0 : (long) FRAMES_OF_A_READ * frameBytes));
         }
         return frames;
     }

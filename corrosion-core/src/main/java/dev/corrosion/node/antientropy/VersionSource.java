@@ -36,7 +36,7 @@ final class VersionSource implements StreamedResponse.Source {
     /** Limit of one response, so that the peer has to queue again and others get their turn. */
     static final long MAX_CHANGES_BYTES = 8L << 20;
 
-    /** Limit of what is read at once and waits in memory. The rest is read frame by frame. */
+    /** Limit of what is read at once and waits in memory. The rest is read a few frames at a time. */
     static final long MAX_READ_BYTES = 4L << 20;
 
     private final NodeContext context;

@@ -26,7 +26,7 @@ public final class ConnectionFactory {
     private static final int WRITER_CACHE_KIB = 16 * 1024;
 
     /** The same during a transaction that writes many rows. */
-    private static final int LARGE_CACHE_KIB = 60 * 1024;
+    private static final int LARGE_CACHE_KIB = 52 * 1024;
 
     public static final int READER_CACHE_KIB = 4 * 1024;
 
