@@ -51,7 +51,7 @@ public final class RowReader {
         RowKey read = range.after();
         long bytes = 0;
         int looked = 0;
-        try (PreparedStatement select = select(bounds(range));
+        try (PreparedStatement select = select(bounds(shortened(range, maxRows)));
                 ResultSet result = select.executeQuery()) {
             while (result.next()) {
                 if (looked == maxRows || (looked > 0 && bytes >= maxBytes)) {
@@ -67,6 +67,24 @@ public final class RowReader {
             }
         }
         return new RowPage(rows, range.upTo(), true, bytes);
+    }
+
+    /**
+     * Cuts a range one record behind the end of a page. Before SQLite returns any row, it looks for the first one without
+     * a record. Usually there is none, so each page would read all keys to the end of the range.
+     */
+    private KeyRange shortened(KeyRange range, int maxRows) throws SQLException {
+        List<Bound> bounds = bounds(range);
+        String sql = "SELECT " + clockKeys() + " FROM " + ClockTables.rows(table.id()) + " r WHERE 1"
+                + where(bounds, clockKeys()) + " ORDER BY " + clockKeys() + " LIMIT 1 OFFSET " + maxRows;
+        try (PreparedStatement select = connection.prepareStatement(sql)) {
+            SqlValues.bindAll(select, 1, values(bounds));
+            try (ResultSet row = select.executeQuery()) {
+                return row.next()
+                        ? new KeyRange(range.after(), key(row, table.key().size()))
+                        : range;
+            }
+        }
     }
 
     /** Reads everything about one row. */
@@ -113,9 +131,7 @@ public final class RowReader {
     /** Both parts are read in index order, so SQLite merges them without sorting. */
     private PreparedStatement select(List<Bound> bounds) throws SQLException {
         int keys = table.key().size();
-        String clockKeys = IntStream.range(0, keys)
-                .mapToObj(i -> "r." + ClockTables.key(i))
-                .collect(Collectors.joining(", "));
+        String clockKeys = clockKeys();
         String userKeys = Sql.list(table.key(), column -> "t." + SqlNames.quote(column));
         String same = IntStream.range(0, keys)
                 .mapToObj(i -> "r." + ClockTables.key(i) + " = t."
@@ -137,15 +153,22 @@ public final class RowReader {
                 + where(bounds, userKeys) + " ORDER BY "
                 + IntStream.rangeClosed(1, keys).mapToObj(Integer::toString).collect(Collectors.joining(", "));
         PreparedStatement select = connection.prepareStatement(sql);
-        int index = 1;
-        for (int half = 0; half < 2; half++) {
-            for (Bound bound : bounds) {
-                for (ScanPosition.Part part : bound.key()) {
-                    SqlValues.bind(select, index++, part.value());
-                }
-            }
-        }
+        int secondHalf = SqlValues.bindAll(select, 1, values(bounds));
+        SqlValues.bindAll(select, secondHalf, values(bounds));
         return select;
+    }
+
+    private String clockKeys() {
+        return IntStream.range(0, table.key().size())
+                .mapToObj(i -> "r." + ClockTables.key(i))
+                .collect(Collectors.joining(", "));
+    }
+
+    private static List<Object> values(List<Bound> bounds) {
+        return bounds.stream()
+                .flatMap(bound -> bound.key().stream())
+                .map(ScanPosition.Part::value)
+                .toList();
     }
 
     private static String where(List<Bound> bounds, String keys) {
