@@ -163,6 +163,8 @@ final class CorrosionNode implements Corrosion, NodeInternals, SpooledRows.Sourc
                         context.loop().occupation(),
                         "writer of the database",
                         context.database().writerActivity()),
+                thread -> thread == context.database().writerActivity()
+                        && antiEntropy.progress().isCopyingToJoin(),
                 context.counters().stalls);
         this.disk = new DiskProbe(context.host(), context.database());
         this.dataSources = new DataSources(

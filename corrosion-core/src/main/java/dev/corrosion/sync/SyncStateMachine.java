@@ -260,7 +260,8 @@ public final class SyncStateMachine {
         return isJoining() && healing.isPresent() && damage.isEmpty() && initial.isCopying();
     }
 
-    private boolean isJoining() {
+    /** Returns whether the node refuses clients because it lacks the data. */
+    public boolean isJoining() {
         return !initial.isAvailable();
     }
 
@@ -369,6 +370,11 @@ public final class SyncStateMachine {
     /** Returns the phase of the first copy, which this node tells others. A damaged node is no source for them. */
     public SyncPhase phase() {
         return damage.isPresent() ? SyncPhase.COPYING : initial.phase();
+    }
+
+    /** Returns the number of versions that a joining node still needs; 0 for any other. */
+    public long missingToJoin() {
+        return isJoining() ? initial.missing() : 0;
     }
 
     /** Returns whether the first copy is over, so that a restart may serve the database. */

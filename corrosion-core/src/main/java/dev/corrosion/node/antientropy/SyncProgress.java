@@ -219,9 +219,12 @@ public final class SyncProgress {
         if (client == null || closed) {
             return;
         }
+        long missing = machine.missingToJoin();
         machine.received(actor -> context.ledger().of(actor).applied().plus(applier.rejected(actor)));
+        boolean advanced = machine.missingToJoin() < missing;
         long now = context.loop().now();
         machine.update(facts(client.present(), client.snapshotProgress()), now);
+        applier.holdBack().copying(machine.isJoining() && client.isCopying(), advanced);
         view = new DatedView(machine.view(this::isKnown), now);
         storeUnlessDeferrable();
         if (marked && machine.hasFirstCopy()) {
@@ -408,6 +411,12 @@ public final class SyncProgress {
                         .after(Duration.ofNanos(context.loop().now() - last.at())
                                         .toMillis()
                                 + 1);
+    }
+
+    /** Returns whether the node refuses clients while it gets the data. */
+    public boolean isCopyingToJoin() {
+        SyncState now = state;
+        return now.phase() == SyncState.Phase.JOINING && now.copying();
     }
 
     public SyncState state() {

@@ -150,6 +150,7 @@ public final class Applier {
                 connection, replica.merges(), replica.statements(), ledger, rejections, savepoints);
         Outcome outcome = new Outcome(transaction);
         long now = holdBack.advance(counters.timings.now());
+        status.reportCopy(holdBack);
         if (failed) {
             failed = false;
             holdBack.clear();

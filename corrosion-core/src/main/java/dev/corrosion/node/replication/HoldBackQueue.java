@@ -123,6 +123,9 @@ final class HoldBackQueue {
 
     private long lastEvent;
 
+    /** Last time at which the copy of a joining node has advanced. */
+    private long copiedAt = -MAX_DELAY.toNanos();
+
     HoldBackQueue(long nanos) {
         this.lastEvent = nanos;
     }
@@ -132,6 +135,11 @@ final class HoldBackQueue {
         now += isEmpty() ? nanos - lastEvent : Math.min(nanos - lastEvent, MAX_STEP.toNanos());
         lastEvent = nanos;
         return now;
+    }
+
+    /** Restarts all waits, since a joining node is still getting the earlier versions with its copy. */
+    void copyAdvanced() {
+        copiedAt = now;
     }
 
     void add(PendingVersion version) {
@@ -306,6 +314,12 @@ final class HoldBackQueue {
     }
 
     private void enforceBounds(Target target) throws SQLException {
+        if (waitingBytes() > MAX_BYTES && !isOlder(copiedAt, MAX_DELAY)) {
+            // A joining node can fetch them after its copy.
+            pushed.removeAll(pushed.all().stream()
+                    .filter(version -> !version.received.fetched() && !released.contains(version))
+                    .toList());
+        }
         List<Fetch> waiting = fetches.values().stream()
                 .filter(fetch -> !fetch.released && !fetch.versions.isEmpty())
                 .toList();
@@ -316,7 +330,7 @@ final class HoldBackQueue {
         }
         List<PendingVersion> late = olderThan(pushed.all(), waitingBytes() > MAX_BYTES ? Duration.ZERO : MAX_DELAY);
         List<Fetch> expired = ended.stream()
-                .filter(fetch -> !fetch.released && isOlder(fetch.since, MAX_DELAY))
+                .filter(fetch -> !fetch.released && hasWaited(fetch.since, MAX_DELAY))
                 .toList();
         if (!late.isEmpty() || !expired.isEmpty()) {
             releaseTogether(ended, target);
@@ -368,9 +382,13 @@ final class HoldBackQueue {
 
     private List<PendingVersion> olderThan(Set<PendingVersion> arrived, Duration age) {
         return arrived.stream()
-                .takeWhile(version -> isOlder(version.since, age))
+                .takeWhile(version -> hasWaited(version.since, age))
                 .filter(version -> !released.contains(version))
                 .collect(Collectors.toCollection(ArrayList::new));
+    }
+
+    private boolean hasWaited(long since, Duration time) {
+        return isOlder(Math.max(since, copiedAt), time);
     }
 
     private boolean isOlder(long since, Duration age) {
@@ -470,7 +488,7 @@ final class HoldBackQueue {
     Duration longestWait() {
         return Duration.ofNanos(now
                 - sets().flatMap(set -> set.all().stream().limit(1))
-                        .mapToLong(version -> version.since)
+                        .mapToLong(version -> Math.max(version.since, copiedAt))
                         .min()
                         .orElse(now));
     }

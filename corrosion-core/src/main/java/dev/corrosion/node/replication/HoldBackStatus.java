@@ -13,12 +13,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What a node has received and does not show yet, as of the last commit. Written by the writer thread, read by any. */
+/** What a node has received and does not show yet, as of the last commit. Thread-safe. */
 public final class HoldBackStatus {
 
     private static final Logger log = LoggerFactory.getLogger(HoldBackStatus.class);
@@ -56,11 +57,33 @@ public final class HoldBackStatus {
     private volatile long inconsistentUntil;
     private volatile Incomplete incomplete = new Incomplete(0, Set.of());
     private volatile long incompleteAt;
+    private volatile boolean awaitsSnapshot;
+    private final AtomicBoolean copyAdvanced = new AtomicBoolean();
 
     HoldBackStatus(LongSupplier nanoTime) {
         this.nanoTime = nanoTime;
         this.warnings = new RateLimitedLog(log, RateLimitedLog.MAX_WARNINGS, nanoTime);
         this.inconsistentUntil = nanoTime.getAsLong();
+    }
+
+    /**
+     * Records how the copy of a joining node goes. On the event loop.
+     *
+     * @param snapshot whether it fetches or installs a snapshot, which has time limits of its own
+     * @param advanced whether it has come closer to the goal of its initial sync
+     */
+    public void copying(boolean snapshot, boolean advanced) {
+        if (advanced || awaitsSnapshot) {
+            copyAdvanced.set(true);
+        }
+        awaitsSnapshot = snapshot;
+    }
+
+    /** Tells the queue if the copy has advanced since the last call. On the writer thread. */
+    void reportCopy(HoldBackQueue queue) {
+        if (awaitsSnapshot || copyAdvanced.getAndSet(false)) {
+            queue.copyAdvanced();
+        }
     }
 
     void update(HoldBackQueue queue) {

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -23,11 +24,15 @@ public final class StallDetector implements AutoCloseable {
      */
     static final Duration THRESHOLD = Duration.ofSeconds(5);
 
+    /** The same for a thread that may be writing a whole database. */
+    static final Duration COPY_THRESHOLD = Duration.ofMinutes(5);
+
     private static final Duration INTERVAL = Duration.ofSeconds(1);
 
     private static final Logger log = LoggerFactory.getLogger(StallDetector.class);
 
     private final Map<String, ThreadActivity> watched;
+    private final Predicate<ThreadActivity> copying;
     private final LongAdder stalls;
     private final Runnable stop;
 
@@ -40,9 +45,12 @@ public final class StallDetector implements AutoCloseable {
      * Starts the detector.
      *
      * @param watched threads by display name
+     * @param copying whether a thread may be installing the copy of a joining node
      * @param stalls counts the stalls
      */
-    public StallDetector(Host host, Map<String, ThreadActivity> watched, LongAdder stalls) {
+    public StallDetector(
+            Host host, Map<String, ThreadActivity> watched, Predicate<ThreadActivity> copying, LongAdder stalls) {
+        this.copying = copying;
         this.watched = Map.copyOf(watched);
         this.stalls = stalls;
         this.stop = host.every("watch", INTERVAL, () -> check(System.nanoTime()));
@@ -58,7 +66,8 @@ public final class StallDetector implements AutoCloseable {
                 reported.remove(name);
                 log.warn("Resolved: the {} continues", name);
             }
-            if (at != null && now - at.since() > THRESHOLD.toNanos()) {
+            Duration threshold = copying.test(occupation) ? COPY_THRESHOLD : THRESHOLD;
+            if (at != null && now - at.since() > threshold.toNanos()) {
                 long seconds = TimeUnit.NANOSECONDS.toSeconds(now - at.since());
                 stalled.add("the " + name + " has been busy with one task for " + seconds
                         + " s; see the stack trace in the log");

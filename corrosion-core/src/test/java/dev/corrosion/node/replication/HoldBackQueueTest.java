@@ -129,6 +129,32 @@ class HoldBackQueueTest implements HoldBackQueue.Target {
     }
 
     @Test
+    void waitBeginsWhenTheCopyNoLongerAdvances() throws SQLException {
+        push("a2");
+        for (int i = 0; i < 3; i++) {
+            queue.copyAdvanced();
+            assertThat(queue.longestWait()).isZero();
+            assertThat(pass(HoldBackQueue.MAX_DELAY.minusMillis(100))).isEmpty();
+        }
+        assertThat(pass(Duration.ofMillis(100))).containsExactly("a2 early");
+    }
+
+    @Test
+    void dropsPushedVersionsThatFillItDuringACopy() throws SQLException {
+        queue.copyAdvanced();
+        for (long version = 2; queue.bytes() <= HoldBackQueue.MAX_BYTES; version++) {
+            VersionPart large = new VersionPart(actor("a"), version, 100_000, 100_000, true, List.of());
+            queue.add(
+                    new PendingVersion(new ReceivedVersions(PEER, new Changes(List.of(large)), null), large, false, 0));
+        }
+        push("b1");
+
+        assertThat(commit()).containsExactly("b1");
+        assertThat(queue.isEmpty()).isTrue();
+        assertThat(queue.overdue()).isEmpty();
+    }
+
+    @Test
     void namesTheActorsThatHeldVersionsWaitFor() throws SQLException {
         push("a2");
         fetch(1, "c1");

@@ -14,7 +14,9 @@ class StallDetectorTest {
 
     private final ThreadActivity loop = new ThreadActivity();
     private final LongAdder stalls = new LongAdder();
-    private final StallDetector detector = new StallDetector(new ProcessHost(), Map.of("event loop", loop), stalls);
+    private volatile boolean copying;
+    private final StallDetector detector =
+            new StallDetector(new ProcessHost(), Map.of("event loop", loop), thread -> copying, stalls);
 
     private static long later(Duration duration) {
         return System.nanoTime() + duration.toNanos();
@@ -38,6 +40,18 @@ class StallDetectorTest {
         loop.end();
         detector.check(later(Duration.ofSeconds(10)));
         assertThat(detector.stalled()).isEmpty();
+        detector.close();
+    }
+
+    @Test
+    void givesTheInstallationOfACopyMoreTime() {
+        copying = true;
+        loop.begin();
+        detector.check(later(Duration.ofSeconds(30)));
+        assertThat(stalls.sum()).isZero();
+
+        detector.check(later(StallDetector.COPY_THRESHOLD.plusSeconds(1)));
+        assertThat(stalls.sum()).isEqualTo(1);
         detector.close();
     }
 
