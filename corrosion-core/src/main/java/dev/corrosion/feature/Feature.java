@@ -81,6 +81,9 @@ public record Feature(int number) {
     /** Adds the sender's ledger to the answer to a fetch, as it was when the versions were read. */
     public static final Feature FETCH_LEDGER = new Feature(12);
 
+    /** Adds the CRC of a snapshot in place of its SHA-256. */
+    public static final Feature SNAPSHOT_CRC = new Feature(13);
+
     /** Features that this version supports. */
     public static final Set<Feature> SUPPORTED = Set.of(
             MEMBER_SOFTWARE,
@@ -94,7 +97,8 @@ public record Feature(int number) {
             HAND_OVER,
             COMPRESSION,
             FETCH_NOTICES,
-            FETCH_LEDGER);
+            FETCH_LEDGER,
+            SNAPSHOT_CRC);
 
     /** Highest feature number. */
     public static final int MAX_NUMBER = 0xFFFF;

@@ -85,7 +85,8 @@ public final class LeftOutFiles {
         try {
             Path partial = rows.finish();
             BackupChecksum.add(partial);
-            Path file = directory.resolve(prefix + SnapshotFiles.hash(partial).substring(0, HASH_DIGITS) + SUFFIX);
+            Path file = directory.resolve(
+                    prefix + SnapshotChecksum.SHA_256.of(partial).substring(0, HASH_DIGITS) + SUFFIX);
             forgetDeleted();
             if (files.size() >= MAX_FILES && !files.containsKey(file)) {
                 throw new IOException("it has " + files.size() + " files " + prefix + "*" + SUFFIX

@@ -24,7 +24,7 @@ final class SnapshotDownload {
     private static final String SUFFIX = ".incoming";
 
     private final Path file;
-    private String sha256 = "";
+    private String checksum = "";
     private volatile long bytes;
     private volatile long received;
 
@@ -55,12 +55,12 @@ final class SnapshotDownload {
     }
 
     SnapshotRequest request() {
-        return new SnapshotRequest(sha256, received);
+        return new SnapshotRequest(checksum, received);
     }
 
     /** Returns whether all bytes have been received; {@link #verify} checks them. */
     boolean isComplete() {
-        return !sha256.isEmpty() && received == bytes;
+        return !checksum.isEmpty() && received == bytes;
     }
 
     /** Handles the next message of the response. */
@@ -80,20 +80,20 @@ final class SnapshotDownload {
     }
 
     private void begin(SnapshotHeader header) throws IOException {
-        boolean goesOn = header.sha256().equals(sha256) && header.offset() == received;
+        boolean goesOn = header.sha256().equals(checksum) && header.offset() == received;
         if (!goesOn) {
             if (header.offset() != 0) {
                 throw new ProtocolException("a snapshot that begins at " + header.offset());
             }
             discard();
         }
-        sha256 = header.sha256();
+        checksum = header.sha256();
         bytes = header.bytes();
     }
 
     private void append(SnapshotChunk chunk) throws IOException {
         long end = received + chunk.bytes();
-        if (sha256.isEmpty() || end > bytes) {
+        if (checksum.isEmpty() || end > bytes) {
             throw new ProtocolException("received more bytes of a snapshot than announced");
         }
         ByteBuffer inflated = ByteBuffer.wrap(Zlib.inflate(chunk.deflated(), chunk.bytes()));
@@ -107,17 +107,18 @@ final class SnapshotDownload {
 
     /** Checks the hash. Deletes the file and throws if it does not match. */
     void verify() throws IOException {
-        String found = SnapshotFiles.hash(file);
-        if (!found.equals(sha256)) {
+        String found = SnapshotChecksum.kindOf(checksum).of(file);
+        String announced = checksum;
+        if (!found.equals(announced)) {
             discard();
-            throw new ProtocolException("the snapshot has the hash " + found + ", not " + sha256);
+            throw new ProtocolException("the snapshot has the hash " + found + ", not " + announced);
         }
     }
 
     /** Deletes the file. */
     void discard() throws IOException {
         Files.deleteIfExists(file);
-        sha256 = "";
+        checksum = "";
         bytes = 0;
         received = 0;
     }

@@ -1,21 +1,19 @@
 package dev.corrosion.node.snapshot;
 
 import dev.corrosion.CorrosionException;
-import dev.corrosion.internal.Sha256;
+import dev.corrosion.feature.Feature;
+import dev.corrosion.feature.Software;
 import dev.corrosion.node.runtime.EventLoop;
 import dev.corrosion.store.Database;
 import dev.corrosion.store.sqlite.CopyProgress;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.security.DigestInputStream;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.util.HexFormat;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
@@ -41,12 +39,11 @@ public final class SnapshotFiles implements AutoCloseable {
     private static final Duration FAILING = Duration.ofSeconds(10);
 
     private static final String SUFFIX = ".snapshot-";
-    private static final int BUFFER_BYTES = 1 << 16;
 
     /** A complete snapshot. */
     static final class Copy {
         final Path file;
-        final String sha256;
+        final String checksum;
         final long bytes;
         private final boolean keptTables;
         private final Object basis;
@@ -55,14 +52,19 @@ public final class SnapshotFiles implements AutoCloseable {
         private int users;
         private boolean taken;
 
-        private Copy(Path file, String sha256, long bytes, boolean keptTables, Object basis, long now) {
+        private Copy(Path file, String checksum, long bytes, boolean keptTables, Object basis, long now) {
             this.basis = basis;
             this.keptTables = keptTables;
             this.file = file;
-            this.sha256 = sha256;
+            this.checksum = checksum;
             this.bytes = bytes;
             this.madeAt = now;
             this.usedAt = now;
+        }
+
+        private boolean suits(Software receiver) {
+            return (!keptTables || receiver.understands(Feature.KEPT_TABLES))
+                    && SnapshotChecksum.kindOf(checksum).isKnownTo(receiver);
         }
     }
 
@@ -113,13 +115,12 @@ public final class SnapshotFiles implements AutoCloseable {
     /**
      * Returns a snapshot for reading, to be returned with {@link #release}. Returns null while it is being created.
      *
-     * @param sha256 hash of the snapshot that the peer has in part; empty for any
-     * @param keptTables whether the peer can take over kept tables
+     * @param checksum that of the snapshot that the peer has in part; empty for any
      */
-    synchronized @Nullable Copy take(String sha256, boolean keptTables) {
+    synchronized @Nullable Copy take(String checksum, Software receiver) {
         for (Copy copy : new Copy[] {current, former}) {
-            boolean fits = copy != null && (copy.sha256.equals(sha256) || (copy == current && isFresh(copy)));
-            if (copy != null && fits && (keptTables || !copy.keptTables)) {
+            boolean fits = copy != null && (copy.checksum.equals(checksum) || (copy == current && isFresh(copy)));
+            if (copy != null && fits && copy.suits(receiver)) {
                 copy.taken = true;
                 copy.users++;
                 return copy;
@@ -132,7 +133,7 @@ public final class SnapshotFiles implements AutoCloseable {
         if (!making && now != null) {
             making = true;
             try {
-                executor.execute(() -> make(keptTables, now));
+                executor.execute(() -> make(receiver, now));
             } catch (RejectedExecutionException e) {
                 making = false; // the peer asks again
             }
@@ -181,16 +182,16 @@ public final class SnapshotFiles implements AutoCloseable {
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // both outcomes are handled
-    private void make(boolean keptTables, Object madeUnder) {
+    private void make(Software receiver, Object madeUnder) {
         Path file = database.file().resolveSibling(database.file().getFileName() + SUFFIX + ++made);
         try {
             database.copy(file, CopyProgress.NONE);
-            if (!keptTables) {
+            if (!receiver.understands(Feature.KEPT_TABLES)) {
                 SnapshotDatabase.parkKeptTables(file);
             }
             // Everything in the snapshot must be on this disk before another node has it.
             database.durable()
-                    .thenRunAsync(() -> publish(file, keptTables, madeUnder), executor)
+                    .thenRunAsync(() -> publish(file, receiver, madeUnder), executor)
                     .whenComplete((done, failure) -> {
                         if (failure != null) {
                             notMade(file, failure);
@@ -201,9 +202,11 @@ public final class SnapshotFiles implements AutoCloseable {
         }
     }
 
-    private void publish(Path file, boolean keptTables, Object madeUnder) {
+    private void publish(Path file, Software receiver, Object madeUnder) {
         try {
-            Copy copy = new Copy(file, hash(file), Files.size(file), keptTables, madeUnder, loop.now());
+            String checksum = SnapshotChecksum.fastestFor(receiver).of(file);
+            boolean keptTables = receiver.understands(Feature.KEPT_TABLES);
+            Copy copy = new Copy(file, checksum, Files.size(file), keptTables, madeUnder, loop.now());
             log.info("Snapshot for peers created: {} bytes", copy.bytes);
             publish(copy);
         } catch (IOException e) {
@@ -229,18 +232,6 @@ public final class SnapshotFiles implements AutoCloseable {
             delete(oldest);
         }
         loop.schedule(KEPT, this::expire);
-    }
-
-    static String hash(Path file) throws IOException {
-        try (InputStream in = Files.newInputStream(file);
-                DigestInputStream hashed = new DigestInputStream(in, Sha256.newDigest())) {
-            byte[] buffer = new byte[BUFFER_BYTES];
-            int read = hashed.read(buffer);
-            while (read >= 0) {
-                read = hashed.read(buffer);
-            }
-            return HexFormat.of().formatHex(hashed.getMessageDigest().digest());
-        }
     }
 
     private static void delete(Copy copy) {

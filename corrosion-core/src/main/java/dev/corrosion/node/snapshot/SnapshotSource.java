@@ -1,7 +1,6 @@
 package dev.corrosion.node.snapshot;
 
 import dev.corrosion.CorrosionException;
-import dev.corrosion.feature.Feature;
 import dev.corrosion.feature.Software;
 import dev.corrosion.node.runtime.StreamedResponse;
 import dev.corrosion.protocol.Zlib;
@@ -48,14 +47,14 @@ public final class SnapshotSource implements StreamedResponse.Source {
     }
 
     private Message begin() {
-        SnapshotFiles.Copy taken = files.take(request.sha256(), receiver.understands(Feature.KEPT_TABLES));
+        SnapshotFiles.Copy taken = files.take(request.sha256(), receiver);
         if (taken == null) {
             return new SnapshotPending();
         }
         copy = taken;
-        boolean goesOn = taken.sha256.equals(request.sha256()) && request.offset() <= taken.bytes;
+        boolean goesOn = taken.checksum.equals(request.sha256()) && request.offset() <= taken.bytes;
         offset = goesOn ? request.offset() : 0;
-        return new SnapshotHeader(taken.sha256, taken.bytes, offset);
+        return new SnapshotHeader(taken.checksum, taken.bytes, offset);
     }
 
     private Message chunk(SnapshotFiles.Copy file) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.corrosion.ActorId;
+import dev.corrosion.feature.Feature;
 import dev.corrosion.feature.Payload;
 import dev.corrosion.feature.Software;
 import dev.corrosion.internal.FileMode;
@@ -35,7 +36,9 @@ import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.List;
+import java.util.Objects;
 import java.util.Random;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -47,6 +50,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Fetches of a snapshot over links that break. */
 @Tag("medium")
@@ -68,6 +73,7 @@ class SnapshotClientTest {
     /** Number of chunks after which a link breaks. */
     private volatile int chunksPerLink = Integer.MAX_VALUE;
 
+    private volatile Software software = Software.current();
     private volatile boolean damaged;
     private volatile boolean trusted = true;
     private final List<SnapshotEvent> events = new CopyOnWriteArrayList<>();
@@ -137,7 +143,7 @@ class SnapshotClientTest {
                             assertThat(Files.getPosixFilePermissions(file))
                                     .isEqualTo(PosixFilePermissions.fromString("rw-------"));
                         }
-                        installed.complete(SnapshotFiles.hash(file));
+                        installed.complete(SnapshotChecksum.fastestFor(software).of(file));
                     } catch (IOException | AssertionError e) {
                         installed.completeExceptionally(e);
                     }
@@ -163,9 +169,9 @@ class SnapshotClientTest {
     void resumesAfterBrokenLinkWithoutRepeatingChunks() {
         chunksPerLink = 3;
         assertThat(fetch()).isTrue();
-        SnapshotFiles.Copy copy = files.take("", true);
+        SnapshotFiles.Copy copy = files.take("", software);
         assertThat(copy).isNotNull();
-        assertThat(installed.join()).isEqualTo(copy.sha256);
+        assertThat(installed.join()).isEqualTo(copy.checksum);
         assertThat(sent.get()).isEqualTo(copy.bytes);
         assertThat(offsets).hasSizeGreaterThan(2).isSorted().doesNotHaveDuplicates();
         assertThat(Files.exists(directory.resolve("b.db.incoming"))).isFalse();
@@ -192,13 +198,50 @@ class SnapshotClientTest {
         assertThat(installed).isNotDone();
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void rejectsSnapshotWithAChangedBit(boolean crc) throws IOException {
+        software = crc ? Software.current() : withoutCrc();
+        assertThat(fetch()).isTrue();
+        Path served = directory.resolve("a.db.snapshot-1");
+        byte[] bytes = Files.readAllBytes(served);
+        bytes[bytes.length / 2] ^= 1;
+        Files.write(served, bytes);
+
+        assertThat(fetch()).isFalse();
+    }
+
+    @Test
+    void onlyNodesThatUnderstandItGetACrc() {
+        assertThat(checksumFor(Software.current())).matches("crc:[0-9a-f]{16}");
+        assertThat(checksumFor(withoutCrc())).matches("[0-9a-f]{64}").isEqualTo(checksumFor(Software.current()));
+    }
+
+    @Test
+    void checksumsAreThoseOfTheirStandards() throws IOException {
+        Path file = Files.writeString(directory.resolve("digits"), "123456789");
+        assertThat(SnapshotChecksum.CRC.of(file)).isEqualTo("crc:e3069283cbf43926");
+        assertThat(SnapshotChecksum.SHA_256.of(file))
+                .isEqualTo("15e2b0d3c33891ebb0f1ef609ec419420c20e320ce94c65fbc8c3312448eb225");
+    }
+
+    private String checksumFor(Software receiver) {
+        software = receiver;
+        assertThat(fetch()).isTrue();
+        return Objects.requireNonNull(files.take("", receiver)).checksum;
+    }
+
+    private static Software withoutCrc() {
+        return new Software("earlier", Set.of(Feature.KEPT_TABLES));
+    }
+
     @Test
     void peerThatCannotCreateASnapshotFailsRequestsInsteadOfLettingThemWait() throws IOException {
         Files.createDirectories(directory.resolve("a.db.snapshot-1/in the way"));
 
-        assertThat(files.take("", true)).isNull();
+        assertThat(files.take("", software)).isNull();
         CompletableFuture.runAsync(() -> {}, executor).join();
-        assertThatThrownBy(() -> files.take("", true)).hasMessageContaining("failed to create a snapshot");
+        assertThatThrownBy(() -> files.take("", software)).hasMessageContaining("failed to create a snapshot");
     }
 
     @Test
@@ -219,8 +262,7 @@ class SnapshotClientTest {
         private void answer(SnapshotRequest request, ExchangeHandler handler) {
             int chunks = 0;
             handler.onPeer(new Peer(PEER, ADDRESS, Credentials.of(PEER), Software.current()));
-            try (SnapshotSource source =
-                    new SnapshotSource(files, request, SnapshotSource.CHUNK_BYTES, Software.current())) {
+            try (SnapshotSource source = new SnapshotSource(files, request, SnapshotSource.CHUNK_BYTES, software)) {
                 for (List<Message> next = source.next(); next != null; next = source.next()) {
                     for (Message message : next) {
                         if (message instanceof SnapshotHeader header) {
@@ -247,12 +289,12 @@ class SnapshotClientTest {
 
         private Message withWrongHashIfDamaged(Message message) {
             return damaged && message instanceof SnapshotHeader header
-                    ? new SnapshotHeader(withAnotherFirstDigit(header.sha256()), header.bytes(), header.offset())
+                    ? new SnapshotHeader(withAnotherLastDigit(header.sha256()), header.bytes(), header.offset())
                     : message;
         }
 
-        private static String withAnotherFirstDigit(String hash) {
-            return (hash.startsWith("0") ? "1" : "0") + hash.substring(1);
+        private static String withAnotherLastDigit(String hash) {
+            return hash.substring(0, hash.length() - 1) + (hash.endsWith("0") ? "1" : "0");
         }
 
         @Override
