@@ -224,7 +224,7 @@ public final class SyncProgress {
         boolean advanced = machine.missingToJoin() < missing;
         long now = context.loop().now();
         machine.update(facts(client.present(), client.snapshotProgress()), now);
-        applier.holdBack().copying(machine.isJoining() && client.isCopying(), advanced);
+        applier.holdBack().copying(machine.isJoining(), client.isCopying(), advanced);
         view = new DatedView(machine.view(this::isKnown), now);
         storeUnlessDeferrable();
         if (marked && machine.hasFirstCopy()) {

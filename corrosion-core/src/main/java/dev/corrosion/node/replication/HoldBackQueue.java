@@ -123,6 +123,8 @@ final class HoldBackQueue {
 
     private long lastEvent;
 
+    private boolean joining;
+
     /** Last time at which the copy of a joining node has advanced. */
     private long copiedAt = -MAX_DELAY.toNanos();
 
@@ -140,6 +142,11 @@ final class HoldBackQueue {
     /** Restarts all waits, since a joining node is still getting the earlier versions with its copy. */
     void copyAdvanced() {
         copiedAt = now;
+    }
+
+    /** Sets whether the node refuses clients because it lacks the data. */
+    void joining(boolean isJoining) {
+        joining = isJoining;
     }
 
     void add(PendingVersion version) {
@@ -314,7 +321,7 @@ final class HoldBackQueue {
     }
 
     private void enforceBounds(Target target) throws SQLException {
-        if (waitingBytes() > MAX_BYTES && !isOlder(copiedAt, MAX_DELAY)) {
+        if (joining && waitingBytes() > MAX_BYTES && !isOlder(copiedAt, MAX_DELAY)) {
             // A joining node can fetch them after its copy.
             pushed.removeAll(pushed.all().stream()
                     .filter(version -> !version.received.fetched() && !released.contains(version))

@@ -57,6 +57,7 @@ public final class HoldBackStatus {
     private volatile long inconsistentUntil;
     private volatile Incomplete incomplete = new Incomplete(0, Set.of());
     private volatile long incompleteAt;
+    private volatile boolean joining;
     private volatile boolean awaitsSnapshot;
     private final AtomicBoolean copyAdvanced = new AtomicBoolean();
 
@@ -72,15 +73,17 @@ public final class HoldBackStatus {
      * @param snapshot whether it fetches or installs a snapshot, which has time limits of its own
      * @param advanced whether it has come closer to the goal of its initial sync
      */
-    public void copying(boolean snapshot, boolean advanced) {
+    public void copying(boolean isJoining, boolean snapshot, boolean advanced) {
         if (advanced || awaitsSnapshot) {
             copyAdvanced.set(true);
         }
-        awaitsSnapshot = snapshot;
+        joining = isJoining;
+        awaitsSnapshot = isJoining && snapshot;
     }
 
     /** Tells the queue if the copy has advanced since the last call. On the writer thread. */
     void reportCopy(HoldBackQueue queue) {
+        queue.joining(joining);
         if (awaitsSnapshot || copyAdvanced.getAndSet(false)) {
             queue.copyAdvanced();
         }

@@ -141,6 +141,7 @@ class HoldBackQueueTest implements HoldBackQueue.Target {
 
     @Test
     void dropsPushedVersionsThatFillItDuringACopy() throws SQLException {
+        queue.joining(true);
         queue.copyAdvanced();
         for (long version = 2; queue.bytes() <= HoldBackQueue.MAX_BYTES; version++) {
             VersionPart large = new VersionPart(actor("a"), version, 100_000, 100_000, true, List.of());
