@@ -10,6 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -37,11 +38,17 @@ public final class StreamedResponse {
     private final AtomicBoolean over = new AtomicBoolean();
     private volatile long frames;
 
+    /** How many of two things the next step still waits for: the sending of a frame, and {@link Source#readAhead}. */
+    private final AtomicInteger awaited = new AtomicInteger();
+
     /** Source of the frames, called by one thread at a time. */
     public interface Source extends AutoCloseable {
 
         /** Returns the messages of the next frame, or null at the end. An exception aborts the response. */
         @Nullable List<Message> next();
+
+        /** May prepare the next frame while the last one is being sent. An exception aborts the response. */
+        default void readAhead() {}
 
         default byte[] encode(Message message) {
             return Wire.encode(message);
@@ -94,9 +101,18 @@ public final class StreamedResponse {
                 end(null);
                 return;
             }
+            awaited.set(2);
             sendWhenDurable(messages);
+            source.readAhead();
+            nextIfReady();
         } catch (RuntimeException e) {
             end(e);
+        }
+    }
+
+    private void nextIfReady() {
+        if (awaited.decrementAndGet() == 0) {
+            next();
         }
     }
 
@@ -153,7 +169,7 @@ public final class StreamedResponse {
             if (failure != null) {
                 end(failure);
             } else {
-                next();
+                nextIfReady();
             }
         });
     }

@@ -28,6 +28,7 @@ public final class SnapshotSource implements StreamedResponse.Source {
     private SnapshotFiles.@Nullable Copy copy;
     private long offset;
     private boolean begun;
+    private @Nullable Message ahead;
 
     public SnapshotSource(SnapshotFiles files, SnapshotRequest request, int chunkBytes, Software receiver) {
         this.receiver = receiver;
@@ -42,8 +43,18 @@ public final class SnapshotSource implements StreamedResponse.Source {
             begun = true;
             return List.of(begin());
         }
+        readAhead();
+        Message next = ahead;
+        ahead = null;
+        return next == null ? null : List.of(next);
+    }
+
+    @Override
+    public void readAhead() {
         SnapshotFiles.Copy file = copy;
-        return file == null || offset >= file.bytes ? null : List.of(chunk(file));
+        if (ahead == null && file != null && offset < file.bytes) {
+            ahead = chunk(file);
+        }
     }
 
     private Message begin() {
