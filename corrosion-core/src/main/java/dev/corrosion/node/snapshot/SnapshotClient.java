@@ -246,7 +246,8 @@ public final class SnapshotClient {
         CompletableFuture<Boolean> result = running;
         running = null;
         events.accept(end);
-        discard();
+        incoming.reset();
+        SnapshotFiles.deleteLater(incoming.file(), executor); // before it writes for the next transfer
         if (result != null) {
             result.complete(failure == null);
         }

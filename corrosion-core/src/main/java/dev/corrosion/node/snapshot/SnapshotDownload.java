@@ -118,6 +118,11 @@ final class SnapshotDownload {
     /** Deletes the file. */
     void discard() throws IOException {
         Files.deleteIfExists(file);
+        reset();
+    }
+
+    /** Forgets what has been received. */
+    void reset() {
         checksum = "";
         bytes = 0;
         received = 0;

@@ -234,8 +234,17 @@ public final class SnapshotFiles implements AutoCloseable {
         loop.schedule(KEPT, this::expire);
     }
 
-    private static void delete(Copy copy) {
-        delete(copy.file);
+    private void delete(Copy copy) {
+        deleteLater(copy.file, executor);
+    }
+
+    /** Deleting gigabytes takes seconds, for which neither the event loop nor a monitor that it needs may be held. */
+    static void deleteLater(Path file, Executor executor) {
+        try {
+            executor.execute(() -> delete(file));
+        } catch (RejectedExecutionException e) {
+            delete(file);
+        }
     }
 
     private static void delete(Path file) {
@@ -249,10 +258,10 @@ public final class SnapshotFiles implements AutoCloseable {
     @Override
     public synchronized void close() {
         if (current != null) {
-            delete(current);
+            delete(current.file);
         }
         if (former != null) {
-            delete(former);
+            delete(former.file);
         }
         current = null;
         former = null;

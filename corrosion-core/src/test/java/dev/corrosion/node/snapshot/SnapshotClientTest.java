@@ -74,6 +74,7 @@ class SnapshotClientTest {
     private volatile int chunksPerLink = Integer.MAX_VALUE;
 
     private volatile Software software = Software.current();
+    private volatile Runnable atEvent = () -> {};
     private volatile boolean damaged;
     private volatile boolean trusted = true;
     private final List<SnapshotEvent> events = new CopyOnWriteArrayList<>();
@@ -149,7 +150,10 @@ class SnapshotClientTest {
                     }
                     return CompletableFuture.completedFuture(new LocalChangesTransfer.Result(0, 0));
                 },
-                events::add);
+                event -> {
+                    events.add(event);
+                    atEvent.run();
+                });
     }
 
     @Test
@@ -174,7 +178,24 @@ class SnapshotClientTest {
         assertThat(installed.join()).isEqualTo(copy.checksum);
         assertThat(sent.get()).isEqualTo(copy.bytes);
         assertThat(offsets).hasSizeGreaterThan(2).isSorted().doesNotHaveDuplicates();
+        CompletableFuture.runAsync(() -> {}, executor).join();
         assertThat(Files.exists(directory.resolve("b.db.incoming"))).isFalse();
+    }
+
+    @Test
+    void eventLoopLeavesTheDeletionOfTheFileToTheExecutor() {
+        CompletableFuture<Boolean> resume = new CompletableFuture<>();
+        atEvent = () -> {
+            if (installed.isDone()) {
+                executor.execute(resume::join);
+            }
+        };
+        try {
+            assertThat(fetch()).isTrue();
+            assertThat(directory.resolve("b.db.incoming")).exists();
+        } finally {
+            resume.complete(true);
+        }
     }
 
     @Test
