@@ -163,6 +163,7 @@ public final class Applier {
         }
         Outcome outcome = new Outcome(transaction);
         long now = holdBack.advance(counters.timings.now());
+        status.reportCopy(holdBack);
         if (failed) {
             failed = false;
             holdBack.clear();
