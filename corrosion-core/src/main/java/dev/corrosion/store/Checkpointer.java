@@ -80,6 +80,8 @@ final class Checkpointer {
     /** Small transactions until a postponed checkpoint. */
     private int postponed;
 
+    private boolean hasRunFull;
+
     /** Whether the last checkpoint has moved all of the WAL into the file. */
     private boolean complete;
 
@@ -156,10 +158,21 @@ final class Checkpointer {
         }
     }
 
+    /** Postpones no more checkpoints, since the free space of a disk does not show a quota. */
+    void diskRefused() {
+        hasRunFull = true;
+    }
+
     /** Returns whether a checkpoint that is due waits for further transactions. */
     private boolean isPostponed(long bytes, long growth, IntSupplier waiting) {
+        if (hasRunFull) {
+            return false;
+        }
         if (growth < LARGE_BYTES) {
             return --postponed > 0 && (bytes < STOP_BYTES || waiting.getAsInt() > 0);
+        }
+        if (file.toFile().getUsableSpace() < 2 * (STOP_BYTES + growth)) {
+            return false;
         }
         flushSoon.run();
         if (bytes + growth < Math.min(STOP_BYTES - SizeLimits.WAL_STEP_BYTES, SqliteDatabase.size(file) / 4)) {

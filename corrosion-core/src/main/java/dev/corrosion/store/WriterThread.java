@@ -111,6 +111,9 @@ final class WriterThread implements AutoCloseable {
     }
 
     private void checkpoint() throws SQLException {
+        if (disk.error().isPresent()) {
+            checkpoints.diskRefused();
+        }
         try {
             checkpoints.afterTransaction(() ->
                     Arrays.stream(WriteLane.values()).mapToInt(queue::waiting).sum());

@@ -6,11 +6,13 @@ import static org.awaitility.Awaitility.await;
 
 import dev.corrosion.Statement;
 import dev.corrosion.store.sqlite.SizeLimits;
+import dev.corrosion.store.sqlite.SqlErrors;
 import dev.corrosion.store.sqlite.Statements;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -87,6 +89,13 @@ class CheckpointerTest {
             insert(5).join();
         }
         assertThat(walBytes().join()).isGreaterThan(15L * TRANSACTION_BYTES);
+
+        CompletableFuture<Long> refused = test.database.writeInternal(c -> {
+            throw new SQLException("database or disk is full", null, SqlErrors.FULL);
+        });
+        assertThatThrownBy(refused::join).hasMessageContaining("full");
+        insert(1).join();
+        assertThat(walBytes().join()).isLessThanOrEqualTo(SizeLimits.WAL_STEP_BYTES);
     }
 
     private CompletableFuture<Long> insert(int megabytes) {

@@ -43,7 +43,7 @@ final class LocalWrites {
     private static final String BACKDATE = "corrosion_backdate";
 
     /** Records from which a transaction gets a larger cache. */
-    static final int MANY_RECORDS = 10_000;
+    private static final int MANY_RECORDS = 10_000;
 
     private static final Logger log = LoggerFactory.getLogger(LocalWrites.class);
 
@@ -199,11 +199,9 @@ final class LocalWrites {
         return recording;
     }
 
-    /** Counts records that the SQLite transaction writes. With random keys, each is on another page of the clocks. */
-    void countRecords(int count) throws SQLException {
-        boolean wasLarge = records >= MANY_RECORDS;
-        records += count;
-        if (!wasLarge && records >= MANY_RECORDS) {
+    /** Counts a record of the SQLite transaction. With random keys, each is on another page of the clocks. */
+    private void countRecord() throws SQLException {
+        if (++records == MANY_RECORDS) {
             ConnectionFactory.enlargeCache(Objects.requireNonNull(limits));
         }
     }
@@ -222,7 +220,7 @@ final class LocalWrites {
     }
 
     private long nextSeq(long table, long count) throws SQLException {
-        countRecords(1);
+        countRecord();
         if (table != lastTable) {
             tables.add(table);
             lastTable = table;

@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param cells the changes without a sentinel
  * @param seq that of the row's stamp, for an insert or a deletion; see {@link ClockTables}
+ * @param bytes estimated size when it is staged
  */
 record PlainRow(
         Operation operation,
@@ -23,6 +24,9 @@ record PlainRow(
     /** A larger row takes longer to stage than to merge. */
     private static final int MAX_BYTES = 8 << 10;
 
+    /** Staged size of the numbers of a row, and of those of a cell. */
+    private static final int NUMBERS_BYTES = 12;
+
     enum Operation {
         INSERT,
         /** An insert into a table in which the latest write wins, or of a row that had an earlier life. */
@@ -35,7 +39,7 @@ record PlainRow(
     static @Nullable PlainRow of(UserTable table, List<Change> changes) throws SQLException {
         Change first = changes.get(0);
         List<Change> cells = first.isSentinel() ? changes.subList(1, changes.size()) : changes;
-        int bytes = first.isSentinel() ? first.estimatedBytes() : 0;
+        int bytes = first.pk().length + NUMBERS_BYTES;
         long seq = first.seq();
         int previous = -1;
         boolean oneStamp = cells.size() == table.columns().size();
@@ -53,7 +57,7 @@ record PlainRow(
             oneStamp &= seq >= 0
                     && cell.seq() == seq + id
                     && cell.colVersion() == cells.get(0).colVersion();
-            bytes += cell.estimatedBytes();
+            bytes += Change.valueBytes(cell.val()) + NUMBERS_BYTES;
             previous = id;
         }
         Operation operation = operation(first, cells, oneStamp, seq);

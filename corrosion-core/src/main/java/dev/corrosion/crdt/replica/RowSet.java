@@ -157,7 +157,6 @@ final class RowSet {
         }
         int rows = staged.size() - conflicts.cardinality();
         if (rows > 0) {
-            local.countRecords(rows);
             local.merging(true);
             try {
                 write(rows, stamp);

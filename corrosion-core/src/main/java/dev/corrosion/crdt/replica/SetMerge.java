@@ -17,10 +17,10 @@ import org.jspecify.annotations.Nullable;
 public final class SetMerge {
 
     /** Rows from which a set is faster than their single statements. */
-    public static final int MIN_ROWS = 128;
+    public static final int MIN_ROWS = 256;
 
-    /** Estimated size of a set, which limits SQLite's temporary files. */
-    private static final long MAX_SET_BYTES = 32L << 20;
+    /** Estimated size of a set, which SQLite holds in memory up to three times. */
+    private static final long MAX_SET_BYTES = 14L << 20;
 
     /** Receives the work that is left, and the results. */
     public interface Target {
@@ -91,7 +91,7 @@ public final class SetMerge {
             }
             mergeSingles();
         } catch (SQLException e) {
-            if (SqlErrors.isFatal(e)) {
+            if (SqlErrors.isBadRead(e)) {
                 throw e;
             }
             // Without the cause, which would make a full temporary directory count as the disk of the database.

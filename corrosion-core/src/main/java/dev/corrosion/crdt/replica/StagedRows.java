@@ -10,13 +10,16 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Rows in temporary tables, from which single statements write all of them. Such a statement reads the rows in the order of their keys, so it
+ * Rows in tables in memory, from which single statements write all of them. Such a statement reads the rows in the order of their keys, so it
  * visits each page of an index once, however random the keys are.
  *
  * <p>The columns are {@code position}, the key as in {@link ClockTables}, and the {@link #field fields}. The tables are shared, so one
  * instance may be in use at a time, within a transaction.
  */
 final class StagedRows {
+
+    /** Not the schema {@code temp}: if its file has no room for a rollback, the connection can begin no transaction. */
+    private static final String SCHEMA = InternalTables.PREFIX + "staging";
 
     private static final int ROWS_OF_AN_INSERT = 32;
 
@@ -32,17 +35,30 @@ final class StagedRows {
     StagedRows(PreparedStatements statements, ClockTables clock, int fields) throws SQLException {
         int keyParts = clock.table().key().size();
         this.statements = statements;
-        this.name = "temp." + InternalTables.PREFIX + "staged_" + keyParts + "_" + fields;
+        this.name = SCHEMA + "." + InternalTables.PREFIX + "staged_" + keyParts + "_" + fields;
         this.keys = clock.keys();
         this.width = keyParts + fields;
         String row = "(NULL, " + Sql.placeholders(width) + ")";
         this.insert = "INSERT OR FAIL INTO " + name + " VALUES " + row;
         this.insertMany = insert + (", " + row).repeat(ROWS_OF_AN_INSERT - 1);
-        statements.update("PRAGMA temp.auto_vacuum = FULL"); // so that the COMMIT frees their pages
+        if (!statements.exists("SELECT 1 FROM pragma_database_list WHERE name = ?", SCHEMA)) {
+            attach(statements);
+        }
         statements.update(
                 "CREATE TABLE IF NOT EXISTS " + name + " (position INTEGER PRIMARY KEY, " + columns(fields) + ")");
         statements.update("CREATE TABLE IF NOT EXISTS " + byKey() + " (" + columns(fields) + ", position, PRIMARY KEY ("
                 + keys + ")) WITHOUT ROWID");
+    }
+
+    private static void attach(PreparedStatements statements) throws SQLException {
+        statements.update("ATTACH ':memory:' AS " + SCHEMA);
+        Long ofFile = statements.number("PRAGMA main.auto_vacuum");
+        try {
+            statements.update("PRAGMA " + SCHEMA + ".auto_vacuum = FULL"); // each COMMIT frees the memory
+        } finally {
+            // A VACUUM gives the file the mode that was set last, for whichever schema.
+            statements.update("PRAGMA main.auto_vacuum = " + ofFile);
+        }
     }
 
     static String field(int index) {

@@ -93,7 +93,7 @@ class LargeVersionsTest {
 
         assertThat(number("SELECT count(*) FROM t WHERE a = 2 AND b = 1")).isEqualTo(ROWS);
         assertThat(statements).hasValue(2);
-        assertThat(number("PRAGMA temp.freelist_count")).isZero();
+        assertThat(number("PRAGMA __corrosion_staging.freelist_count")).isZero();
     }
 
     @ParameterizedTest
@@ -111,6 +111,19 @@ class LargeVersionsTest {
                 .settled()
                 .join();
         assertThat(number("SELECT count(*) FROM t WHERE a = 2 AND b = 1")).isEqualTo(ROWS + 1);
+    }
+
+    @Test
+    void laterVacuumKeepsTheModeOfTheFile() {
+        receive(inserts(PEER, 1, 0, ROWS), ROWS);
+
+        database.writeInternal(connection -> {
+                    PlainSql.execute(connection, List.of("COMMIT", "VACUUM", "BEGIN"));
+                    return true;
+                })
+                .join();
+
+        assertThat(number("PRAGMA auto_vacuum")).isZero();
     }
 
     @Test
@@ -137,13 +150,15 @@ class LargeVersionsTest {
     }
 
     @Test
-    void needsNoRoomForTemporaryFiles() {
-        number("PRAGMA temp.max_page_count = 5");
-
+    void mergesRowByRowIfSqliteHasNoRoomForASet() {
         receive(inserts(PEER, 1, 0, ROWS), ROWS);
+        number("PRAGMA __corrosion_staging.max_page_count = 5");
 
-        assertThat(number("SELECT count(*) FROM t")).isEqualTo(ROWS);
-        assertThat(statements).hasValue(ROWS);
+        receive(inserts(PEER, 2, ROWS, ROWS), ROWS);
+
+        assertThat(number("SELECT count(*) FROM t")).isEqualTo(2 * ROWS);
+        assertThat(statements).hasValue(1 + ROWS);
+        assertThat(number("SELECT count(*) FROM temp.sqlite_schema")).isZero();
         assertThat(database.diskError()).isEmpty();
     }
 
