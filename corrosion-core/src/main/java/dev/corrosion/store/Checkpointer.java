@@ -35,11 +35,8 @@ final class Checkpointer {
      */
     static final int FLUSH_INTERVAL = 64;
 
-    /** Growth of the WAL from which a transaction is large. */
-    private static final long LARGE_BYTES = 3L << 20;
-
     /** Small transactions for which the checkpoint of a large one may wait. */
-    static final int MAX_POSTPONED = 16;
+    private static final int MAX_POSTPONED = 16;
 
     /** Size from which reads are paused for a moment, to empty the WAL if no long read is in progress. */
     static final long PAUSE_BYTES = 32L << 20;
@@ -163,26 +160,19 @@ final class Checkpointer {
         hasRunFull = true;
     }
 
-    /** Returns whether a checkpoint that is due waits for further transactions. */
+    /** Returns whether writes that have waited for a large transaction go first, so that they do not wait for its checkpoint as well. */
     private boolean isPostponed(long bytes, long growth, IntSupplier waiting) {
         if (hasRunFull) {
             return false;
         }
-        if (growth < LARGE_BYTES) {
-            return --postponed > 0 && (bytes < STOP_BYTES || waiting.getAsInt() > 0);
+        if (growth < STOP_BYTES) {
+            return --postponed > 0 && growth < MARGIN_BYTES && waiting.getAsInt() > 0;
         }
-        if (file.toFile().getUsableSpace() < 2 * (STOP_BYTES + growth)) {
+        if (bytes - growth >= STOP_BYTES || file.toFile().getUsableSpace() < 2 * (STOP_BYTES + growth)) {
             return false;
         }
         flushSoon.run();
-        if (bytes + growth < Math.min(STOP_BYTES - SizeLimits.WAL_STEP_BYTES, SqliteDatabase.size(file) / 4)) {
-            // The transactions of an import change the same pages of the indexes, which one checkpoint writes once.
-            postponed = MAX_POSTPONED;
-            return true;
-        }
-        // Those that have waited for a long transaction do not wait for its checkpoint as well.
-        postponed =
-                growth >= STOP_BYTES && bytes - growth < STOP_BYTES ? Math.min(waiting.getAsInt(), MAX_POSTPONED) : 0;
+        postponed = Math.min(waiting.getAsInt(), MAX_POSTPONED);
         return postponed > 0;
     }
 

@@ -9,4 +9,8 @@ public interface ReadTask<T> {
 
     /** Reads from the connection, which has one snapshot throughout. The connection must not be used afterwards. */
     T run(Connection connection) throws SQLException;
+
+    /** A read that nobody waits for, and that is repeated later. It is cancelled as soon as the writer must empty the WAL. */
+    @FunctionalInterface
+    interface Background<T> extends ReadTask<T> {}
 }

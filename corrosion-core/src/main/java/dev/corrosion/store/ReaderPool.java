@@ -89,7 +89,7 @@ final class ReaderPool implements AutoCloseable {
      * @param between called after the last commit that the snapshot contains and before the next one
      */
     <T> T read(ReadTask<T> task, Duration timeout, @Nullable Runnable between, boolean reserved) {
-        RunningRead read = new RunningRead(System.nanoTime(), timeout);
+        RunningRead read = new RunningRead(System.nanoTime(), timeout, task instanceof ReadTask.Background);
         if (reserved) {
             return read(task, timeout, between, read);
         }
@@ -214,13 +214,13 @@ final class ReaderPool implements AutoCloseable {
         }
     }
 
-    /** Pauses like {@link #pause}, but cancels reads that take longer. */
+    /** Pauses like {@link #pause}, but cancels reads that take longer, and background reads at once. */
     boolean pauseOrStop(Duration timeout, String why) {
         SharedDeadline set = new SharedDeadline(System.nanoTime() + timeout.toNanos(), why);
         sharedDeadline = set;
         try {
-            running.forEach(read -> read.shortenDeadline(set.until(), why));
-            watchdog.checkWithin(timeout.toNanos());
+            running.forEach(read -> read.shortenDeadline(read.isBackground() ? System.nanoTime() : set.until(), why));
+            watchdog.checkWithin(Watchdog.TICK_NANOS);
             return pauseOwn(timeout.plus(STOP_WAIT)) && pauseOthers(set.until(), why);
         } finally {
             sharedDeadline = null;

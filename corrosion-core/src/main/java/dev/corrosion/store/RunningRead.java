@@ -10,6 +10,7 @@ import java.util.function.Supplier;
 final class RunningRead implements Watchdog.Watched {
 
     private final ConnectionInterrupter<CorrosionException> interrupter = new ConnectionInterrupter<>();
+    private final boolean background;
 
     /** Guarded by this, as is {@link #timeoutMessage}. */
     private long deadline;
@@ -17,7 +18,8 @@ final class RunningRead implements Watchdog.Watched {
     private String timeoutMessage;
 
     /** @param started {@link System#nanoTime} at which the read started to wait for a connection */
-    RunningRead(long started, Duration timeout) {
+    RunningRead(long started, Duration timeout, boolean background) {
+        this.background = background;
         this.deadline = started + timeout.toNanos();
         this.timeoutMessage = "the read did not finish within " + DatabaseOptions.seconds(timeout)
                 + " and was cancelled. Make the query cheaper, by an index or a LIMIT, or raise the query timeout";
@@ -33,6 +35,10 @@ final class RunningRead implements Watchdog.Watched {
             deadline = earlier;
             timeoutMessage = message;
         }
+    }
+
+    boolean isBackground() {
+        return background;
     }
 
     void cancel(Supplier<CorrosionException> reason) {

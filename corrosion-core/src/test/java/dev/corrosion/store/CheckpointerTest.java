@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.corrosion.Statement;
+import dev.corrosion.store.file.FileGuard;
 import dev.corrosion.store.sqlite.SizeLimits;
 import dev.corrosion.store.sqlite.SqlErrors;
 import dev.corrosion.store.sqlite.Statements;
@@ -20,6 +21,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.ReentrantLock;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -75,27 +77,25 @@ class CheckpointerTest {
     }
 
     @Test
-    void largeTransactionsShareACheckpointThatWaitingWritesPrecede() {
-        TestDatabase.Hold hold = test.hold();
-        CompletableFuture<Long> large = insert(100);
-        CompletableFuture<Long> seenByWaiting = walBytes();
-        hold.release();
-
-        assertThat(large.join()).isEqualTo(100);
-        assertThat(seenByWaiting.join()).isGreaterThan(Checkpointer.STOP_BYTES);
+    void waitingWritesPrecedeTheCheckpointOfALargeTransactionUnlessTheDiskHasRunFull() {
+        assertThat(walSeenBehind(70)).isGreaterThan(Checkpointer.STOP_BYTES);
         assertThat(walBytes().join()).isLessThan(TRANSACTION_BYTES);
-
-        for (int i = 0; i < 3; i++) {
-            insert(5).join();
-        }
-        assertThat(walBytes().join()).isGreaterThan(15L * TRANSACTION_BYTES);
 
         CompletableFuture<Long> refused = test.database.writeInternal(c -> {
             throw new SQLException("database or disk is full", null, SqlErrors.FULL);
         });
         assertThatThrownBy(refused::join).hasMessageContaining("full");
-        insert(1).join();
-        assertThat(walBytes().join()).isLessThanOrEqualTo(SizeLimits.WAL_STEP_BYTES);
+        assertThat(walSeenBehind(70)).isLessThan(TRANSACTION_BYTES);
+    }
+
+    /** Returns the size of the WAL for a write that has waited for a transaction of this size. */
+    private long walSeenBehind(int megabytes) {
+        TestDatabase.Hold hold = test.hold();
+        CompletableFuture<Long> large = insert(megabytes);
+        CompletableFuture<Long> seen = walBytes();
+        hold.release();
+        assertThat(large.join()).isEqualTo(megabytes);
+        return seen.join();
     }
 
     private CompletableFuture<Long> insert(int megabytes) {
@@ -181,6 +181,27 @@ class CheckpointerTest {
         assertThat(test.database.<Integer>read(c -> Statements.query(c, Statement.of("SELECT id FROM large"))
                         .size()))
                 .isEqualTo(80);
+    }
+
+    @Test
+    void writerDoesNotWaitForABackgroundRead() {
+        Duration hour = Duration.ofHours(1);
+        CountDownLatch begun = new CountDownLatch(1);
+        ReadTask.Background<Integer> check = c -> {
+            begun.countDown();
+            return Statements.query(c, Statement.of(DeadlineTest.ENDLESS_READ)).size();
+        };
+        try (Watchdog watchdog = new Watchdog();
+                ReaderPool pool = new ReaderPool(test.database.file(), FileGuard.NONE, watchdog, new ReentrantLock())) {
+            CompletableFuture<Integer> read = CompletableFuture.supplyAsync(
+                    () -> pool.read(check, hour, null, false), task -> new Thread(task).start());
+            TestDatabase.await(begun);
+
+            assertThat(pool.pauseOrStop(hour, "the WAL is full")).isTrue();
+            pool.resume();
+
+            assertThatThrownBy(read::join).hasMessageContaining("the WAL is full");
+        }
     }
 
     private long writeUnchecked(int megabytes) {

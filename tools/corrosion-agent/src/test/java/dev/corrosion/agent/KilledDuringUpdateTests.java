@@ -35,7 +35,7 @@ class KilledDuringUpdateTests {
     private static final int ROWS = 30_000;
     private static final Duration PATIENCE = Duration.ofMinutes(2);
     private static final Statement UPDATE =
-            Statement.of("UPDATE fleet SET revision = revision + 1, config = hex(randomblob(150))");
+            Statement.of("UPDATE fleet SET revision = revision + 1, config = printf('%300s', id || revision)");
 
     @Test
     void showsAllOfAnUpdateOrNoneAndConverges(@TempDir Path directory) throws Exception {
