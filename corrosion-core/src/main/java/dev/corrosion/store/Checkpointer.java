@@ -155,7 +155,7 @@ final class Checkpointer {
         }
     }
 
-    /** Postpones no more checkpoints, since the free space of a disk does not show a quota. */
+    /** Postpones no more checkpoints, since the free space that the disk reports has not been enough. */
     void diskRefused() {
         hasRunFull = true;
     }

@@ -29,6 +29,11 @@ final class RowSet {
     /** Size of the values that are kept for subscriptions, and of the conflicting changes that are merged at once. */
     private static final int MEMORY_BYTES = 512 << 10;
 
+    private static final int PAGE_BYTES = 4096;
+
+    /** A larger record of a table without rowid may get an overflow page of its own. */
+    private static final int MAX_INDEX_RECORD_BYTES = 950;
+
     private final PreparedStatements statements;
     private final SetMerge.Target target;
     private final PlainRow sample;
@@ -110,7 +115,10 @@ final class RowSet {
             fields[SetSql.seq(0)] = row.seq();
         }
         staged.add(row.key(), Arrays.asList(fields));
-        bytes += row.bytes();
+        // Only the sorted copy of an update has the values, and an overflow page counts half for each of the two
+        // copies.
+        bytes += row.bytes()
+                + (operation == Operation.UPDATE && row.bytes() > MAX_INDEX_RECORD_BYTES ? PAGE_BYTES / 2 : 0);
         remember(row);
         return true;
     }

@@ -8,10 +8,8 @@ import dev.corrosion.node.runtime.MemberView;
 import dev.corrosion.node.runtime.NodeContext;
 import dev.corrosion.protocol.membership.MemberRecord;
 import dev.corrosion.store.Database;
-import dev.corrosion.store.ReadTask;
 import dev.corrosion.store.WriteTask;
 import dev.corrosion.store.file.FileCheck;
-import dev.corrosion.store.file.Finding;
 import dev.corrosion.store.sqlite.SqlErrors;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -168,10 +166,8 @@ public final class DamageWatch implements AutoCloseable {
         if (proof.isPresent()) {
             return new Repair.Step(Repair.Action.REPLACE, SqlErrors.reasonIn(proof.get()));
         }
-        ReadTask.Background<Optional<Finding>> routine = connection -> Repair.find(connection, false);
-        ReadTask<Optional<Finding>> check = thorough ? connection -> Repair.find(connection, true) : routine;
         try {
-            return repair.next(() -> database.read(check, INTERVAL));
+            return repair.next(() -> database.read(repair.nextRead(thorough), INTERVAL));
         } catch (SQLException | RuntimeException e) {
             // That proves nothing, and the next sign or interval checks again.
             if (thorough) {

@@ -3,6 +3,7 @@ package dev.corrosion.node.damage;
 import dev.corrosion.crdt.replica.RowCounts;
 import dev.corrosion.internal.DatabaseNames;
 import dev.corrosion.node.runtime.Incidents;
+import dev.corrosion.store.ReadTask;
 import dev.corrosion.store.file.FileCheck;
 import dev.corrosion.store.file.Finding;
 import dev.corrosion.store.file.Finding.Kind;
@@ -55,6 +56,7 @@ final class Repair {
     private final Members members;
     private @Nullable Finding derived;
     private int rebuilds;
+    private boolean hasRead;
 
     Repair(Path file, Incidents incidents, Members members) {
         this.file = file;
@@ -70,6 +72,14 @@ final class Repair {
                         && !RowCounts.matchClocks(connection)
                 ? found.map(finding -> Finding.ofRows(finding.text(), List.of(finding.text())))
                 : found;
+    }
+
+    /** Returns the next read of a running node. Only the first of a periodic check gives way to the writer, since the others follow a finding. */
+    ReadTask<Optional<Finding>> nextRead(boolean thorough) {
+        boolean routine = !thorough && !hasRead;
+        hasRead = true;
+        ReadTask.Background<Optional<Finding>> background = connection -> find(connection, false);
+        return routine ? background : connection -> find(connection, thorough);
     }
 
     /** @throws SQLException if the file cannot be checked, although its disk works */

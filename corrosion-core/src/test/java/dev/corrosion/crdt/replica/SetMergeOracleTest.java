@@ -37,6 +37,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -133,6 +134,19 @@ class SetMergeOracleTest {
         assertThat(sets.mergedInSets).isPositive();
     }
 
+    @Test
+    void stagesUpdatesThatJustOverflowAPageInBoundedMemory() {
+        Site author = new Site(1, "");
+        Site receiver = new Site(2, "");
+        String insert =
+                "INSERT INTO s (id) WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n LIMIT 9000) SELECT i FROM n";
+        receiver.merge(author.write(List.of(insert), 0), Evidence.WHOLE, 1000);
+        receiver.merge(author.write(List.of("UPDATE s SET b = printf('%1010d', id)"), 1), Evidence.WHOLE, 1000);
+
+        assertThat(receiver.mergedInSets).isEqualTo(2 * 9000);
+        assertThat(receiver.maxStagedPages * 4096).isBetween(1L << 20, 32L << 20);
+    }
+
     private static <T> List<T> differing(Set<T> one, Set<T> other) {
         return Stream.concat(one.stream(), other.stream())
                 .filter(item -> one.contains(item) != other.contains(item))
@@ -178,6 +192,7 @@ class SetMergeOracleTest {
         final Database database;
         final Set<String> touched = new HashSet<>();
         int mergedInSets;
+        long maxStagedPages;
 
         Site(int number, String check) {
             replica = new Replica(() -> new ActorId(new UUID(0, number)));
@@ -232,6 +247,10 @@ class SetMergeOracleTest {
                         merge.add(version.subList(from, Math.min(version.size(), from + partSize)), false);
                     }
                     merge.add(List.of(), true);
+                    if (mergedInSets > 0) { // freed pages count until the COMMIT
+                        maxStagedPages = Math.max(
+                                maxStagedPages, PlainSql.number(connection, "PRAGMA __corrosion_staging.page_count"));
+                    }
                     return true;
                 });
             } catch (CompletionException e) {
