@@ -1,5 +1,9 @@
 package dev.corrosion;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import dev.corrosion.build.Project;
+import java.io.IOException;
+import com.tngtech.archunit.core.domain.JavaClasses;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
@@ -35,83 +39,16 @@ class ArchitectureTest {
                                     + "|util\\.UUID\\.randomUUID|(util|security)\\.(\\w*Random|Date)\\.<init>)\\(\\)"));
 
     @ArchTest
-    static final ArchRule packagesFormLayers = layeredArchitecture()
-            .consideringOnlyDependenciesInLayers()
-            .layer("api")
-            .definedBy("dev.corrosion", "dev.corrosion.spi")
-            .layer("sql")
-            .definedBy("dev.corrosion.sql")
-            .layer("feature")
-            .definedBy("dev.corrosion.feature")
-            .layer("store")
-            .definedBy("dev.corrosion.store..")
-            .layer("records")
-            .definedBy("dev.corrosion.ledger", "dev.corrosion.crdt..", "dev.corrosion.protocol..")
-            .layer("schema")
-            .definedBy("dev.corrosion.schema")
-            .layer("membership")
-            .definedBy("dev.corrosion.membership")
-            .layer("broadcast")
-            .definedBy("dev.corrosion.broadcast")
-            .layer("sync")
-            .definedBy("dev.corrosion.sync")
-            .layer("subscription")
-            .definedBy("dev.corrosion.subscription..")
-            .layer("query")
-            .definedBy("dev.corrosion.query..")
-            .layer("jdbc")
-            .definedBy("dev.corrosion.jdbc")
-            .layer("transport")
-            .definedBy("dev.corrosion.transport..")
-            .layer("node")
-            .definedBy("dev.corrosion.node..")
-            .layer("tls")
-            .definedBy("dev.corrosion.tls")
-            .layer("delivery")
-            .definedBy("dev.corrosion.delivery")
-            .layer("named")
-            .definedBy("dev.corrosion.named")
-            .layer("memory")
-            .definedBy("dev.corrosion.memory")
-            .whereLayer("memory")
-            .mayOnlyAccessLayers("api")
-            .whereLayer("delivery")
-            .mayOnlyAccessLayers("api", "sql")
-            .whereLayer("delivery")
-            .mayOnlyBeAccessedByLayers("named")
-            .whereLayer("named")
-            .mayOnlyAccessLayers("api", "sql", "delivery")
-            .whereLayer("named")
-            .mayNotBeAccessedByAnyLayer()
-            .whereLayer("node")
-            .mayNotBeAccessedByAnyLayer()
-            .whereLayer("tls")
-            .mayNotBeAccessedByAnyLayer()
-            .whereLayer("transport")
-            .mayOnlyBeAccessedByLayers("node", "tls")
-            .whereLayer("jdbc")
-            .mayOnlyBeAccessedByLayers("node")
-            .whereLayer("subscription")
-            .mayOnlyBeAccessedByLayers("node")
-            .whereLayer("query")
-            .mayOnlyBeAccessedByLayers("subscription", "node")
-            .whereLayer("sync")
-            .mayOnlyBeAccessedByLayers("broadcast", "node")
-            .whereLayer("broadcast")
-            .mayOnlyBeAccessedByLayers("node")
-            .whereLayer("membership")
-            .mayOnlyBeAccessedByLayers("node")
-            .whereLayer("schema")
-            .mayOnlyBeAccessedByLayers("node")
-            .whereLayer("records")
-            .mayOnlyBeAccessedByLayers("schema", "membership", "broadcast", "sync", "subscription", "node")
-            .whereLayer("sql")
-            .mayOnlyBeAccessedByLayers(
-                    "store", "records", "schema", "query", "subscription", "jdbc", "node", "named", "delivery")
-            .whereLayer("feature")
-            .mayOnlyBeAccessedByLayers("records", "transport", "node")
-            .whereLayer("store")
-            .mayOnlyBeAccessedByLayers("records", "schema", "query", "subscription", "jdbc", "node");
+    static void packagesFormLayers(JavaClasses classes) throws IOException {
+        PackageTable table = PackageTable.read(Project.ROOT.resolve("docs/internals/architecture.md"));
+        assertThat(classes.stream().flatMap(type -> type.getDirectDependenciesFromSelf().stream()))
+                .isNotEmpty()
+                .filteredOn(use -> !table.allows(
+                        use.getOriginClass().getPackageName(), use.getTargetClass().getPackageName()))
+                .extracting(use -> use.getOriginClass().getName() + " uses " + use.getTargetClass().getName())
+                .as("dependencies that the tables of docs/internals/architecture.md do not allow")
+                .isEmpty();
+    }
 
     /** {@code node} uses its components; none of them depends on it. */
     @ArchTest
@@ -161,36 +98,6 @@ class ArchitectureTest {
             .mayOnlyAccessLayers("runtime", "snapshot", "replication", "tombstones", "security")
             .whereLayer("verify")
             .mayOnlyAccessLayers("runtime", "tombstones", "security");
-
-    @ArchTest
-    static final ArchRule crdtPackagesFormLayers = layeredArchitecture()
-            .consideringOnlyDependenciesInLayers()
-            .layer("values")
-            .definedBy("dev.corrosion.crdt")
-            .layer("replica")
-            .definedBy("dev.corrosion.crdt.replica")
-            .layer("compare")
-            .definedBy("dev.corrosion.crdt.compare")
-            .whereLayer("values")
-            .mayNotAccessAnyLayer()
-            .whereLayer("replica")
-            .mayOnlyAccessLayers("values");
-
-    @ArchTest
-    static final ArchRule stateMachinesDoNotUseReplica = noClasses()
-            .that()
-            .resideInAnyPackage("dev.corrosion.membership", "dev.corrosion.broadcast", "dev.corrosion.sync")
-            .should()
-            .dependOnClassesThat()
-            .resideInAPackage("dev.corrosion.crdt.replica");
-
-    @ArchTest
-    static final ArchRule plansDoNotUseResults = noClasses()
-            .that()
-            .resideInAPackage("dev.corrosion.query.plan")
-            .should()
-            .dependOnClassesThat()
-            .resideInAPackage("dev.corrosion.query");
 
     @ArchTest
     static final ArchRule packagesHaveNoCycles =
