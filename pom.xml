@@ -71,6 +71,8 @@
     <re2j.version>1.8</re2j.version>
     <picocli.version>4.7.7</picocli.version>
     <pebble.version>4.2.1</pebble.version>
+    <!-- Hibernate Validator in the sample and the integration tests. The pom of the sample gives the reason. -->
+    <gateway-validator.version>9.0.1.Final</gateway-validator.version>
 
     <!-- What it is checked with. Error Prone 2.42 is the last line that runs on JDK 17. -->
     <errorprone.version>2.42.0</errorprone.version>
@@ -481,6 +483,19 @@
       <properties>
         <maven.test.skip>true</maven.test.skip>
       </properties>
+    </profile>
+    <profile>
+      <!-- This module has only tests, so builds with -DskipTests, such as a release, leave it out. -->
+      <id>integration-tests</id>
+      <activation>
+        <property>
+          <name>skipTests</name>
+          <value>!true</value>
+        </property>
+      </activation>
+      <modules>
+        <module>testing/integration-tests</module>
+      </modules>
     </profile>
     <profile>
       <!-- The benchmarks are built with the tests, or with -Pbench. -->

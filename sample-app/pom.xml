@@ -13,10 +13,6 @@
 
   <properties>
     <java.module.name>dev.corrosion.sample</java.module.name>
-    <test.has-medium>true</test.has-medium>
-    <test.has-long>true</test.has-long>
-    <test.forks>2</test.forks>
-    <kubernetes-models.version>24.0.0</kubernetes-models.version>
     <maven.deploy.skip>true</maven.deploy.skip>
   </properties>
 
@@ -63,7 +59,7 @@
     <dependency>
       <groupId>org.hibernate.validator</groupId>
       <artifactId>hibernate-validator</artifactId>
-      <version>9.0.1.Final</version>
+      <version>${gateway-validator.version}</version>
       <scope>runtime</scope>
     </dependency>
   </dependencies>
@@ -72,21 +68,11 @@
     <finalName>sample-app</finalName>
     <plugins>
       <plugin>
-        <groupId>org.codehaus.mojo</groupId>
-        <artifactId>build-helper-maven-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>browser</id>
-            <goals>
-              <goal>add-test-source</goal>
-            </goals>
-            <configuration>
-              <sources>
-                <source>${maven.multiModuleProjectDirectory}/src/browser/java</source>
-              </sources>
-            </configuration>
-          </execution>
-        </executions>
+        <!-- The integration tests depend on the plain jar. The one that runs is target/sample-app.jar. -->
+        <artifactId>maven-jar-plugin</artifactId>
+        <configuration>
+          <outputDirectory>${project.build.directory}/plain</outputDirectory>
+        </configuration>
       </plugin>
       <plugin>
         <groupId>org.springframework.boot</groupId>
@@ -96,17 +82,9 @@
             <goals>
               <goal>repackage</goal>
             </goals>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <artifactId>maven-failsafe-plugin</artifactId>
-        <executions>
-          <execution>
-            <goals>
-              <goal>integration-test</goal>
-              <goal>verify</goal>
-            </goals>
+            <configuration>
+              <attach>false</attach>
+            </configuration>
           </execution>
         </executions>
       </plugin>
@@ -125,85 +103,8 @@
       </activation>
       <dependencies>
         <dependency>
-          <groupId>org.springframework.boot</groupId>
-          <artifactId>spring-boot-starter-webflux-test</artifactId>
-          <scope>test</scope>
-        </dependency>
-        <!-- used by the tests of the manual, which compile its code and compare docs/reference/properties.md with the metadata -->
-        <dependency>
-          <groupId>dev.corrosion</groupId>
-          <artifactId>corrosion-config</artifactId>
-          <scope>test</scope>
-        </dependency>
-        <!-- used by the test of the dependencies between modules -->
-        <dependency>
-          <groupId>dev.corrosion</groupId>
-          <artifactId>corrosion-agent</artifactId>
-          <scope>test</scope>
-        </dependency>
-        <dependency>
-          <groupId>dev.corrosion</groupId>
-          <artifactId>corrosion-cli</artifactId>
-          <scope>test</scope>
-        </dependency>
-        <dependency>
           <groupId>dev.corrosion</groupId>
           <artifactId>corrosion-spring-boot-starter-test</artifactId>
-          <scope>test</scope>
-        </dependency>
-        <dependency>
-          <groupId>org.springframework.boot</groupId>
-          <artifactId>spring-boot-starter-data-jpa</artifactId>
-          <scope>test</scope>
-        </dependency>
-        <dependency>
-          <groupId>org.springframework.boot</groupId>
-          <artifactId>spring-boot-starter-data-jdbc</artifactId>
-          <scope>test</scope>
-        </dependency>
-        <dependency>
-          <groupId>org.mybatis</groupId>
-          <artifactId>mybatis</artifactId>
-          <version>${mybatis.version}</version>
-          <scope>test</scope>
-        </dependency>
-        <!-- compiles code that is generated ahead of time -->
-        <dependency>
-          <groupId>org.springframework</groupId>
-          <artifactId>spring-core-test</artifactId>
-          <scope>test</scope>
-        </dependency>
-        <dependency>
-          <groupId>com.tngtech.archunit</groupId>
-          <artifactId>archunit-junit5</artifactId>
-          <scope>test</scope>
-        </dependency>
-        <!-- schemas of Kubernetes, for the test of the manifests in deploy -->
-        <dependency>
-          <groupId>io.kubernetes</groupId>
-          <artifactId>client-java-api</artifactId>
-          <version>${kubernetes-models.version}</version>
-          <scope>test</scope>
-          <exclusions>
-            <exclusion>
-              <groupId>com.squareup.okhttp3</groupId>
-              <artifactId>*</artifactId>
-            </exclusion>
-            <exclusion>
-              <groupId>io.swagger</groupId>
-              <artifactId>*</artifactId>
-            </exclusion>
-            <exclusion>
-              <groupId>com.fasterxml.jackson.core</groupId>
-              <artifactId>*</artifactId>
-            </exclusion>
-          </exclusions>
-        </dependency>
-        <!-- tests of the page in the profile "browser" -->
-        <dependency>
-          <groupId>org.webjars.npm</groupId>
-          <artifactId>axe-core</artifactId>
-          <version>${axe-core.version}</version>
           <scope>test</scope>
         </dependency>
       </dependencies>

@@ -59,8 +59,9 @@ class SeedSearch {
                 .filter(entry -> names.contains(entry.name()))
                 .toList();
         int shares = entries.stream().mapToInt(Entry::share).sum();
+        String folder = Path.of("").toAbsolutePath().getFileName().toString();
         for (Entry entry : entries) {
-            if (!Path.of("").toAbsolutePath().endsWith(entry.module())) {
+            if (!List.of(folder, "corrosion-" + folder).contains(entry.module())) {
                 continue;
             }
             if (extent.length == 2) {

@@ -38,7 +38,7 @@ class PropertiesPageTest {
             Files.writeString(PAGE, page);
         }
         assertThat(PAGE)
-                .as("write it anew with ./mvnw -B test -pl sample-app -am -Dtest=PropertiesPageTest"
+                .as("write it anew with ./mvnw -B test -pl :corrosion-integration-tests -am -Dtest=PropertiesPageTest"
                         + " -Dsurefire.failIfNoSpecifiedTests=false -D" + WRITE + "=true")
                 .hasContent(page);
     }

@@ -1,5 +1,6 @@
 package dev.corrosion.sample;
 
+import dev.corrosion.build.Project;
 import dev.corrosion.build.TestJvm;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -72,7 +73,7 @@ public final class SampleNode implements AutoCloseable {
             List<String> command = TestJvm.command(
                     "-Xmx128m",
                     "-jar",
-                    Path.of("target", "sample-app.jar").toAbsolutePath().toString(),
+                    Project.ROOT.resolve("sample-app/target/sample-app.jar").toString(),
                     "--spring.profiles.active=" + profile,
                     "--server.port=0",
                     "--corrosion.node.name=" + name,
