@@ -78,6 +78,17 @@
       <version>${mybatis.version}</version>
       <scope>test</scope>
     </dependency>
+    <!-- the reference of the template's oracle -->
+    <dependency>
+      <groupId>com.h2database</groupId>
+      <artifactId>h2</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.projectreactor</groupId>
+      <artifactId>reactor-test</artifactId>
+      <scope>test</scope>
+    </dependency>
     <!-- compiles code that is generated ahead of time -->
     <dependency>
       <groupId>org.springframework</groupId>

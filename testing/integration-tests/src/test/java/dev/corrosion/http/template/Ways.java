@@ -1,10 +1,13 @@
 package dev.corrosion.http.template;
 
 import dev.corrosion.Corrosion;
+import dev.corrosion.CorrosionOptions;
 import dev.corrosion.client.ClientOptions;
 import dev.corrosion.client.CorrosionClient;
+import dev.corrosion.http.HttpApi;
 import dev.corrosion.http.HttpApiOptions;
-import dev.corrosion.http.server.TestServer;
+import dev.corrosion.http.server.HttpServer;
+import dev.corrosion.http.server.HttpServerOptions;
 import dev.corrosion.spring.CorrosionConversions;
 import dev.corrosion.spring.CorrosionJson;
 import dev.corrosion.spring.CorrosionTemplate;
@@ -38,17 +41,25 @@ final class Ways implements AutoCloseable {
 
     final JdbcClient jdbc;
 
-    private final TestServer server;
+    private final Corrosion node;
+    private final HttpApi api;
+    private final HttpServer server;
     private final CorrosionTemplate embedded;
     private final CorrosionTemplate agent;
 
     Ways(Path directory, String schema) {
-        server = TestServer.start(directory, HttpApiOptions.DEFAULT, schema);
-        jdbc = JdbcClient.create(server.corrosion.dataSource());
-        embedded = template(server.corrosion);
+        node = Corrosion.open(CorrosionOptions.builder()
+                .database(directory.resolve("node.db"))
+                .schema(schema)
+                .port(0)
+                .build());
+        api = new HttpApi(node, HttpApiOptions.DEFAULT);
+        server = HttpServer.start(api, HttpServerOptions.of("127.0.0.1", 0));
+        jdbc = JdbcClient.create(node.dataSource());
+        embedded = template(node);
         Duration patient = Duration.ofMinutes(2);
         agent = template(CorrosionClient.connect(
-                ClientOptions.of(List.of("127.0.0.1:" + server.server.address().getPort()))
+                ClientOptions.of(List.of("127.0.0.1:" + server.address().getPort()))
                         .withTimeouts(patient, patient)));
     }
 
@@ -66,5 +77,7 @@ final class Ways implements AutoCloseable {
         agent.corrosion().close();
         embedded.close();
         server.close();
+        api.close();
+        node.close();
     }
 }
