@@ -351,8 +351,7 @@
               <includes>
                 <include>src/main/java/**/*.java</include>
                 <include>src/test/java/**/*.java</include>
-                <include>src/browser/java/**/*.java</include>
-                <include>src/simulation/java/**/*.java</include>
+                <include>testing/helpers/*/java/**/*.java</include>
               </includes>
               <palantirJavaFormat>
                 <version>${palantir-java-format.version}</version>
@@ -424,7 +423,7 @@
 
   <profiles>
     <profile>
-      <!-- Adds src/test of this directory to each module with tests. As a module, it would have to be built before any test. -->
+      <!-- Adds testing/helpers/common to each module with tests. As a module, it would have to be built before any test. -->
       <id>test-defaults</id>
       <activation>
         <file>
@@ -457,11 +456,11 @@
                 </goals>
                 <configuration>
                   <sources>
-                    <source>${maven.multiModuleProjectDirectory}/src/test/java</source>
+                    <source>${maven.multiModuleProjectDirectory}/testing/helpers/common/java</source>
                   </sources>
                   <resources>
                     <resource>
-                      <directory>${maven.multiModuleProjectDirectory}/src/test/resources</directory>
+                      <directory>${maven.multiModuleProjectDirectory}/testing/helpers/common/resources</directory>
                     </resource>
                   </resources>
                 </configuration>

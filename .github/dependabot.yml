@@ -1,6 +1,6 @@
 version: 2
 updates:
-  # The applications in .ci and the Eureka server of the recordings have old versions on purpose, and are not listed.
+  # The projects in testing/applications and the Eureka server of the recordings have old versions on purpose, and are not listed.
   - package-ecosystem: maven
     directory: /
     schedule:

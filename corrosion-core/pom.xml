@@ -142,7 +142,7 @@
             </goals>
             <configuration>
               <sources>
-                <source>${maven.multiModuleProjectDirectory}/src/simulation/java</source>
+                <source>${maven.multiModuleProjectDirectory}/testing/helpers/simulation/java</source>
               </sources>
             </configuration>
           </execution>

@@ -105,7 +105,7 @@
             </goals>
             <configuration>
               <sources>
-                <source>${maven.multiModuleProjectDirectory}/src/browser/java</source>
+                <source>${maven.multiModuleProjectDirectory}/testing/helpers/browser/java</source>
               </sources>
             </configuration>
           </execution>

@@ -102,7 +102,7 @@
             </goals>
             <configuration>
               <sources>
-                <source>${maven.multiModuleProjectDirectory}/src/simulation/java</source>
+                <source>${maven.multiModuleProjectDirectory}/testing/helpers/simulation/java</source>
               </sources>
             </configuration>
           </execution>
