@@ -71,6 +71,8 @@
     <re2j.version>1.8</re2j.version>
     <picocli.version>4.7.7</picocli.version>
     <pebble.version>4.2.1</pebble.version>
+    <!-- Hibernate Validator in the sample and the integration tests. The pom of the sample gives the reason. -->
+    <gateway-validator.version>9.0.1.Final</gateway-validator.version>
 
     <!-- What it is checked with. Error Prone 2.42 is the last line that runs on JDK 17. -->
     <errorprone.version>2.42.0</errorprone.version>
@@ -84,6 +86,7 @@
     <maven-compiler-plugin.version>3.14.1</maven-compiler-plugin.version>
     <maven-jar-plugin.version>3.4.1</maven-jar-plugin.version>
     <maven-antrun-plugin.version>3.2.0</maven-antrun-plugin.version>
+    <apache-ant.version>1.10.15</apache-ant.version>
     <reactive-streams.version>1.0.4</reactive-streams.version>
     <blockhound.version>1.0.15.RELEASE</blockhound.version>
     <maven-surefire-plugin.version>3.5.4</maven-surefire-plugin.version>
@@ -349,8 +352,8 @@
               <includes>
                 <include>src/main/java/**/*.java</include>
                 <include>src/test/java/**/*.java</include>
-                <include>src/browser/java/**/*.java</include>
-                <include>src/simulation/java/**/*.java</include>
+                <include>testing/helpers/*/java/**/*.java</include>
+                <include>testing/compatibility/java/**/*.java</include>
               </includes>
               <palantirJavaFormat>
                 <version>${palantir-java-format.version}</version>
@@ -422,7 +425,7 @@
 
   <profiles>
     <profile>
-      <!-- Adds src/test of this directory to each module with tests. As a module, it would have to be built before any test. -->
+      <!-- Adds testing/helpers/common to each module with tests. As a module, it would have to be built before any test. -->
       <id>test-defaults</id>
       <activation>
         <file>
@@ -455,11 +458,11 @@
                 </goals>
                 <configuration>
                   <sources>
-                    <source>${maven.multiModuleProjectDirectory}/src/test/java</source>
+                    <source>${maven.multiModuleProjectDirectory}/testing/helpers/common/java</source>
                   </sources>
                   <resources>
                     <resource>
-                      <directory>${maven.multiModuleProjectDirectory}/src/test/resources</directory>
+                      <directory>${maven.multiModuleProjectDirectory}/testing/helpers/common/resources</directory>
                     </resource>
                   </resources>
                 </configuration>
@@ -481,6 +484,19 @@
       <properties>
         <maven.test.skip>true</maven.test.skip>
       </properties>
+    </profile>
+    <profile>
+      <!-- This module has only tests, so builds with -DskipTests, such as a release, leave it out. -->
+      <id>integration-tests</id>
+      <activation>
+        <property>
+          <name>skipTests</name>
+          <value>!true</value>
+        </property>
+      </activation>
+      <modules>
+        <module>testing/integration-tests</module>
+      </modules>
     </profile>
     <profile>
       <!-- The benchmarks are built with the tests, or with -Pbench. -->

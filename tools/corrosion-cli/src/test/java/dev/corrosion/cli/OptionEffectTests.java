@@ -3,6 +3,7 @@ package dev.corrosion.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.corrosion.cli.TestAgent.Result;
+import dev.corrosion.feature.Software;
 import dev.corrosion.http.ApiExtension;
 import dev.corrosion.http.ApiResponse;
 import dev.corrosion.http.HttpApi;
@@ -107,7 +108,7 @@ class OptionEffectTests {
     @Test
     void printsTheVersionAfterACommand() {
         assertThat(run("config get --version").out())
-                .isNotBlank()
+                .isEqualToIgnoringNewLines("corrosion " + Software.current().version())
                 .isEqualTo(run("--version").out());
     }
 
