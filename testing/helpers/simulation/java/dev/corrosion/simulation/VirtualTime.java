@@ -60,11 +60,11 @@ public final class VirtualTime {
     }
 
     /** Returns the wall clock of a host. */
-    Clock clock(Duration skew) {
+    public Clock clock(Duration skew) {
         return clock(() -> skew);
     }
 
-    Clock clock(Supplier<Duration> skew) {
+    public Clock clock(Supplier<Duration> skew) {
         return new Clock() {
             @Override
             public ZoneId getZone() {

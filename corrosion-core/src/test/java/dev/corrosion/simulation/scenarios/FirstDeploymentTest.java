@@ -1,0 +1,76 @@
+package dev.corrosion.simulation.scenarios;
+
+import static dev.corrosion.simulation.scenarios.Mailers.orders;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.corrosion.Statement;
+import dev.corrosion.delivery.ApplicationDelivery;
+import dev.corrosion.delivery.DeliveryOptions;
+import dev.corrosion.simulation.simulator.LogsDisabled;
+import java.nio.file.Path;
+import java.time.Duration;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Listeners that begin from now, on a table with old rows. */
+@Tag("medium")
+@ExtendWith(LogsDisabled.class)
+class FirstDeploymentTest {
+
+    private final Mailers app;
+
+    FirstDeploymentTest(@TempDir Path directory) {
+        app = new Mailers(directory);
+        app.kind = DeliveryOptions.Kind.NEW_ROWS;
+        app.pay(1, 1100);
+    }
+
+    @AfterEach
+    void close() {
+        app.close();
+    }
+
+    @Test
+    void emptyNodesThatStartTogetherSkipTheOldRowsOnly() {
+        ApplicationDelivery one = app.start(1, "shop");
+        ApplicationDelivery other = app.start(2, "shop");
+        app.await(one.begun().runAfterEither(other.begun(), () -> {}));
+        app.pay(2001, 2010);
+        app.run(15);
+        assertThat(app.mailed("shop")).isEqualTo(orders(2001, 2010));
+        assertThat(app.calls).hasSize(10);
+    }
+
+    @Test
+    void rowsThatAreWrittenWhileAllAreDownAreDelivered() {
+        app.write("DELETE FROM account");
+        app.await(app.start(0, "shop").begun());
+        app.stop(0);
+        app.pay(1, 3);
+        app.start(0, "shop");
+        app.run(2);
+        app.stop(0);
+        app.pay(4, 6);
+        app.query = SharedWork.LATER;
+        app.start(1, "shop");
+        app.run(10);
+        assertThat(app.mailed("shop")).isEqualTo(orders(1, 6));
+    }
+
+    @Test
+    void anotherInstanceCompletesWhatADeadOneBegan() {
+        app.start(1, "shop");
+        Statement marks = Statement.of("SELECT 1 FROM corrosion_deliveries LIMIT 1");
+        assertThat(app.world.runUntil(
+                        () -> !app.machine(1).process().node().query(marks).isEmpty(), Duration.ofMinutes(1)))
+                .isTrue();
+        app.machine(1).crash(1);
+        app.await(app.start(0, "shop").begun());
+        app.write("UPDATE account SET owner = 'bob' WHERE id = 7");
+        app.run(5);
+        assertThat(app.calls).containsExactly("shop UPDATE 7 bob");
+    }
+}
