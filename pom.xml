@@ -86,6 +86,7 @@
     <maven-compiler-plugin.version>3.14.1</maven-compiler-plugin.version>
     <maven-jar-plugin.version>3.4.1</maven-jar-plugin.version>
     <maven-antrun-plugin.version>3.2.0</maven-antrun-plugin.version>
+    <apache-ant.version>1.10.15</apache-ant.version>
     <reactive-streams.version>1.0.4</reactive-streams.version>
     <blockhound.version>1.0.15.RELEASE</blockhound.version>
     <maven-surefire-plugin.version>3.5.4</maven-surefire-plugin.version>

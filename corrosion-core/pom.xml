@@ -106,6 +106,13 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <!-- Runs src/build/version.xml in its test. -->
+      <groupId>org.apache.ant</groupId>
+      <artifactId>ant</artifactId>
+      <version>${apache-ant.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>ch.qos.logback</groupId>
       <artifactId>logback-classic</artifactId>
       <scope>test</scope>
@@ -113,23 +120,46 @@
   </dependencies>
 
   <build>
-    <resources>
-      <resource>
-        <directory>src/main/resources</directory>
-        <excludes>
-          <exclude>dev/corrosion/feature/build.properties</exclude>
-        </excludes>
-      </resource>
-      <resource>
-        <!-- Has the version, which nodes announce to each other. -->
-        <directory>src/main/resources</directory>
-        <filtering>true</filtering>
-        <includes>
-          <include>dev/corrosion/feature/build.properties</include>
-        </includes>
-      </resource>
-    </resources>
     <plugins>
+      <plugin>
+        <!-- The version that nodes announce. -->
+        <artifactId>maven-antrun-plugin</artifactId>
+        <version>${maven-antrun-plugin.version}</version>
+        <executions>
+          <execution>
+            <id>write-version</id>
+            <phase>process-resources</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <target>
+                <ant antfile="src/build/version.xml" target="write">
+                  <property name="output" value="${project.build.directory}"/>
+                  <property name="checkout" location=".."/>
+                  <property name="plain.version" value="${project.version}"/>
+                </ant>
+              </target>
+            </configuration>
+          </execution>
+          <execution>
+            <id>backdate-jar</id>
+            <phase>package</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <target>
+                <ant antfile="src/build/version.xml" target="backdate">
+                  <property name="output" value="${project.build.directory}"/>
+                  <property name="jar.name" value="${project.build.finalName}.jar"/>
+                  <property name="started" value="${maven.build.timestamp}"/>
+                </ant>
+              </target>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>build-helper-maven-plugin</artifactId>

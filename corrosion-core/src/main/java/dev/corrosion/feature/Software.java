@@ -101,7 +101,7 @@ public record Software(@Nullable String version, Set<Feature> features) {
         return printable;
     }
 
-    /** Returns the version that Maven has written into the file. Other builds leave the placeholder. */
+    /** Returns the version that {@code src/build/version.xml} has written. Builds without Maven lack the file. */
     private static String buildVersion() {
         Properties build = new Properties();
         try (InputStream file = Software.class.getResourceAsStream("build.properties")) {
@@ -111,7 +111,6 @@ public record Software(@Nullable String version, Set<Feature> features) {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        String version = build.getProperty("version", UNVERSIONED);
-        return version.startsWith("${") ? UNVERSIONED : version;
+        return build.getProperty("version", UNVERSIONED);
     }
 }

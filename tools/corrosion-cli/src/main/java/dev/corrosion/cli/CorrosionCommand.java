@@ -7,6 +7,7 @@ import dev.corrosion.cli.config.ConfigCommand;
 import dev.corrosion.cli.data.ExportCommand;
 import dev.corrosion.cli.data.ImportCommand;
 import dev.corrosion.cli.support.Terminal;
+import dev.corrosion.feature.Software;
 import dev.corrosion.internal.NoAgentException;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
@@ -120,8 +121,7 @@ public final class CorrosionCommand implements Runnable {
 
     /** Lets --version work after a command, too. */
     private static void shareVersion(CommandLine line) {
-        String version = CorrosionCommand.class.getPackage().getImplementationVersion();
-        line.getCommandSpec().version("corrosion " + Objects.requireNonNullElse(version, "development build"));
+        line.getCommandSpec().version("corrosion " + Software.current().version());
         line.getSubcommands().values().forEach(CorrosionCommand::shareVersion);
     }
 

@@ -9,6 +9,7 @@ import dev.corrosion.http.HttpApi;
 import dev.corrosion.http.HttpApiOptions;
 import dev.corrosion.http.server.HttpServer;
 import dev.corrosion.http.server.HttpServerOptions;
+import dev.corrosion.feature.Software;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -107,7 +108,7 @@ class OptionEffectTests {
     @Test
     void printsTheVersionAfterACommand() {
         assertThat(run("config get --version").out())
-                .isNotBlank()
+                .isEqualToIgnoringNewLines("corrosion " + Software.current().version())
                 .isEqualTo(run("--version").out());
     }
 
