@@ -28,11 +28,12 @@ jobs:
       fail-fast: false
       matrix:
         # The steps of ".ci/run all". The step "applications" runs "release" first.
-        step: [lint, verify, medium, long, browser, postgres, eureka, kubernetes, distribution, applications]
+        step: [lint, verify, medium, long, browser, postgres, eureka, kubernetes, distribution, compatibility, applications]
     steps:
       - uses: actions/checkout@v6
         with:
           persist-credentials: false
+          fetch-depth: ${{ matrix.step == 'compatibility' && '0' || '1' }} # that step builds a release from the history
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
@@ -55,6 +56,7 @@ jobs:
             **/target/failsafe-reports/
             **/target/*.log
             target/kubernetes/*.log
+            target/compatibility/
             **/target/*.png
           retention-days: 14
 

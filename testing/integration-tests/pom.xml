@@ -144,6 +144,8 @@
             <configuration>
               <sources>
                 <source>${maven.multiModuleProjectDirectory}/testing/helpers/browser/java</source>
+                <!-- Only for lint and IDEs: .ci/compatibility compiles it with the JUnit of the previous release. -->
+                <source>${maven.multiModuleProjectDirectory}/testing/compatibility/java</source>
               </sources>
             </configuration>
           </execution>
