@@ -53,7 +53,11 @@ public final class PreviousRelease implements TestExecutionListener {
         List<String> allowed = List.of(
                 "jar:" + today.toRealPath().toUri().toURL(),
                 TESTS.toRealPath().toUri().toURL().toString(),
-                PreviousRelease.class.getProtectionDomain().getCodeSource().getLocation().toString());
+                PreviousRelease.class
+                        .getProtectionDomain()
+                        .getCodeSource()
+                        .getLocation()
+                        .toString());
         for (URL code : Collections.list(ClassLoader.getSystemResources("dev/corrosion"))) {
             boolean isAllowed = allowed.stream().anyMatch(code.toString()::startsWith);
             verdicts.println(isAllowed ? "uses " + code : "FAILED " + code + " is not one of today's jars");

@@ -69,7 +69,8 @@ class BuildVersionTest {
     @Test
     void sourcesInAnotherRepositoryDoNotTakeItsCommit() throws Exception {
         commit();
-        assertThat(announced(SNAPSHOT, Files.createDirectory(checkout.resolve("unpacked")))).isEqualTo(SNAPSHOT);
+        assertThat(announced(SNAPSHOT, Files.createDirectory(checkout.resolve("unpacked"))))
+                .isEqualTo(SNAPSHOT);
     }
 
     @Test
@@ -127,7 +128,8 @@ class BuildVersionTest {
     }
 
     private String git(String... arguments) throws Exception {
-        ProcessBuilder builder = new ProcessBuilder("git").directory(checkout.toFile()).redirectErrorStream(true);
+        ProcessBuilder builder =
+                new ProcessBuilder("git").directory(checkout.toFile()).redirectErrorStream(true);
         builder.command().addAll(List.of(arguments));
         // In a hook of Git, these variables name the developer's repository.
         builder.environment().keySet().removeIf(name -> name.startsWith("GIT_"));

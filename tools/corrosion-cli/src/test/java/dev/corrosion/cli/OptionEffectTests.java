@@ -3,13 +3,13 @@ package dev.corrosion.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.corrosion.cli.TestAgent.Result;
+import dev.corrosion.feature.Software;
 import dev.corrosion.http.ApiExtension;
 import dev.corrosion.http.ApiResponse;
 import dev.corrosion.http.HttpApi;
 import dev.corrosion.http.HttpApiOptions;
 import dev.corrosion.http.server.HttpServer;
 import dev.corrosion.http.server.HttpServerOptions;
-import dev.corrosion.feature.Software;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
