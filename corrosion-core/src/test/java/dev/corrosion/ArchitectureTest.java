@@ -1,21 +1,21 @@
 package dev.corrosion;
 
-import static org.assertj.core.api.Assertions.assertThat;
-import dev.corrosion.build.Project;
-import java.io.IOException;
-import com.tngtech.archunit.core.domain.JavaClasses;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.core.importer.Location;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
+import dev.corrosion.build.Project;
+import java.io.IOException;
 
 /** Checks the dependencies between packages that docs/internals/architecture.md lists. */
 @AnalyzeClasses(
@@ -44,8 +44,10 @@ class ArchitectureTest {
         assertThat(classes.stream().flatMap(type -> type.getDirectDependenciesFromSelf().stream()))
                 .isNotEmpty()
                 .filteredOn(use -> !table.allows(
-                        use.getOriginClass().getPackageName(), use.getTargetClass().getPackageName()))
-                .extracting(use -> use.getOriginClass().getName() + " uses " + use.getTargetClass().getName())
+                        use.getOriginClass().getPackageName(),
+                        use.getTargetClass().getPackageName()))
+                .extracting(use -> use.getOriginClass().getName() + " uses "
+                        + use.getTargetClass().getName())
                 .as("dependencies that the tables of docs/internals/architecture.md do not allow")
                 .isEmpty();
     }
