@@ -63,14 +63,16 @@ class RealNodeTests {
     }
 
     @Test
-    void logsOneLineForASingleNode(CapturedOutput output) {
+    void logsTheVersionAndOneLineForASingleNode(CapturedOutput output) {
         runner.run(context -> {
             assertThat(context.getBean(Corrosion.class).status().name()).isEqualTo("app");
             assertThat(directory.resolve("data").resolve("corrosion.db")).exists();
             assertThat(output.getOut().lines().filter(line -> line.contains("NodeOpener")))
-                    .singleElement()
-                    .asString()
-                    .contains("seed nodes: none", "corrosion.db", "127.0.0.1:", "security: development");
+                    .satisfiesExactly(
+                            line -> assertThat(line).containsPattern("Starting Corrosion \\d+\\.\\d+"),
+                            line -> assertThat(line)
+                                    .contains(
+                                            "seed nodes: none", "corrosion.db", "127.0.0.1:", "security: development"));
         });
     }
 
