@@ -1,15 +1,11 @@
 package dev.corrosion.feature;
 
-import dev.corrosion.NodeStatus;
+import dev.corrosion.internal.BuildVersion;
 import dev.corrosion.internal.Texts;
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.HashSet;
-import java.util.Properties;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -24,15 +20,12 @@ public record Software(@Nullable String version, Set<Feature> features) {
     /** Maximum length of a version in UTF-8. Longer ones are cut. */
     public static final int MAX_VERSION_BYTES = 64;
 
-    /** Version of builds without a version, such as those of an IDE. */
-    public static final String UNVERSIONED = NodeStatus.UNKNOWN_SOFTWARE;
-
     /** Software of the first release, which does not announce anything. */
     public static final Software UNANNOUNCED = new Software(null, Set.of());
 
     private static final int MAX_FEATURES = 0xFF;
 
-    private static final Software CURRENT = new Software(buildVersion(), Feature.SUPPORTED);
+    private static final Software CURRENT = new Software(BuildVersion.seenBy(Software.class), Feature.SUPPORTED);
 
     public Software {
         version = version == null || version.isEmpty() ? null : printable(version);
@@ -99,18 +92,5 @@ public record Software(@Nullable String version, Set<Feature> features) {
             printable = printable.substring(0, printable.offsetByCodePoints(printable.length(), -1));
         }
         return printable;
-    }
-
-    /** Returns the version that {@code src/build/version.xml} has written. Builds without Maven lack the file. */
-    private static String buildVersion() {
-        Properties build = new Properties();
-        try (InputStream file = Software.class.getResourceAsStream("build.properties")) {
-            if (file != null) {
-                build.load(file);
-            }
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-        return build.getProperty("version", UNVERSIONED);
     }
 }

@@ -4,7 +4,7 @@ import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionOptions;
 import dev.corrosion.NodeStatus;
 import dev.corrosion.SchemaPlan;
-import dev.corrosion.feature.Software;
+import dev.corrosion.internal.BuildVersion;
 import dev.corrosion.spring.autoconfigure.lifecycle.SchemaDryRunException;
 import java.util.List;
 import org.slf4j.Logger;
@@ -27,7 +27,7 @@ final class NodeOpener {
 
     /** @throws SchemaDryRunException after logging the schema plan, if {@code corrosion.schema.dry-run} is set */
     Corrosion open() {
-        log.info("Starting Corrosion {}", Software.current().version());
+        log.info("Starting Corrosion {}", BuildVersion.seenBy(NodeOpener.class));
         if (dryRun) {
             SchemaPlan plan = Corrosion.plan(options);
             log.info("Schema dry run for database {}:\n{}", options.database(), plan);

@@ -7,7 +7,7 @@ import dev.corrosion.cli.config.ConfigCommand;
 import dev.corrosion.cli.data.ExportCommand;
 import dev.corrosion.cli.data.ImportCommand;
 import dev.corrosion.cli.support.Terminal;
-import dev.corrosion.feature.Software;
+import dev.corrosion.internal.BuildVersion;
 import dev.corrosion.internal.NoAgentException;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
@@ -70,6 +70,8 @@ import picocli.CommandLine.UnmatchedArgumentException;
         })
 public final class CorrosionCommand implements Runnable {
 
+    private static final String VERSION = BuildVersion.seenBy(CorrosionCommand.class);
+
     /** Exit code of {@code status} if the node has a problem. */
     static final int PROBLEM = 3;
 
@@ -121,7 +123,7 @@ public final class CorrosionCommand implements Runnable {
 
     /** Lets --version work after a command, too. */
     private static void shareVersion(CommandLine line) {
-        line.getCommandSpec().version("corrosion " + Software.current().version());
+        line.getCommandSpec().version("corrosion " + VERSION);
         line.getSubcommands().values().forEach(CorrosionCommand::shareVersion);
     }
 
