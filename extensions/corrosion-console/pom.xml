@@ -14,7 +14,7 @@
 
   <properties>
     <java.module.name>dev.corrosion.console</java.module.name>
-    <test.has-medium>true</test.has-medium>
+    <test.has-long>true</test.has-long>
   </properties>
 
   <dependencies>

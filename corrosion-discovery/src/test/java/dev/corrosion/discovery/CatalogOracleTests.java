@@ -31,11 +31,11 @@ class CatalogOracleTests {
     private static final int STEPS = 60;
 
     static LongStream fewSeeds() {
-        return Seeds.range("discovery", 1, 2);
+        return Seeds.range("discovery", 1, 1);
     }
 
     static LongStream manySeeds() {
-        return Seeds.range("discovery", 3, Tier.choose(8, 40));
+        return Seeds.range("discovery", 2, Tier.choose(8, 40));
     }
 
     @ParameterizedTest(name = "seed {0}")

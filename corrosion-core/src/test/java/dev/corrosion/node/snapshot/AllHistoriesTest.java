@@ -105,7 +105,7 @@ class AllHistoriesTest {
     }
 
     /** The first write of an added column looks like a part of the insert. Node 0 fetches it before the insert. */
-    @Tag("medium")
+    @Tag("long")
     @ParameterizedTest
     @CsvSource({"false, false", "false, true", "true, false", "true, true"})
     void anAddedColumnDoesNotMakeADeletedRowNew(boolean laterLife, boolean insertPartlyLeft) throws SQLException {

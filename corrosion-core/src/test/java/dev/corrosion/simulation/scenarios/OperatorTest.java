@@ -67,12 +67,17 @@ class OperatorTest {
     static LongStream damageSeeds() {
         return Seeds.few(
                 "simulation",
-                LongStream.concat(LongStream.rangeClosed(1, Tier.choose(2, 150)), LongStream.of(FAILED_WITH_DAMAGE))
+                LongStream.concat(LongStream.rangeClosed(2, Tier.choose(2, 150)), LongStream.of(FAILED_WITH_DAMAGE))
                         .distinct()
                         .toArray());
     }
 
-    @Tag("nightly")
+    @Test
+    void survivesDamagedDisksWithTheFirstSeed() {
+        survivesDamagedDisks(1);
+    }
+
+    @LongerAtNight
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("damageSeeds")
     void survivesDamagedDisks(long seed) {

@@ -109,7 +109,7 @@ class PartialFailureTest {
      * not yet noticed the loss of all those accusers, so it believes a few of them until the refutation arrives.
      */
     @ParameterizedTest
-    @CsvSource({"12, 1, 0", "12, 2, 0", "12, 3, 0", "48, 3, 2", "48, 8, 0"})
+    @CsvSource({"12, 1, 0", "12, 2, 0", "12, 3, 0"})
     void aShortPartitionHeals(int size, int seconds, int suspects, @TempDir Path directory) {
         try (Crowd crowd = new Crowd(directory, size, 1)) {
             crowd.form();
@@ -122,6 +122,13 @@ class PartialFailureTest {
             assertThat(run.wronglyDown).isEmpty();
             assertThat(run.mostSuspects).as("suspects").isLessThanOrEqualTo(suspects);
         }
+    }
+
+    @Tag("long")
+    @ParameterizedTest
+    @CsvSource({"3, 2", "8, 0"})
+    void aShortPartitionOfManyNodesHeals(int seconds, int suspects, @TempDir Path directory) {
+        aShortPartitionHeals(48, seconds, suspects, directory);
     }
 
     private static void check(Failure failure, Crowd crowd) {

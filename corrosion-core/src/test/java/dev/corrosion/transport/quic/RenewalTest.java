@@ -183,7 +183,7 @@ class RenewalTest {
         }
     }
 
-    @Tag("medium")
+    @Tag("long")
     @Test
     void keepsLinkThatOnlyPeerCanReplaceUntilAttemptsFail() throws Exception {
         InetSocketAddress closedPort;

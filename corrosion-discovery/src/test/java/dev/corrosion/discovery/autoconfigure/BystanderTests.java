@@ -45,7 +45,7 @@ import org.springframework.test.util.ReflectionTestUtils;
 import org.springframework.web.client.RestClient;
 
 /** The other beans of an application cannot tell that its node was reopened. */
-@Tag("medium")
+@Tag("long")
 @NullUnmarked
 class BystanderTests {
 

@@ -155,7 +155,7 @@ class RealClusterTests {
                                 .hasSize(2));
     }
 
-    @Tag("medium")
+    @Tag("long")
     @Test
     void copiesOfOneDatabaseTakeNewIdentitiesAndLoseNoWrite() throws IOException {
         ConfigurableApplicationContext seed =

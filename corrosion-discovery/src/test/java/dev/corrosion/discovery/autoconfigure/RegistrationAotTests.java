@@ -31,7 +31,7 @@ import org.springframework.core.test.tools.CompileWithForkedClassLoader;
 import org.springframework.core.test.tools.TestCompiler;
 
 /** Registration in an application context generated ahead of time, with another registry in the application. */
-@Tag("medium")
+@Tag("long")
 @NullUnmarked
 class RegistrationAotTests {
 

@@ -23,7 +23,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
 /** Tests starts of an application whose copy of the configuration is out of date. */
-@Tag("medium")
+@Tag("long")
 @ExtendWith(OutputCaptureExtension.class)
 class CatchUpTests {
 

@@ -51,7 +51,7 @@ import org.springframework.context.support.PropertySourcesPlaceholderConfigurer;
 import org.sqlite.SQLiteDataSource;
 
 /** Tests what good and bad changes of the table do to a running application. */
-@Tag("medium")
+@Tag("long")
 @ExtendWith(OutputCaptureExtension.class)
 @NullUnmarked
 class ChangeTests {

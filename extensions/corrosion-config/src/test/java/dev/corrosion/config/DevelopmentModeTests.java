@@ -47,7 +47,7 @@ class DevelopmentModeTests {
     }
 
     @Test
-    @Tag("medium")
+    @Tag("long")
     void applicationsThatStartTogetherInOneDirectoryFindEachOther() throws IOException {
         Application orders = start("project", "orders");
         Application stock = start("project", "stock");

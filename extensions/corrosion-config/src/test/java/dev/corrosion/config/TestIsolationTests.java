@@ -61,7 +61,7 @@ import org.springframework.test.context.TestContextManager;
 import org.springframework.test.context.TestPropertySource;
 
 /** Runs each kind of Spring test on an application whose files name a running cluster. */
-@Tag("medium")
+@Tag("long")
 class TestIsolationTests {
 
     private static final String FOLDER = "isolation.folder";

@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.springframework.boot.WebApplicationType;
 
 /** Tests the console behind the default security of Spring Boot, which has CSRF protection. */
-@Tag("medium")
+@Tag("long")
 @NullUnmarked
 class ConsoleWithSecurityTests {
 

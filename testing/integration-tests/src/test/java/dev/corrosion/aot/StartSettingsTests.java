@@ -163,7 +163,7 @@ class StartSettingsTests {
     }
 
     @Test
-    @Tag("medium")
+    @Tag("long")
     void oneBuildRunsANodeOrUsesAnAgent(@TempDir Path directory) {
         build(build -> {
             try (var agent = started(build.with(

@@ -33,7 +33,7 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ConfigurableApplicationContext;
 
 /** An agent holds named databases, and each way into it selects one or is refused. */
-@Tag("medium")
+@Tag("long")
 class HeldDatabaseTests {
 
     private static final String QUERY = "\"SELECT item FROM orders\"";

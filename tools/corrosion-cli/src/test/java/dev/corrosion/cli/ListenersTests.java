@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the commands for listeners whose changes one instance handles. */
-@Tag("medium")
+@Tag("long")
 @NullUnmarked
 class ListenersTests {
 

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
-@Tag("medium")
+@Tag("long")
 @NullUnmarked
 class TemplateTests {
 

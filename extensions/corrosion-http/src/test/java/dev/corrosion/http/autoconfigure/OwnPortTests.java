@@ -29,7 +29,7 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
 
 /** Tests the HTTP API on its own port, in an application without a web server. */
-@Tag("medium")
+@Tag("long")
 @NullUnmarked
 class OwnPortTests {
 

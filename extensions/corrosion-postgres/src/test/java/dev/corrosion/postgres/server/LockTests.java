@@ -28,7 +28,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests locks and isolation. */
-@Tag("medium")
+@Tag("long")
 @NullUnmarked
 class LockTests {
 

@@ -150,6 +150,7 @@ class SqlRulesTests {
         }
     }
 
+    @Tag("long")
     @Test
     void runsLargeStatementsAndRefusesThoseThatExplode() {
         assertThat(TestNode.answer(client, "SELECT 0" + "+1".repeat(400))).isEqualTo("400");

@@ -21,7 +21,7 @@ import reactor.test.StepVerifier;
 
 /** Lists with 50 000 elements, on the longest way: through the client to an agent. */
 @NullUnmarked
-@Tag("medium")
+@Tag("long")
 class LongListTests {
 
     private Ways ways;
@@ -73,7 +73,6 @@ class LongListTests {
     }
 
     @Test
-    @Tag("long")
     void findsManyDecimals() {
         List<BigDecimal> prices = IntStream.range(0, 50_000)
                 .mapToObj(cents -> BigDecimal.valueOf(cents, 2))
@@ -84,7 +83,6 @@ class LongListTests {
     }
 
     @Test
-    @Tag("long")
     void findsManyTuplesAndRefusesTooManyValues() {
         assertThat(ids(
                         "(id, n, n) IN (?)",

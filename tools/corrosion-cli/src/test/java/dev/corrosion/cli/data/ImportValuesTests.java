@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Import stores the right value, or names the cause and writes nothing. */
-@Tag("medium")
+@Tag("long")
 @NullUnmarked
 class ImportValuesTests {
 
