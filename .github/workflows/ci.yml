@@ -23,7 +23,7 @@ jobs:
     name: ${{ matrix.step }} (Linux, Java 17)
     # The scripts use Chromium, PostgreSQL, Python, Node.js and conda of the runner's image.
     runs-on: ubuntu-24.04
-    timeout-minutes: 40
+    timeout-minutes: 55
     strategy:
       fail-fast: false
       matrix:
@@ -45,7 +45,7 @@ jobs:
           go-version: stable
           cache-dependency-path: extensions/corrosion-postgres/clients/go/go.sum
       - run: .ci/run ${{ matrix.step }}
-        timeout-minutes: 30 # before the job's limit, so that the reports are still uploaded
+        timeout-minutes: 45 # before the job's limit, so that the reports are still uploaded
       - name: Upload test reports
         if: failure()
         uses: actions/upload-artifact@v7
