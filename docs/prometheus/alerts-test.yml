@@ -14,6 +14,7 @@ tests:
       - { series: 'corrosion_links_refused_total{instance="a"}', values: 0x60 }
       - { series: 'corrosion_messages_turned_away_total{instance="a"}', values: 0x60 }
       - { series: 'corrosion_versions_missing{instance="a"}', values: 0x60 }
+      - { series: 'corrosion_subscription_backlog_age_seconds{instance="a"}', values: 0.01x60 }
       - { series: 'corrosion_rows_hidden{instance="a"}', values: 0x60 }
       - { series: 'corrosion_verify_rows_diverged_total{instance="a"}', values: 0x60 }
       - { series: 'corrosion_sync_age_seconds{instance="a"}', values: 3x60 }
@@ -81,6 +82,18 @@ tests:
         eval_time: 1h
         exp_samples:
           - { labels: '{alertname="CorrosionQueueFull", instance="bad", queue="apply"}', value: 1 }
+
+  - name: live query that falls behind
+    interval: 1m
+    input_series:
+      - { series: 'corrosion_subscription_backlog_age_seconds{instance="bad"}', values: 0x9 9 2 8 1 9 3 7 9 0x42 }
+      - { series: 'corrosion_subscription_backlog_age_seconds{instance="import"}', values: 0x9 40 0x49 }
+      - { series: 'corrosion_subscription_backlog_age_seconds{instance="busy"}', values: 4x60 }
+    promql_expr_test:
+      - expr: *fired
+        eval_time: 1h
+        exp_samples:
+          - { labels: '{alertname="CorrosionSubscriptionBehind", instance="bad"}', value: 1 }
 
   - name: write-ahead log
     interval: 1m

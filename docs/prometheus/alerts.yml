@@ -39,6 +39,15 @@ groups:
             The queue "{{ $labels.queue }}" of {{ $labels.instance }} is almost full. Reduce the load, or give the node a faster disk or more processors.
             See docs/reference/metrics.md#gauges
 
+      - alert: CorrosionSubscriptionBehind
+        expr: max_over_time(corrosion_subscription_backlog_age_seconds[2m]) > 5
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: >-
+            A live query on {{ $labels.instance }} is more than 5 s behind the database. Find it in /actuator/corrosion/queries.
+            See docs/guides/subscriptions.md#find-a-costly-query
+
       - alert: CorrosionWriteAheadLogLarge
         expr: corrosion_db_wal_size_bytes > 64 * 1024 * 1024
         for: 10m

@@ -33,3 +33,11 @@ SELECT * FROM (SELECT room AS "true", usr AS column1 FROM messages) WHERE column
 SELECT m.id FROM messages m WHERE EXISTS (SELECT 1 FROM json_each(json_array(1,2)) WHERE id = :NUMBER0)
 SELECT count(*), (SELECT count(*) FROM users u WHERE u.room = m.room), max(id) FROM messages m WHERE usr = :USER0
 SELECT m.id FROM messages m LEFT JOIN members b ON b.room = m.room AND b.usr = :USER0 LEFT JOIN users u ON u.usr = b.usr WHERE u.usr IS NULL AND m.kind = :NUMBER0
+SELECT id, kind AS "true" FROM messages WHERE room = :ROOM0 OR reply = true
+WITH c("true", n) AS (SELECT kind, reply FROM messages) SELECT * FROM c WHERE n = true OR n = :NUMBER0
+SELECT id FROM messages WHERE usr = :USER0 AND kind IS TRUE
+SELECT id FROM messages WHERE usr = :USER0 OR NOT room
+SELECT m.id FROM messages m LEFT JOIN rooms r ON r.room = m.room AND r.kind IN () WHERE m.usr = :USER0
+SELECT id FROM messages WHERE (room, usr) IN ((:ROOM0, :USER0), (:ROOM1 COLLATE NOCASE, CAST(:USER1 AS INTEGER)))
+SELECT id FROM messages WHERE (room, usr) IN (VALUES (:ROOM0, :USER0), (1, 'A'))
+SELECT id FROM messages WHERE room IN (VALUES (:ROOM0) UNION SELECT parent FROM rooms)

@@ -155,6 +155,11 @@ final class NodeGauges {
         all.add(gauge("corrosion.subscriptions", "", "Subscribers", load.subscribers()));
         all.add(gauge("corrosion.subscription.queries", "", "Distinct subscribed queries", load.queries()));
         all.add(gauge(
+                "corrosion.subscription.backlog.age",
+                "seconds",
+                "Age of the oldest commit that a subscribed query still lacks",
+                load.backlogAge().toNanos() / 1e9));
+        all.add(gauge(
                 "corrosion.subscription.journal.size",
                 BYTES,
                 "Durable subscription journal size, including its write-ahead log",

@@ -5,6 +5,7 @@ import dev.corrosion.query.plan.KeyColumn;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,8 +15,8 @@ import org.jspecify.annotations.Nullable;
  */
 record ChangedKey(Object canonical, List<?> values, ChangedRows.Key change) {
 
-    /** Returns the changed rows of a table, each once; null if they are not known individually. */
-    static @Nullable List<ChangedKey> of(FromTable source, ChangedRows changed) {
+    /** Returns the changed rows of a table whose canonical keys are wanted, each once; null if they are not known individually. */
+    static @Nullable List<ChangedKey> of(FromTable source, ChangedRows changed, Predicate<Object> wanted) {
         ChangedRows.Table table = changed.table(source.tableName());
         if (table == null) {
             return List.of();
@@ -30,7 +31,10 @@ record ChangedKey(Object canonical, List<?> values, ChangedRows.Key change) {
             if (canonical == null) {
                 return null;
             }
-            keys.put(canonical, new ChangedKey(canonical, Keys.values(columns, canonical), key));
+            if (wanted.test(canonical)) {
+                keys.remove(canonical); // the last change determines the position
+                keys.put(canonical, new ChangedKey(canonical, Keys.values(columns, canonical), key));
+            }
         }
         return List.copyOf(keys.values());
     }

@@ -38,14 +38,14 @@ public final class ChangedRows {
     /**
      * Changes of a table.
      *
-     * @param keys changed rows; empty if all may have changed
+     * @param keys changed rows in order, of which a few may repeat; empty if all may have changed
      * @param all whether every row may have changed
      * @param columns lower-case names of the columns that changed in existing rows; null if they are unknown, or rows
      *     were added or deleted
      * @param last last transaction
      */
     record Table(
-            Collection<Key> keys,
+            List<Key> keys,
             boolean all,
             @Nullable Set<String> columns,
             @Nullable Cause last,
@@ -53,6 +53,9 @@ public final class ChangedRows {
 
     private final Map<String, Table> tables;
     private final int size;
+
+    /** Created when it is first needed, possibly by several threads. */
+    private @Nullable ChangedRows whole;
 
     private ChangedRows(Map<String, Table> tables) {
         this.tables = tables;
@@ -84,7 +87,12 @@ public final class ChangedRows {
 
     /** Returns a copy in which every row of the tables may have changed. */
     public ChangedRows whole() {
-        return wholeOf(List.of(this));
+        ChangedRows known = whole;
+        if (known == null) {
+            known = wholeOf(List.of(this));
+            whole = known;
+        }
+        return known;
     }
 
     /** Returns consecutive changes as one, in which every row of the tables may have changed. */
@@ -156,6 +164,12 @@ public final class ChangedRows {
         return of(List.of(this, later));
     }
 
+    static ChangedRows of(WrittenRow row) {
+        Key key = new Key(row.key(), row.cause(), 1);
+        return new ChangedRows(
+                Collections.singletonMap(row.table(), new Table(List.of(key), false, row.columns(), row.cause(), 1)));
+    }
+
     /** Returns consecutive changes as one. */
     public static ChangedRows of(List<ChangedRows> parts) {
         if (parts.size() == 1) {
@@ -163,14 +177,15 @@ public final class ChangedRows {
         }
         Builder all = new Builder();
         parts.forEach(all::addAll);
-        return all.build();
+        // Each query combines its own parts, and repeated keys matter only if they make it run as a whole.
+        return all.build(parts.stream().mapToLong(ChangedRows::size).sum() > KeyedRows.MAX_TRACED);
     }
 
     /** Collects changes in order. Not thread-safe. */
     public static final class Builder {
 
         private static final class Collected {
-            private final Map<List<@Nullable Object>, Key> keys = new LinkedHashMap<>();
+            private final List<Key> keys = new ArrayList<>();
             private boolean all;
             private boolean columnsKnown = true;
             private final Set<String> columns = new TreeSet<>();
@@ -179,10 +194,18 @@ public final class ChangedRows {
 
             void add(List<? extends @Nullable Object> key, @Nullable Cause cause, int order) {
                 if (!all) {
-                    List<@Nullable Object> values = Collections.unmodifiableList(new ArrayList<>(key));
-                    keys.remove(values); // only the last change of a row counts, at its position
-                    keys.put(values, new Key(values, cause, order));
+                    keys.add(new Key(Collections.unmodifiableList(new ArrayList<>(key)), cause, order));
                 }
+            }
+
+            /** Only the last change of a row counts, at its position. */
+            List<Key> distinctKeys() {
+                Map<List<@Nullable Object>, Key> last = new LinkedHashMap<>();
+                for (Key key : keys) {
+                    last.remove(key.key());
+                    last.put(key.key(), key);
+                }
+                return List.copyOf(last.values());
             }
         }
 
@@ -228,11 +251,15 @@ public final class ChangedRows {
         }
 
         public ChangedRows build() {
+            return build(true);
+        }
+
+        private ChangedRows build(boolean distinct) {
             Map<String, Table> built = new LinkedHashMap<>();
             tables.forEach((name, collected) -> built.put(
                     name,
                     new Table(
-                            List.copyOf(collected.keys.values()),
+                            distinct ? collected.distinctKeys() : List.copyOf(collected.keys),
                             collected.all,
                             collected.columnsKnown ? Set.copyOf(collected.columns) : null,
                             collected.last,
@@ -243,8 +270,9 @@ public final class ChangedRows {
         private void addAll(ChangedRows changes) {
             int base = order;
             changes.tables.forEach((name, table) -> {
-                order = base + table.order();
                 Collected collected = touch(name, table.last());
+                collected.order = base + table.order();
+                order = Math.max(order, collected.order);
                 if (table.columns() == null) {
                     collected.columnsKnown = false;
                 } else {
@@ -254,14 +282,11 @@ public final class ChangedRows {
                     collected.all = true;
                     collected.keys.clear();
                 }
-                table.keys().forEach(key -> collected.add(key.key(), key.cause(), base + key.order()));
+                for (int i = 0; i < table.keys().size() && !collected.all; i++) {
+                    Key key = table.keys().get(i);
+                    collected.keys.add(new Key(key.key(), key.cause(), base + key.order()));
+                }
             });
-            order = base
-                    + 1
-                    + changes.tables.values().stream()
-                            .mapToInt(Table::order)
-                            .max()
-                            .orElse(0);
         }
 
         private Collected touch(String table, @Nullable Cause cause) {

@@ -1,66 +1,62 @@
 package dev.corrosion.query;
 
-import java.util.Collection;
+import java.util.BitSet;
 import java.util.HashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Index of queries by the values that they require in one column. Not thread-safe. */
-final class EqualityIndex<Q> {
+/** Index of the numbers of queries by the values that these require in one column. Not thread-safe. */
+final class EqualityIndex {
 
-    /** Queries of one value that are kept in an immutable list, which takes far less memory than a set. */
-    private static final int FEW = 16;
+    /** Queries of one value that are kept in an array, since a bit set has a bit for each query of the group. */
+    private static final int FEW = 64;
 
-    private final Map<@Nullable Object, Collection<Q>> byValue = new HashMap<>();
+    private final Map<@Nullable Object, int[]> rare = new HashMap<>();
+    private final Map<@Nullable Object, BitSet> frequent = new HashMap<>();
 
     /** Queries whose values SQLite converts in a way that is not imitated. */
-    private final Set<Q> uncertain = new LinkedHashSet<>();
+    private final BitSet uncertain = new BitSet();
 
-    /** @param values canonical values; empty if they are uncertain */
-    void add(Q query, Optional<List<@Nullable Object>> values) {
-        if (values.isEmpty()) {
-            uncertain.add(query);
-            return;
-        }
-        for (Object value : values.get()) {
-            Set<Q> same = changeable(value);
-            same.add(query);
-            store(value, same);
-        }
-    }
-
-    void remove(Q query, Optional<List<@Nullable Object>> values) {
-        uncertain.remove(query);
+    /**
+     * Adds or removes a query.
+     *
+     * @param values canonical values; empty if they are uncertain
+     */
+    void set(int query, Optional<List<@Nullable Object>> values, boolean present) {
+        uncertain.set(query, present && values.isEmpty());
         for (Object value : values.orElse(List.of())) {
-            Set<Q> same = changeable(value);
-            same.remove(query);
-            store(value, same);
+            BitSet same = copyOf(value);
+            same.set(query, present);
+            rare.remove(value);
+            frequent.remove(value);
+            if (same.cardinality() > FEW) {
+                frequent.put(value, same);
+            } else if (!same.isEmpty()) {
+                rare.put(value, same.stream().toArray());
+            }
         }
     }
 
-    private Set<Q> changeable(@Nullable Object value) {
-        Collection<Q> same = byValue.getOrDefault(value, List.of());
-        return same instanceof Set<Q> many ? many : new LinkedHashSet<>(same);
+    /** Returns the candidates that may require this canonical value. */
+    BitSet find(@Nullable Object value, BitSet candidates) {
+        BitSet found = copyOf(value);
+        found.or(uncertain);
+        found.and(candidates);
+        return found;
     }
 
-    private void store(@Nullable Object value, Set<Q> queries) {
-        if (queries.isEmpty()) {
-            byValue.remove(value);
-        } else {
-            byValue.put(value, queries.size() > FEW ? queries : List.copyOf(queries));
+    private BitSet copyOf(@Nullable Object value) {
+        int[] few = rare.get(value);
+        if (few == null) {
+            BitSet many = frequent.get(value);
+            return many == null ? new BitSet() : (BitSet) many.clone();
         }
-    }
-
-    /** Returns the queries that are known to require this canonical value. The caller must not change the set. */
-    Set<Q> find(@Nullable Object value) {
-        return byValue.containsKey(value) ? changeable(value) : Set.of();
-    }
-
-    Set<Q> uncertain() {
-        return uncertain;
+        BitSet queries = new BitSet(few[few.length - 1] + 1);
+        for (int query : few) {
+            queries.set(query);
+        }
+        return queries;
     }
 }

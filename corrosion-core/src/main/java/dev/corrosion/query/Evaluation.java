@@ -31,6 +31,8 @@ public final class Evaluation {
     private QueryAnalysis analysis;
     private Plan plan;
     private volatile long bytes;
+    private volatile int maxKeys;
+    private volatile long completeNanos;
     private @Nullable KeptResult result;
 
     Evaluation(QueryEngine engine, Statement query, QueryAnalysis analysis, QueryRun run) {
@@ -39,6 +41,7 @@ public final class Evaluation {
         this.analysis = analysis;
         this.plan = analysis.plan();
         this.run = run;
+        this.maxKeys = plan instanceof RerunPlan ? 0 : KeyedRows.MAX_TRACED;
     }
 
     public QueryAnalysis analysis() {
@@ -60,9 +63,19 @@ public final class Evaluation {
         return plan instanceof RerunPlan;
     }
 
-    /** Returns the number of changed rows beyond which their keys are of no use. */
-    public int maxTraced() {
-        return started().maxTraced();
+    /** Returns the number of different changed rows beyond which the whole query runs. Any thread. */
+    public int maxKeys() {
+        return maxKeys;
+    }
+
+    /** Returns the same for rows that may repeat. Finding that out takes about a microsecond for each. */
+    public long maxTraced() {
+        return reruns() ? 0 : Math.max(maxKeys, completeNanos / 1000);
+    }
+
+    /** Returns about how long the whole query takes. Any thread. */
+    long completeNanos() {
+        return completeNanos;
     }
 
     /** Returns the current tier: that of the analysis, or the one for repeated execution if the data required it. */
@@ -173,6 +186,8 @@ public final class Evaluation {
             }
         }
         bytes = sum;
+        maxKeys = started().maxKeys();
+        completeNanos = started().completeNanos();
         run.requireFits(bytes);
         return changes;
     }

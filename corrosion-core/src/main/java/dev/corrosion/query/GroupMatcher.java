@@ -1,24 +1,24 @@
 package dev.corrosion.query;
 
+import dev.corrosion.internal.BoundedMap;
 import dev.corrosion.query.plan.Collation;
 import dev.corrosion.query.plan.Column;
-import dev.corrosion.query.plan.Routing;
 import dev.corrosion.query.plan.RowCondition;
 import dev.corrosion.sql.SqlNames;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
+import java.util.BitSet;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
-import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -26,8 +26,10 @@ import org.jspecify.annotations.Nullable;
  * Finds the queries of one group whose conditions the rows of one step meet. A join is followed backwards, to the rows of the snapshot
  * and to the former values of changed rows.
  *
- * <p>The work has a budget, in about microseconds. Beyond it, rows are taken to meet the conditions, since updating the queries is then
- * cheaper, or at least delays no others.
+ * <p>Conditions on the row itself are always tested. Each join has a budget, in about microseconds. Beyond it, rows are taken to meet
+ * that join, since updating the queries is then cheaper, or at least delays no others.
+ *
+ * <p>Methods do not change the sets of queries that they get, and may return them.
  */
 final class GroupMatcher<Q> {
 
@@ -35,179 +37,243 @@ final class GroupMatcher<Q> {
     private static final long QUERY_COST = 100;
     private static final long MAX_BUDGET = 50_000;
     private static final long LOOKUP_COST = 10;
-    private static final long ROW_COST = 2;
+    private static final long ROW_COST = 3;
 
-    /** Rows that SQLite scans, or members of a set that are visited, for one unit of the budget. */
-    private static final int ITEMS_PER_UNIT = 16;
+    /** Rows that SQLite scans for one unit of the budget. */
+    private static final int SCANNED_PER_UNIT = 16;
 
     /** Largest table in which a join without an index is followed. */
     private static final long MAX_SCANNED = 200_000;
 
-    /** Number of candidates that are cheaper to update than to narrow down by a join. */
+    /** Number of candidates that are worth only a short lookup, when other conditions have ruled out the rest. */
     private static final int FEW = 2;
 
-    /** The rows that have matched a query. Queries with the same rows, such as the members of a room, share one list. */
-    private static final class Matched {
-        private final @Nullable Matched earlier;
-        private final WrittenRow last;
+    private static final long FEW_BUDGET = 500;
 
-        Matched(@Nullable Matched earlier, WrittenRow last) {
-            this.earlier = earlier;
-            this.last = last;
-        }
+    /** Lookups of one join whose results are remembered. Each takes a bit for each query. */
+    private static final int MAX_REMEMBERED = 1024;
 
-        ChangedRows build() {
-            Deque<WrittenRow> inOrder = new ArrayDeque<>();
-            for (Matched at = this; at != null; at = at.earlier) {
-                inOrder.addFirst(at.last);
-            }
-            ChangedRows.Builder changed = new ChangedRows.Builder();
-            inOrder.forEach(changed::add);
-            return changed.build();
-        }
-    }
+    /** @param budget what the lookup was allowed to cost, if that was too little; otherwise {@link Long#MAX_VALUE} */
+    private record Lookup(BitSet queries, long budget) {}
 
     /** What is known about one join in this step. */
-    private final class Partners {
+    private static final class Partners {
         private final Map<List<Object>, List<RowVersions.Version>> former = new HashMap<>();
 
         /** Former rows whose values in the columns of the join are unknown. */
         private final List<RowVersions.Version> unknown = new ArrayList<>();
 
-        private final Map<List<Object>, Set<Q>> matches = new HashMap<>();
-        private long lookupCost = LOOKUP_COST;
+        private final Map<List<Object>, Lookup> lookups = BoundedMap.lru(MAX_REMEMBERED);
+        private long spent;
+
+        /** For a join without an index, the table has at least this many rows. */
+        private long counted;
+
+        private boolean countedAll;
     }
 
     private final QueryGroup<Q> group;
-    private final Set<Q> all;
+    private final int size;
     private final List<RowVersions> rows;
     private final StatementCache statements;
     private final Supplier<Connection> snapshot;
     private final IdentityHashMap<RowCondition, Partners> joins = new IdentityHashMap<>(2);
-    private long budget;
+    private long batchBudget = -1;
+    private long spent;
+    private int skippedLookups;
 
     GroupMatcher(
             QueryGroup<Q> group, List<RowVersions> rows, StatementCache statements, Supplier<Connection> snapshot) {
         this.group = group;
-        this.all = group.members();
+        this.size = group.numbers().cardinality();
         this.rows = rows;
         this.statements = statements;
         this.snapshot = snapshot;
-        this.budget = Math.min(MAX_BUDGET, BASE_BUDGET + QUERY_COST * all.size());
     }
 
-    /** Returns the rows for each query that has some; null if all queries need all changes. */
-    @Nullable Map<Q, ChangedRows> route() throws SQLException {
-        Map<Q, Matched> routed = new LinkedHashMap<>();
-        for (RowVersions versions : rows) {
-            WrittenRow row = versions.row();
-            Routing.Route route = group.shape().routes().get(row.table());
-            if (route == null || !group.readSet().reads(row.table(), row.columns())) {
+    /**
+     * Passes on the changes of each query that has some. A query that has more rows than it can use takes no part in the remaining ones.
+     * The last row comes first, since such a query names the transaction of that row.
+     *
+     * @param read all changes of the tables of the group
+     */
+    void route(ChangedRows read, BiConsumer<Q, List<ChangedRows>> routed) throws SQLException {
+        BitSet open = (BitSet) group.numbers().clone();
+        Map<Integer, List<ChangedRows>> matched = new HashMap<>();
+        int tested = 0;
+        for (int i = rows.size() - 1; i >= 0 && !open.isEmpty(); i--) {
+            RowVersions row = rows.get(i);
+            RowCondition condition = group.condition(row.row().table());
+            if (condition == null) {
                 continue;
             }
-            budget += LOOKUP_COST + 2 * ROW_COST;
-            Set<Q> found = union(
-                    match(route.condition(), versions.before(), all.size()),
-                    match(route.condition(), versions.after(), all.size()));
-            budget -= found.size() / ITEMS_PER_UNIT;
-            if (budget < -MAX_BUDGET) {
-                return null;
-            }
-            Map<@Nullable Matched, Matched> longer = new HashMap<>(2);
-            for (Q query : found) {
-                routed.put(query, longer.computeIfAbsent(routed.get(query), earlier -> new Matched(earlier, row)));
+            tested++;
+            BitSet readers = group.readers(row.row(), open);
+            BitSet found = new BitSet();
+            found.or(match(condition, row.before(), readers, Long.MAX_VALUE));
+            found.or(match(condition, row.after(), readers, Long.MAX_VALUE));
+            for (int number = found.nextSetBit(0); number >= 0; number = found.nextSetBit(number + 1)) {
+                List<ChangedRows> own = matched.computeIfAbsent(number, first -> new ArrayList<>(1));
+                own.add(row.changed());
+                QueryGroup.Member<Q> member = group.member(number);
+                int maxKeys = member.evaluation().maxKeys();
+                if (own.size() > maxKeys) {
+                    open.clear(number);
+                    matched.remove(number);
+                    // A few rows may have been written many times.
+                    routed.accept(
+                            member.query(),
+                            List.of(read.size() <= maxKeys ? read : own.get(0).whole()));
+                }
             }
         }
-        Map<Matched, ChangedRows> built = new HashMap<>();
-        Map<Q, ChangedRows> changes = new LinkedHashMap<>();
-        routed.forEach((query, matched) -> changes.put(query, built.computeIfAbsent(matched, Matched::build)));
-        return changes;
+        for (Map.Entry<Integer, List<ChangedRows>> query : matched.entrySet()) {
+            List<ChangedRows> own = query.getValue();
+            Collections.reverse(own);
+            routed.accept(
+                    group.member(query.getKey()).query(),
+                    own.size() == tested && own.size() >= read.size() ? List.of(read) : own);
+        }
     }
 
-    /** @param candidates number of queries that the condition can still rule out, which bounds what a join is worth */
-    private Set<Q> match(RowCondition condition, RowVersions.@Nullable Version row, int candidates)
+    /**
+     * Returns the candidates whose condition a row may meet.
+     *
+     * @param ceiling value of {@link #spent} from which the enclosing join allows no lookup
+     */
+    private BitSet match(RowCondition condition, RowVersions.@Nullable Version row, BitSet candidates, long ceiling)
             throws SQLException {
-        if (row == null) {
-            return Set.of();
+        if (row == null || candidates.isEmpty()) {
+            return new BitSet();
         }
         if (condition instanceof RowCondition.Equal equal) {
             Object value = row.get(equal.column());
             if (RowVersions.ABSENT.equals(value)) {
-                return Set.of();
+                return new BitSet();
             }
             return equal.collation().isExact(value)
-                    ? find(equal.slot(), equal.collation().canonical(value))
-                    : all;
+                    ? group.index(equal.slot()).find(equal.collation().canonical(value), candidates)
+                    : candidates;
         }
-        if (condition instanceof RowCondition.NullSlot slot) {
-            return find(slot.slot(), null);
+        if (condition instanceof RowCondition.Truth truth) {
+            Object value = row.get(truth.column());
+            return !RowVersions.ABSENT.equals(value) && truth.mayHold(value) ? candidates : new BitSet();
+        }
+        if (condition instanceof RowCondition.SlotIs slot) {
+            return group.index(slot.slot()).find(slot.value(), candidates);
         }
         if (condition instanceof RowCondition.Joined joined) {
-            return candidates <= FEW && candidates < all.size() ? all : follow(joined, row, candidates);
+            return follow(joined, row, candidates, ceiling);
         }
         if (condition instanceof RowCondition.And and) {
-            Set<Q> found = all;
-            for (int i = 0; i < and.parts().size() && !found.isEmpty(); i++) {
-                found = intersection(found, match(and.parts().get(i), row, Math.min(candidates, found.size())));
+            BitSet found = candidates;
+            for (RowCondition part : and.parts()) {
+                found = match(part, row, found, ceiling);
             }
             return found;
         }
-        Set<Q> found = Set.of();
+        BitSet found = new BitSet();
         for (RowCondition part : ((RowCondition.Or) condition).parts()) {
-            found = isAll(found) ? found : union(found, match(part, row, candidates));
+            if (!found.equals(candidates)) {
+                found.or(match(part, row, candidates, ceiling));
+            }
         }
         return found;
     }
 
-    private Set<Q> find(int slot, @Nullable Object value) {
-        return union(group.index(slot).find(value), group.index(slot).uncertain());
-    }
-
-    private Set<Q> follow(RowCondition.Joined join, RowVersions.Version row, int candidates) throws SQLException {
+    private BitSet follow(RowCondition.Joined join, RowVersions.Version row, BitSet candidates, long ceiling)
+            throws SQLException {
         List<Object> values = values(join, join.own(), row);
         if (values == null || values.isEmpty()) {
-            return values == null ? all : Set.of();
+            return values == null ? candidates : new BitSet();
         }
         Partners partners = partners(join);
-        Set<Q> found = partners.matches.get(values);
-        if (found == null) {
-            found = matchPartners(join, partners, values, candidates);
-            partners.matches.put(values, found);
+        int count = candidates.cardinality();
+        long budget = Math.min(ceiling - spent, count <= FEW && count < size ? FEW_BUDGET : budgetOf(count));
+        Lookup lookup = partners.lookups.get(values);
+        if (lookup == null || lookup.budget() < budget / 2) {
+            int skipped = skippedLookups;
+            BitSet queries = matchPartners(join, partners, values, budget);
+            lookup = new Lookup(queries, skipped == skippedLookups ? Long.MAX_VALUE : budget);
+            partners.lookups.put(values, lookup);
+        } else if (lookup.budget() != Long.MAX_VALUE) {
+            skippedLookups++;
         }
+        BitSet found = (BitSet) lookup.queries().clone();
+        found.and(candidates);
         return found;
     }
 
-    private Set<Q> matchPartners(RowCondition.Joined join, Partners partners, List<Object> values, int candidates)
-            throws SQLException {
-        long floor = Math.max(0, budget - BASE_BUDGET - QUERY_COST * candidates);
-        if (budget - floor < partners.lookupCost) {
-            return all;
+    private static long budgetOf(int queries) {
+        return Math.min(MAX_BUDGET, BASE_BUDGET + QUERY_COST * queries);
+    }
+
+    /** Returns whether a join may spend this much in all. */
+    private boolean affords(long cost) {
+        if (cost <= budgetOf(size)) {
+            return true;
         }
-        budget -= partners.lookupCost;
+        if (batchBudget < 0) {
+            batchBudget = batchBudget();
+        }
+        return cost <= batchBudget;
+    }
+
+    /**
+     * Allows a lookup for each row, unless running all queries is cheaper. Then the changes of a result would all name one transaction,
+     * so the rows of several transactions are looked up in any case.
+     */
+    private long batchBudget() {
+        long forRows = budgetOf(size) + (LOOKUP_COST + 2 * ROW_COST) * rows.size();
+        if (!Objects.equals(
+                        rows.get(0).row().cause(),
+                        rows.get(rows.size() - 1).row().cause())
+                && group.members().anyMatch(member -> member.evaluation().maxKeys() > 0)) {
+            return forRows;
+        }
+        long runs = group.members()
+                .mapToLong(member -> Math.max(QUERY_COST, member.evaluation().completeNanos() / 1000))
+                .sum();
+        return Math.min(forRows, BASE_BUDGET + runs);
+    }
+
+    /** Returns false, and spends nothing, if the lookup or the join would exceed its budget. */
+    private boolean spend(Partners partners, long cost, long ceiling) {
+        if (cost > ceiling - spent || !affords(partners.spent + cost)) {
+            skippedLookups++;
+            return false;
+        }
+        partners.spent += cost;
+        spent += cost;
+        return true;
+    }
+
+    private BitSet matchPartners(RowCondition.Joined join, Partners partners, List<Object> values, long budget)
+            throws SQLException {
+        long ceiling = spent + budget;
+        List<RowVersions.Version> former = partners.former.getOrDefault(values, List.of());
+        long search = LOOKUP_COST + (join.indexed() ? 0 : scanCost(join, partners, budget));
+        if (!spend(partners, search + former.size() + partners.unknown.size(), ceiling)) {
+            return group.numbers();
+        }
         Set<Map<String, @Nullable Object>> current = new LinkedHashSet<>();
         try (ResultSet row = statements
                 .of(snapshot.get())
                 .bound(join.lookup().sql(), values.stream().map(Keys::bindable).toList())
                 .executeQuery()) {
             while (row.next()) {
-                budget -= ROW_COST;
-                if (budget < floor) {
-                    return all;
+                if (!spend(partners, ROW_COST, ceiling)) {
+                    return group.numbers();
                 }
                 current.add(join.lookup().values(row));
             }
         }
-        List<RowVersions.Version> versions = new ArrayList<>(partners.former.getOrDefault(values, List.of()));
+        List<RowVersions.Version> versions = new ArrayList<>(former);
         versions.addAll(partners.unknown);
         current.forEach(row -> versions.add(column -> row.get(SqlNames.lower(column.name()))));
-        Set<Q> found = new LinkedHashSet<>();
-        for (RowVersions.Version version : versions) {
-            Set<Q> more = match(join.partner(), version, candidates);
-            budget -= 1 + more.size() / ITEMS_PER_UNIT;
-            if (isAll(more) || budget < floor) {
-                return all;
-            }
-            found.addAll(more);
+        BitSet found = new BitSet();
+        for (int i = 0; i < versions.size() && !found.equals(group.numbers()); i++) {
+            found.or(match(join.partner(), versions.get(i), group.numbers(), ceiling));
         }
         return found;
     }
@@ -219,9 +285,6 @@ final class GroupMatcher<Q> {
         }
         Partners partners = new Partners();
         String table = SqlNames.lower(join.lookup().table().name());
-        if (!join.indexed()) {
-            partners.lookupCost = scanCost(table);
-        }
         for (RowVersions row : rows) {
             RowVersions.Version before = row.row().table().equals(table) ? row.before() : null;
             if (before != null) {
@@ -236,12 +299,17 @@ final class GroupMatcher<Q> {
         return partners;
     }
 
-    private long scanCost(String table) throws SQLException {
-        long limit = Math.min(MAX_SCANNED, Math.max(0, budget) * ITEMS_PER_UNIT);
-        long size = Objects.requireNonNull(statements
-                .of(snapshot.get())
-                .number("SELECT count(*) FROM (SELECT 1 FROM " + SqlNames.quote(table) + " LIMIT ?)", limit));
-        return size == limit ? Long.MAX_VALUE : LOOKUP_COST + size / ITEMS_PER_UNIT;
+    /** Counts only as many rows as the budget could scan. */
+    private long scanCost(RowCondition.Joined join, Partners partners, long budget) throws SQLException {
+        long limit = Math.min(MAX_SCANNED, budget * SCANNED_PER_UNIT);
+        if (!partners.countedAll && limit > 2 * partners.counted) {
+            String table = SqlNames.quote(join.lookup().table().name());
+            partners.counted = Objects.requireNonNull(statements
+                    .of(snapshot.get())
+                    .number("SELECT count(*) FROM (SELECT 1 FROM " + table + " LIMIT ?)", limit));
+            partners.countedAll = partners.counted < limit;
+        }
+        return partners.countedAll ? partners.counted / SCANNED_PER_UNIT : MAX_BUDGET;
     }
 
     /** Returns the canonical values of one side of a join; empty if they equal nothing, and null if they are unknown. */
@@ -260,39 +328,5 @@ final class GroupMatcher<Q> {
             values.add(value);
         }
         return values;
-    }
-
-    private boolean isAll(Set<Q> queries) {
-        return queries.size() == all.size();
-    }
-
-    private Set<Q> union(Set<Q> one, Set<Q> other) {
-        if (one.size() < other.size()) {
-            return union(other, one);
-        }
-        if (other.isEmpty() || isAll(one)) {
-            return one;
-        }
-        budget -= one.size() / ITEMS_PER_UNIT;
-        Set<Q> both = new LinkedHashSet<>(one);
-        both.addAll(other);
-        return both;
-    }
-
-    private Set<Q> intersection(Set<Q> one, Set<Q> other) {
-        if (one.size() > other.size()) {
-            return intersection(other, one);
-        }
-        if (one.isEmpty() || isAll(other)) {
-            return one;
-        }
-        budget -= one.size() / ITEMS_PER_UNIT;
-        Set<Q> both = new LinkedHashSet<>();
-        for (Q query : one) {
-            if (other.contains(query)) {
-                both.add(query);
-            }
-        }
-        return both;
     }
 }

@@ -85,6 +85,10 @@ final class GroupMembership {
         return groups == null ? List.of() : List.of(groups);
     }
 
+    boolean contains(int source, Object key) {
+        return known.containsKey(new Member(source, key));
+    }
+
     /** Returns all groups with members. */
     Iterable<Object> all() {
         return members.keySet();

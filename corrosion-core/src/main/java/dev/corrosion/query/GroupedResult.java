@@ -91,8 +91,13 @@ final class GroupedResult implements KeptResult {
     }
 
     @Override
-    public int maxTraced() {
-        return rows.maxTraced();
+    public int maxKeys() {
+        return rows.maxKeys();
+    }
+
+    @Override
+    public long completeNanos() {
+        return rows.completeNanos();
     }
 
     @Override
@@ -175,22 +180,32 @@ final class GroupedResult implements KeptResult {
         int most = plan.indexed()
                 ? Math.max(ALWAYS_BY_INDEX, groups.size() / PART)
                 : Math.max(ALWAYS_BY_GROUP, groups.size() / PART_WITHOUT_INDEX);
-        if (steps.size() > Math.min(most, run.maxSingleQueries())) {
+        if (steps.size() > Math.min(most, run.maxSingleQueries()) || !queryEach(snapshot, steps)) {
+            steps.values().forEach(step -> step.now = List.of());
             run.each(snapshot, plan.all(), List.of(), row -> {
                 Step step = steps.get(key(values(row)));
                 if (step != null) {
                     found(step, row);
                 }
             });
-            return;
         }
+    }
+
+    /** Returns false once that has cost as much as the complete query. An index may find the rows of the query, but not those of a group. */
+    private boolean queryEach(Connection snapshot, Map<Object, Step> steps) throws SQLException {
+        long deadline = run.clock().getAsLong() + completeNanos();
+        int done = 0;
         for (Map.Entry<Object, Step> entry : steps.entrySet()) {
+            if (rows.isLate(++done, deadline)) {
+                return false;
+            }
             Group group = groups.get(entry.getKey());
             Step step = entry.getValue();
             if ((group == null ? 0 : group.rows) + step.growth > 0) {
                 run.each(snapshot, plan.one(), step.values, row -> found(step, row));
             }
         }
+        return true;
     }
 
     private void found(Step step, @Nullable Object[] row) {

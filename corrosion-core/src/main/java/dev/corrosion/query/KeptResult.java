@@ -19,8 +19,9 @@ interface KeptResult {
 
     int size();
 
-    /** Returns the number of changed rows beyond which their keys are of no use. */
-    default int maxTraced() {
-        return 0;
-    }
+    /** See {@link Evaluation#maxKeys}. */
+    int maxKeys();
+
+    /** See {@link Evaluation#completeNanos}. */
+    long completeNanos();
 }

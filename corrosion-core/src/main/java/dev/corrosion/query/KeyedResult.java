@@ -110,8 +110,13 @@ final class KeyedResult implements KeptResult {
     }
 
     @Override
-    public int maxTraced() {
-        return rows.maxTraced();
+    public int maxKeys() {
+        return rows.maxKeys();
+    }
+
+    @Override
+    public long completeNanos() {
+        return rows.completeNanos();
     }
 
     @Override

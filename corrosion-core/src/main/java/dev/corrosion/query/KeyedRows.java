@@ -32,10 +32,13 @@ final class KeyedRows<E> {
     /**
      * Number of changed keys up to which each change of the result gets its own cause; beyond, only up to a fraction of the stored rows.
      */
-    private static final int MAX_TRACED = 500;
+    static final int MAX_TRACED = 500;
 
     /** Rows that cost as much as starting a statement. */
     private static final int STATEMENT_ROWS = 50;
+
+    /** No lookup of a key is faster. */
+    private static final long MIN_LOOKUP_NANOS = 2000;
 
     private static final int PART = 4;
 
@@ -101,30 +104,34 @@ final class KeyedRows<E> {
 
     /** Returns what the changes affect; null if that is everything, or so much that a complete query is cheaper. */
     private @Nullable Changes affected(Connection snapshot, ChangedRows changed) throws SQLException {
-        List<List<ChangedKey>> keys = new ArrayList<>();
         int count = 0;
         for (FromTable source : plan.sources()) {
             ChangedRows.Table table = changed.table(source.tableName());
             count += table == null ? 0 : table.keys().size();
-            List<ChangedKey> ofSource = count > maxKeys() ? null : ChangedKey.of(source, changed);
-            if (ofSource == null) {
+            if (count > maxKeys() || (table != null && table.all())) {
                 return null;
             }
-            keys.add(ofSource);
+        }
+        if (count > ALWAYS_BY_KEY && completeNanos() > 0 && completeNanos() < count * MIN_LOOKUP_NANOS) {
+            return ofKeys(all(snapshot, null), changed);
         }
         // Either way can lack an index. So keys are looked up until that has cost as much as the complete query.
         long deadline = run.clock().getAsLong() + completeNanos();
         Affected affected = new Affected();
         int done = 0;
         for (int source : sources()) {
-            for (ChangedKey key : keys.get(source)) {
-                if (++done > ALWAYS_BY_KEY && run.clock().getAsLong() - deadline > 0) {
-                    return ofKeys(all(snapshot, null), keys);
+            List<ChangedKey> keys = ChangedKey.of(plan.sources().get(source), changed, key -> true);
+            if (keys == null) {
+                return null;
+            }
+            for (ChangedKey key : keys) {
+                if (isLate(++done, deadline)) {
+                    return ofKeys(all(snapshot, null), changed);
                 }
                 if (!plan.sources().get(source).optional()) {
                     addRequired(snapshot, source, key, affected);
-                } else if (!addOptional(snapshot, source, key, affected)) {
-                    return null;
+                } else if (!addOptional(snapshot, source, key, affected, deadline)) {
+                    return isLate(affected.groups().size(), deadline) ? ofKeys(all(snapshot, null), changed) : null;
                 }
             }
         }
@@ -132,16 +139,16 @@ final class KeyedRows<E> {
         return members == null ? null : new Changes(affected, members);
     }
 
-    /** Rows may repeat, and finding that out takes about a microsecond for each. */
-    int maxTraced() {
-        return (int) Math.max(maxKeys(), Math.min(Integer.MAX_VALUE, completeNanos() / 1000));
+    /** Returns whether single lookups should give way to the complete query. */
+    boolean isLate(int lookups, long deadline) {
+        return lookups > ALWAYS_BY_KEY && run.clock().getAsLong() - deadline > 0;
     }
 
-    private long completeNanos() {
+    long completeNanos() {
         return nanosPerRow * (groups.size() + STATEMENT_ROWS);
     }
 
-    private int maxKeys() {
+    int maxKeys() {
         return Math.max(MAX_TRACED, groups.size() / PART);
     }
 
@@ -153,13 +160,22 @@ final class KeyedRows<E> {
     }
 
     /** Picks from the complete state what looking up the keys would have found, with the same order and causes. */
-    private Changes ofKeys(Changes all, List<List<ChangedKey>> keys) {
+    private @Nullable Changes ofKeys(Changes all, ChangedRows changed) {
         GroupMembership now = new GroupMembership();
         all.members().forEach(now::set);
         Affected affected = new Affected();
         Map<Object, Set<Member>> members = new HashMap<>();
         for (int source : sources()) {
-            for (ChangedKey key : keys.get(source)) {
+            List<ChangedKey> keys = ChangedKey.of(
+                    plan.sources().get(source),
+                    changed,
+                    key -> joined == null
+                            ? all.affected().contains(key)
+                            : joined.contains(source, key) || now.contains(source, key));
+            if (keys == null) {
+                return null;
+            }
+            for (ChangedKey key : keys) {
                 List<Object> found = new ArrayList<>(
                         joined == null ? List.of(key.canonical()) : joined.groupsOf(source, key.canonical()));
                 found.addAll(now.groupsOf(source, key.canonical()));
@@ -210,8 +226,8 @@ final class KeyedRows<E> {
         now.forEach((group, rows) -> affected.add(group, rows, key.change()));
     }
 
-    /** @return false if a group cannot be looked up */
-    private boolean addOptional(Connection snapshot, int source, ChangedKey key, Affected affected)
+    /** @return false if a group cannot be looked up, or not in time */
+    private boolean addOptional(Connection snapshot, int source, ChangedKey key, Affected affected, long deadline)
             throws SQLException {
         GroupMembership joined = Objects.requireNonNull(this.joined);
         Set<Object> found = new LinkedHashSet<>(joined.groupsOf(source, key.canonical()));
@@ -225,7 +241,7 @@ final class KeyedRows<E> {
             List<@Nullable Object[]> rows = new ArrayList<>();
             if (!affected.contains(group)) {
                 List<?> values = layout.values(group);
-                if (values == null) {
+                if (values == null || isLate(affected.groups().size(), deadline)) {
                     return false;
                 }
                 run.each(snapshot, plan.of(layout.required()), values, rows::add);

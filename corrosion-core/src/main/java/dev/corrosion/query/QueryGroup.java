@@ -7,33 +7,45 @@ import dev.corrosion.query.plan.Routing;
 import dev.corrosion.query.plan.RowCondition;
 import dev.corrosion.query.plan.Table;
 import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Queries whose conditions differ only in their constants, indexed by these. Not thread-safe. */
+/**
+ * Queries whose conditions differ only in their constants, indexed by these. Each has a number, so that a set of them is a bit set, and
+ * a condition that thousands meet is as cheap as a narrow one. Not thread-safe.
+ */
 final class QueryGroup<Q> {
 
-    private record Member(Routing routing, List<@Nullable Object> parameters) {}
+    record Member<Q>(Q query, Routing routing, Evaluation evaluation) {}
 
     private final Routing.Shape shape;
     private final ReadSet readSet;
-    private final Map<Q, Member> members = new LinkedHashMap<>();
-    private final List<EqualityIndex<Q>> indexes = new ArrayList<>();
+    private final Map<String, RowCondition> conditions = new HashMap<>();
+    private final List<@Nullable Member<Q>> members = new ArrayList<>();
+    private final BitSet numbers = new BitSet();
+    private final List<EqualityIndex> indexes = new ArrayList<>();
+
+    /** The queries that read a column, by table and column. */
+    private final Map<List<String>, BitSet> readers = new HashMap<>();
 
     QueryGroup(Routing.Shape shape) {
         this.shape = shape;
         this.readSet = new ReadSet(
                 shape.tables().stream().collect(Collectors.toMap(table -> table, table -> new HashSet<>())),
                 shape.everything());
+        FactoredConditions factored = new FactoredConditions();
+        shape.routes().forEach((table, route) -> conditions.put(table, factored.of(route.condition())));
         for (int i = 0; i < shape.slots(); i++) {
-            indexes.add(new EqualityIndex<>());
+            indexes.add(new EqualityIndex());
         }
     }
 
@@ -46,34 +58,72 @@ final class QueryGroup<Q> {
         return readSet;
     }
 
-    boolean reads(Q query, ChangedRows changed) {
-        return changed.touches(
-                Objects.requireNonNull(members.get(query)).routing().readSet());
+    @Nullable RowCondition condition(String table) {
+        return conditions.get(table);
     }
 
-    Set<Q> members() {
-        return members.keySet();
+    /** Returns the numbers of all queries. The caller must not change the set. */
+    BitSet numbers() {
+        return numbers;
     }
 
-    EqualityIndex<Q> index(int slot) {
+    Member<Q> member(int number) {
+        return Objects.requireNonNull(members.get(number));
+    }
+
+    Stream<Member<Q>> members() {
+        return numbers.stream().mapToObj(this::member);
+    }
+
+    /** Returns the candidates that read a written column of a row. */
+    BitSet readers(WrittenRow row, BitSet candidates) {
+        Set<String> written = row.columns();
+        if (written == null || shape.everything()) {
+            return candidates;
+        }
+        BitSet found = new BitSet();
+        for (String column : written) {
+            BitSet some = readers.get(List.of(row.table(), column));
+            if (some != null) {
+                found.or(some);
+            }
+        }
+        found.and(candidates);
+        return found;
+    }
+
+    EqualityIndex index(int slot) {
         return indexes.get(slot);
     }
 
-    void add(Q query, Routing routing, List<@Nullable Object> parameters) {
-        members.put(query, new Member(routing, parameters));
-        routing.readSet().columns().forEach((table, read) -> Objects.requireNonNull(
-                        readSet.columns().get(table))
-                .addAll(read));
-        List<Equality> slots = routing.slots();
-        for (int i = 0; i < slots.size(); i++) {
-            index(i).add(query, slots.get(i).values(parameters));
+    /** Returns the number of the query. */
+    int add(Member<Q> member) {
+        int number = numbers.nextClearBit(0);
+        if (number == members.size()) {
+            members.add(member);
+        } else {
+            members.set(number, member);
         }
+        set(number, true);
+        return number;
     }
 
-    void remove(Q query) {
-        Member member = Objects.requireNonNull(members.remove(query));
-        for (int i = 0; i < member.routing().slots().size(); i++) {
-            index(i).remove(query, member.routing().slots().get(i).values(member.parameters()));
+    void remove(int number) {
+        set(number, false);
+        members.set(number, null);
+    }
+
+    private void set(int number, boolean present) {
+        Member<Q> member = member(number);
+        numbers.set(number, present);
+        member.routing().readSet().columns().forEach((table, read) -> {
+            Objects.requireNonNull(readSet.columns().get(table)).addAll(read);
+            read.forEach(column -> readers.computeIfAbsent(List.of(table, column), first -> new BitSet())
+                    .set(number, present));
+        });
+        List<Equality> slots = member.routing().slots();
+        for (int i = 0; i < slots.size(); i++) {
+            index(i).set(number, slots.get(i).values(member.evaluation().parameters()), present);
         }
     }
 

@@ -13,7 +13,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -34,9 +33,11 @@ public final class QueryRouter<Q> {
         }
     }
 
+    private record Registration<Q>(QueryGroup<Q> group, int number) {}
+
     private final StatementCache statements;
     private final Map<Routing.Shape, QueryGroup<Q>> groups = new LinkedHashMap<>();
-    private final Map<Q, QueryGroup<Q>> registered = new HashMap<>();
+    private final Map<Q, Registration<Q>> registered = new HashMap<>();
 
     /** Number of conditions that read each column, by table. */
     private final Map<String, Map<Column, Integer>> columnCounts = new HashMap<>();
@@ -48,22 +49,23 @@ public final class QueryRouter<Q> {
     }
 
     /** Starts routing changes to a query, in place of its earlier registration. */
-    public void register(Q query, Routing routing, List<@Nullable Object> parameters) {
+    public void register(Q query, Routing routing, Evaluation evaluation) {
         unregister(query);
         QueryGroup<Q> group = groups.computeIfAbsent(routing.shape(), QueryGroup::new);
-        if (group.members().isEmpty()) {
+        if (group.numbers().isEmpty()) {
             group.eachColumn((table, read) -> count(table, read, 1));
         }
-        group.add(query, routing, parameters);
-        registered.put(query, group);
+        registered.put(
+                query, new Registration<>(group, group.add(new QueryGroup.Member<>(query, routing, evaluation))));
     }
 
     /** Stops routing changes to a query; does nothing if it is not registered. */
     public void unregister(Q query) {
-        QueryGroup<Q> group = registered.remove(query);
-        if (group != null) {
-            group.remove(query);
-            if (group.members().isEmpty()) {
+        Registration<Q> registration = registered.remove(query);
+        if (registration != null) {
+            QueryGroup<Q> group = registration.group();
+            group.remove(registration.number());
+            if (group.numbers().isEmpty()) {
                 groups.remove(group.shape());
                 group.eachColumn((table, read) -> count(table, read, -1));
             }
@@ -98,19 +100,19 @@ public final class QueryRouter<Q> {
     }
 
     /**
-     * Returns the queries that may change, each with the changes for its update.
+     * Returns the queries that may change, each with the changes for its update. These come in consecutive parts, which the queries share.
      *
      * @param snapshot the database after these changes and before any other
      * @param rows all rows that were written since the last call, in order
      * @param changed the same rows, and the tables in which any row may have changed
      */
-    public Map<Q, ChangedRows> route(Connection snapshot, List<WrittenRow> rows, ChangedRows changed)
+    public Map<Q, List<ChangedRows>> route(Connection snapshot, List<WrittenRow> rows, ChangedRows changed)
             throws SQLException {
         return find(() -> snapshot, rows, changed);
     }
 
     /** Like {@link #route}, but returns null if the values of the rows are not enough. */
-    public @Nullable Map<Q, ChangedRows> routeWithoutReading(List<WrittenRow> rows, ChangedRows changed) {
+    public @Nullable Map<Q, List<ChangedRows>> routeWithoutReading(List<WrittenRow> rows, ChangedRows changed) {
         try {
             return find(
                     () -> {
@@ -123,9 +125,9 @@ public final class QueryRouter<Q> {
         }
     }
 
-    private Map<Q, ChangedRows> find(Supplier<Connection> snapshot, List<WrittenRow> rows, ChangedRows changed)
+    private Map<Q, List<ChangedRows>> find(Supplier<Connection> snapshot, List<WrittenRow> rows, ChangedRows changed)
             throws SQLException {
-        Map<Q, ChangedRows> routed = new LinkedHashMap<>();
+        Map<Q, List<ChangedRows>> routed = new LinkedHashMap<>();
         if (changed.isEmpty()) {
             return routed;
         }
@@ -135,19 +137,14 @@ public final class QueryRouter<Q> {
             if (!changed.touches(group.readSet())) {
                 continue;
             }
-            Map<Q, ChangedRows> some = hasConditions(group, changed)
-                    ? new GroupMatcher<>(group, versions, statements, snapshot).route()
-                    : null;
-            BiConsumer<Q, ChangedRows> add = (query, rowsOfQuery) -> {
-                if (group.reads(query, rowsOfQuery)) {
-                    routed.put(query, rowsOfQuery);
-                }
-            };
-            if (some == null) {
-                ChangedRows read = changed.only(group.readSet());
-                group.members().forEach(query -> add.accept(query, read));
+            ChangedRows read = changed.only(group.readSet());
+            if (hasConditions(group, changed)) {
+                new GroupMatcher<>(group, versions, statements, snapshot).route(read, routed::put);
             } else {
-                some.forEach(add);
+                List<ChangedRows> all = List.of(read);
+                group.members()
+                        .filter(member -> read.touches(member.routing().readSet()))
+                        .forEach(member -> routed.put(member.query(), all));
             }
         }
         return routed;

@@ -30,6 +30,7 @@ final class RerunResult implements KeptResult {
     private final QueryRun run;
     private final RowIds ids;
     private List<ResultRow> told = List.of();
+    private long completeNanos;
 
     RerunResult(RerunPlan plan, ReadSet readSet, QueryRun run, RowIds ids) {
         this.plan = plan;
@@ -45,8 +46,10 @@ final class RerunResult implements KeptResult {
 
     @Override
     public List<ResultChange> reset(Connection snapshot, @Nullable Cause cause) throws SQLException {
+        long begun = run.clock().getAsLong();
         List<Row> rows = new ArrayList<>();
         run.each(snapshot, plan.sql(), List.of(), values -> rows.add(Row.of(plan.columns(), values)));
+        completeNanos = run.clock().getAsLong() - begun;
         return changesTo(rows, cause);
     }
 
@@ -63,6 +66,16 @@ final class RerunResult implements KeptResult {
     @Override
     public int size() {
         return told.size();
+    }
+
+    @Override
+    public int maxKeys() {
+        return 0;
+    }
+
+    @Override
+    public long completeNanos() {
+        return completeNanos;
     }
 
     private List<ResultChange> changesTo(List<Row> rows, @Nullable Cause cause) {

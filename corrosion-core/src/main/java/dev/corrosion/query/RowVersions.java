@@ -27,6 +27,7 @@ final class RowVersions {
     private final @Nullable Version before;
     private final @Nullable Version after;
     private @Nullable Map<String, @Nullable Object> current;
+    private @Nullable ChangedRows changed;
 
     /** @param routed null if no query has a condition for the table */
     RowVersions(WrittenRow row, @Nullable RoutedColumns routed, Supplier<Connection> snapshot) {
@@ -43,6 +44,14 @@ final class RowVersions {
 
     WrittenRow row() {
         return row;
+    }
+
+    /** Returns the change of this row alone, which all queries that it reaches share. */
+    ChangedRows changed() {
+        if (changed == null) {
+            changed = ChangedRows.of(row);
+        }
+        return changed;
     }
 
     /** Returns null if the row did not exist, or has kept the values by which it is routed. */

@@ -9,7 +9,8 @@
  *       constants, and with the rows of other uses. What it cannot prove, it leaves out.
  *   <li>{@code RowConditions} makes one condition for each table of that. Queries with the same conditions form a {@code QueryGroup},
  *       which indexes them by their constants.
- *   <li>{@code GroupMatcher} tests each written row with its former and its new values, and looks up the rows of other uses.
+ *   <li>{@code GroupMatcher} tests each written row with its former and its new values, and looks up the rows of other uses. A query
+ *       gets references to shared rows, and only as many as it can use, so memory does not grow with rows times queries.
  * </ol>
  *
  * <p>Any set of transactions can be seen as adding and removing one row at a time. Each state on that way has only rows of the first or the

@@ -32,8 +32,11 @@ final class ChangeFeed {
 
     private long bytes;
 
-    /** Time of the first waiting commit. */
-    private long since;
+    /** Also counts the commits that were replaced by their tables. */
+    private Backlog untaken = Backlog.NONE;
+
+    /** The batch that is being routed. */
+    private Backlog taken = Backlog.NONE;
 
     /** @param clock monotonic nanoseconds */
     ChangeFeed(LongSupplier clock) {
@@ -42,10 +45,13 @@ final class ChangeFeed {
 
     /** Records a commit. Called in the order of the commits, on the writer thread, as part of the commit. */
     synchronized void committed(Commit commit) {
-        if (waiting.isEmpty()) {
-            since = clock.getAsLong();
-        } else if (waiting.size() == MAX_WAITING || bytes > MAX_BYTES) {
-            Set<String> tables = take().tables();
+        untaken = new Backlog(untaken.commits() + 1, untaken.commits() == 0 ? clock.getAsLong() : untaken.since());
+        add(commit);
+    }
+
+    private void add(Commit commit) {
+        if (waiting.size() == MAX_WAITING || bytes > MAX_BYTES) {
+            Set<String> tables = removeAll().tables();
             waiting.add(Commit.whole(tables, null));
         }
         waiting.add(commit);
@@ -56,32 +62,41 @@ final class ChangeFeed {
         return waiting.isEmpty();
     }
 
-    synchronized int waiting() {
-        return waiting.size();
+    /** Returns the commits that have not been routed. */
+    synchronized Backlog backlog() {
+        return taken.plus(untaken);
     }
 
-    /** Takes everything committed since the last call. */
+    /** Takes everything committed since the last call. {@link #routed} or {@link #putBack} must follow. */
     synchronized Batch take() {
-        Batch batch = new Batch(waiting, since);
+        Batch batch = removeAll();
+        taken = untaken;
+        untaken = Backlog.NONE;
+        return batch;
+    }
+
+    private Batch removeAll() {
+        Batch batch = new Batch(waiting, untaken);
         waiting = new ArrayList<>();
         bytes = 0;
         return batch;
     }
 
-    /** Returns an unused batch, before everything that waits. */
-    synchronized void putBack(Batch batch) {
-        List<Commit> later = take().commits();
-        batch.commits().forEach(this::committed);
-        later.forEach(this::committed);
-        since = batch.since();
+    synchronized void routed() {
+        taken = Backlog.NONE;
     }
 
-    /**
-     * Consecutive commits.
-     *
-     * @param since time of the first
-     */
-    record Batch(List<Commit> commits, long since) {
+    /** Puts these commits in place of the batch that was taken, before everything that waits. */
+    synchronized void putBack(List<Commit> commits) {
+        List<Commit> later = removeAll().commits();
+        commits.forEach(this::add);
+        later.forEach(this::add);
+        untaken = backlog();
+        taken = Backlog.NONE;
+    }
+
+    /** Consecutive commits. */
+    record Batch(List<Commit> commits, Backlog backlog) {
 
         /** Returns the changed rows of the wanted tables. */
         ChangedRows changed(TableReadCounts wanted) {

@@ -55,6 +55,7 @@ final class QueryUpdater {
     private final Engine engine;
     private final ChangeFeed feed;
     private final Consumer<ReadSet> requireObserved;
+    private final Consumer<SharedQuery> dropped;
     private final TableReadCounts readers = new TableReadCounts();
     private final Queue<Consumer<Step>> arrivals = new LinkedBlockingQueue<>();
     private final UpdateWorkers workers;
@@ -71,6 +72,7 @@ final class QueryUpdater {
     /** On the thread that routes, like the fields below. */
     private final QueryRouter<SharedQuery> router;
 
+    private final AbandonedQueries abandoned = new AbandonedQueries();
     private long steps;
     private long schemaVersion = -1;
     private boolean readFailed;
@@ -87,7 +89,7 @@ final class QueryUpdater {
         private boolean routed;
         private boolean concerned;
 
-        /** Longest time from a commit to the update of a query that does not run as a whole. */
+        /** Longest time from a commit to the update of a query. */
         private long lag = -1;
 
         /** The query whose statement has failed. */
@@ -97,14 +99,17 @@ final class QueryUpdater {
             ChangeFeed.Batch commits = Objects.requireNonNull(batch);
             rows = commits.rows(readers::read);
             changed = commits.changed(readers);
+            abandoned.take(changed.tables()).forEach(QueryUpdater.this::drop);
         }
     }
 
     /**
      * @param executor has {@link UpdateWorkers#THREADS} threads
      * @param requireObserved throws if changes of one of the tables are not reported
+     * @param dropped receives each {@link #abandon abandoned} query that ends
      */
-    QueryUpdater(Engine engine, Executor executor, Consumer<ReadSet> requireObserved) {
+    QueryUpdater(Engine engine, Executor executor, Consumer<ReadSet> requireObserved, Consumer<SharedQuery> dropped) {
+        this.dropped = dropped;
         this.engine = engine;
         this.requireObserved = requireObserved;
         this.router = new QueryRouter<>(engine.queries());
@@ -128,15 +133,19 @@ final class QueryUpdater {
         workers.wake();
     }
 
-    int waitingCommits() {
-        return feed.waiting();
+    /** Returns the commits that are not routed, and those that the queries furthest behind lack. */
+    Backlog backlog() {
+        Backlog unrouted = feed.backlog();
+        synchronized (workers) {
+            return unrouted.plus(queue.backlog());
+        }
     }
 
     /** Returns the age of the oldest routed commit that the result of a query lacks. */
     Duration lag(SharedQuery query) {
         synchronized (workers) {
             var entry = entries.get(query);
-            return Duration.ofNanos(entry == null ? 0 : entry.lag(engine.now()));
+            return entry == null ? Duration.ZERO : entry.backlog().age(engine.now());
         }
     }
 
@@ -175,6 +184,29 @@ final class QueryUpdater {
     /** Ends a query without subscribers. */
     void end(SharedQuery query) {
         arrive(step -> refuse(query, forget(query)));
+    }
+
+    /** Ends a query that nobody follows or can resume, as soon as it would have to be evaluated. */
+    void abandon(SharedQuery query) {
+        arrive(step -> {
+            boolean current;
+            synchronized (workers) {
+                var entry = entries.get(query);
+                current = entry != null && entry.isCurrent();
+            }
+            if (current && !query.readSet().everything()) {
+                abandoned.add(query);
+            } else {
+                drop(query);
+            }
+        });
+    }
+
+    private void drop(SharedQuery query) {
+        if (query.closeIfAbandoned()) {
+            dropped.accept(query);
+            refuse(query, forget(query));
+        }
     }
 
     /** Begins no further step. */
@@ -239,6 +271,7 @@ final class QueryUpdater {
             waiting = queue.remove(entry);
         }
         router.unregister(query);
+        abandoned.remove(query);
         readers.remove(query.readSet());
         query.end();
         return waiting;
@@ -277,8 +310,7 @@ final class QueryUpdater {
                 // Commits since this snapshot may have found nobody who reads these tables.
                 committed(Commit.whole(now.tables(), null));
             }
-            router.register(
-                    query, query.analysis().routing(), query.evaluation().parameters());
+            router.register(query, query.analysis().routing(), query.evaluation());
         } catch (SQLException | RuntimeException e) {
             fail(query, e);
         }
@@ -329,7 +361,7 @@ final class QueryUpdater {
         try {
             ChangeFeed.Batch batch = step.batch;
             if (batch != null) {
-                feed.committed(Commit.whole(batch.tables(), null));
+                feed.putBack(List.of(Commit.whole(batch.tables(), null)));
             }
             engine.timer().accept(RETRY_DELAY, workers::resume);
             workers.suspend();
@@ -351,11 +383,11 @@ final class QueryUpdater {
         ChangeFeed.Batch batch = feed.take();
         step.batch = batch;
         step.decode();
-        Map<SharedQuery, ChangedRows> routed =
+        Map<SharedQuery, List<ChangedRows>> routed =
                 step.changed.knowsRows() ? router.routeWithoutReading(step.rows, step.changed) : null;
         if (routed == null) {
             step.batch = null;
-            feed.putBack(batch);
+            feed.putBack(batch.commits());
             return false;
         }
         distribute(step, routed);
@@ -388,11 +420,14 @@ final class QueryUpdater {
         readFailed = false;
     }
 
-    private void distribute(Step step, Map<SharedQuery, ChangedRows> routed) {
+    private void distribute(Step step, Map<SharedQuery, List<ChangedRows>> routed) {
         ChangeFeed.Batch batch = Objects.requireNonNull(step.batch);
-        long since = batch.commits().isEmpty() ? step.begun : batch.since();
-        routed.forEach((query, changed) -> add(query, step, work -> work.add(changed, since)));
+        // A change of the schema may come without a commit.
+        Backlog commits = batch.backlog().commits() == 0 ? new Backlog(1, step.begun) : batch.backlog();
+        routed.forEach((query, parts) ->
+                add(query, step, work -> work.add(parts, query.evaluation().maxKeys(), commits)));
         step.concerned |= updates.tell(batch);
+        feed.routed();
         step.batch = null;
     }
 
@@ -490,9 +525,8 @@ final class QueryUpdater {
                 return false;
             }
             long ended = engine.now();
-            if (!query.evaluation().reruns()) {
-                step.lag = Math.max(step.lag, ended - work.since());
-            } else if (ended - begun >= REST.toNanos()) {
+            step.lag = Math.max(step.lag, ended - work.backlog().since());
+            if (query.evaluation().reruns() && ended - begun >= REST.toNanos()) {
                 // The pause is as long as the run, so that the query uses at most half of a thread.
                 pause(entry, true);
                 engine.timer().accept(Duration.ofNanos(ended - begun), () -> pause(entry, false));

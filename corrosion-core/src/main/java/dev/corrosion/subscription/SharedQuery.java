@@ -77,6 +77,7 @@ final class SharedQuery {
     private boolean closed;
     private @Nullable Throwable failure;
     private boolean wantedFromStart;
+    private boolean resumable;
     private int members;
 
     /**
@@ -179,10 +180,27 @@ final class SharedQuery {
         return true;
     }
 
-    synchronized void leave(Subscriber subscriber, long now) {
+    /**
+     * Returns whether the query is now abandoned.
+     *
+     * @param mayResume whether the subscriber can come back with a position
+     */
+    synchronized boolean leave(Subscriber subscriber, boolean mayResume, long now) {
         subscribers.remove(subscriber);
         members--;
         idleSince = now;
+        resumable |= mayResume;
+        return isAbandoned();
+    }
+
+    private boolean isAbandoned() {
+        return members == 0 && !resumable && !identity.durable();
+    }
+
+    /** Closes the query if nobody follows it or can resume it, and returns whether that is so. */
+    synchronized boolean closeIfAbandoned() {
+        closed |= isAbandoned();
+        return isAbandoned();
     }
 
     /** Closes the query if it has had no subscribers since then. Returns whether it is closed without subscribers. */

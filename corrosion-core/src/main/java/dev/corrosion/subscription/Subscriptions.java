@@ -16,6 +16,7 @@ import dev.corrosion.TableUpdate;
 import dev.corrosion.internal.QueryReport;
 import dev.corrosion.internal.QuietWorker;
 import dev.corrosion.internal.ResultHandover;
+import dev.corrosion.internal.Resumption;
 import dev.corrosion.internal.Threads;
 import dev.corrosion.memory.Heap;
 import dev.corrosion.query.Evaluation;
@@ -153,8 +154,8 @@ public final class Subscriptions implements AutoCloseable {
                 setting.timer(),
                 setting.pause(),
                 setting.meter());
-        this.libraries = new QueryUpdater(engine, setting.libraries(), this::requireObserved);
-        this.application = new QueryUpdater(engine, setting.application(), this::requireObserved);
+        this.libraries = new QueryUpdater(engine, setting.libraries(), this::requireObserved, this::remove);
+        this.application = new QueryUpdater(engine, setting.application(), this::requireObserved, this::remove);
         this.updaters = List.of(libraries, application);
         this.observed = setting.observed();
         this.ids = setting.ids();
@@ -327,11 +328,13 @@ public final class Subscriptions implements AutoCloseable {
     /** Returns the resources in use. Does not block. */
     public SubscriptionLoad load() {
         Journal journal = journals.known();
+        Backlog backlog = libraries.backlog().max(application.backlog());
         return new SubscriptionLoad(
                 queries.size(),
                 all.size(),
-                Math.max(libraries.waitingCommits(), application.waitingCommits()),
+                (int) Math.min(ChangeFeed.MAX_WAITING, backlog.commits()),
                 ChangeFeed.MAX_WAITING,
+                backlog.age(engine.now()),
                 journal == null ? 0 : journal.fileBytes(),
                 journal == null ? 0 : journal.waitingBytes(),
                 JournalQueue.FULL_BYTES);
@@ -461,10 +464,13 @@ public final class Subscriptions implements AutoCloseable {
 
     private <E> void register(SharedQuery query, FluxSink<E> sink, Making<E> making) {
         Subscriber subscriber = making.make(query, sink);
+        boolean mayResume = !subscriber.isLive() && !sink.contextView().hasKey(Resumption.class);
         all.add(subscriber);
         sink.onDispose(() -> {
             all.remove(subscriber);
-            query.leave(subscriber, engine.clock().getAsLong());
+            if (query.leave(subscriber, mayResume, engine.now())) {
+                query.updater().abandon(query);
+            }
             makeRoom();
         });
         query.updater().join(query, subscriber);
@@ -506,9 +512,13 @@ public final class Subscriptions implements AutoCloseable {
 
     private void end(SharedQuery query, long idleSince) {
         if (query.closeIfIdleSince(idleSince)) {
-            queries.remove(query.identity(), query);
-            byId.remove(query.firstId());
+            remove(query);
             query.updater().end(query);
         }
+    }
+
+    private void remove(SharedQuery query) {
+        queries.remove(query.identity(), query);
+        byId.remove(query.firstId());
     }
 }

@@ -1,5 +1,6 @@
 package dev.corrosion.subscription;
 
+import dev.corrosion.internal.BoundedMap;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -27,6 +28,9 @@ final class UpdateQueue<Q> {
 
     /** Time after which other work no longer waits for a turn. */
     static final Duration PATIENCE = Duration.ofMillis(5);
+
+    /** Texts for which the cost of a first run is remembered. */
+    private static final int MAX_TEXTS = 4096;
 
     /** Duration of a turn. */
     private enum Cost {
@@ -59,13 +63,23 @@ final class UpdateQueue<Q> {
         LOCKSTEP
     }
 
-    private record Key(int pattern, Cost cost, Kind kind) {
+    /** What the last turns have cost. A single one of medium cost means little, since a pause of the thread can cause it. */
+    private record History(Cost last, Cost expected) {
+        static final History CHEAP = new History(Cost.LOW, Cost.LOW);
+
+        History then(Cost cost) {
+            return cost == Cost.LOW ? CHEAP : new History(cost, cost == Cost.HIGH ? cost : cost.atMost(last));
+        }
+    }
+
+    /** @param first whether the queries wait for their first run */
+    private record Key(int pattern, Cost cost, Kind kind, boolean first) {
         boolean lockstep() {
             return kind == Kind.LOCKSTEP;
         }
     }
 
-    private static final Key LOCKSTEP = new Key(0, Cost.LOW, Kind.LOCKSTEP);
+    private static final Key LOCKSTEP = new Key(0, Cost.LOW, Kind.LOCKSTEP, false);
 
     private final class Line {
         private final Key key;
@@ -91,7 +105,7 @@ final class UpdateQueue<Q> {
         private @Nullable PendingWork pending;
         private @Nullable PendingWork taken;
         private @Nullable Line line;
-        private Cost cost = Cost.LOW;
+        private History history = History.CHEAP;
         private boolean started;
         private boolean removed;
         private boolean paused;
@@ -116,10 +130,14 @@ final class UpdateQueue<Q> {
             return started;
         }
 
-        /** Returns the age of the oldest commit that the result lacks, or 0. */
-        long lag(long now) {
-            PendingWork oldest = taken != null && taken.hasChanges() ? taken : pending;
-            return oldest == null || !oldest.hasChanges() ? 0 : now - oldest.since();
+        /** Returns whether the query needs no evaluation besides one that is running. */
+        boolean isCurrent() {
+            return (started || taken != null) && (pending == null || !pending.hasChanges());
+        }
+
+        Backlog backlog() {
+            return (taken == null ? Backlog.NONE : taken.backlog())
+                    .plus(pending == null ? Backlog.NONE : pending.backlog());
         }
     }
 
@@ -150,6 +168,12 @@ final class UpdateQueue<Q> {
 
     private final List<Turn> running = new ArrayList<>();
 
+    /** By pattern. */
+    private final Map<Integer, History> firstRuns = BoundedMap.lru(MAX_TEXTS);
+
+    /** Queries with work, also those that are in no line. */
+    private final Set<Entry> busy = new LinkedHashSet<>();
+
     /**
      * @param pattern equal for queries that share a line
      */
@@ -160,6 +184,7 @@ final class UpdateQueue<Q> {
     void add(Entry entry, long step, long now, Consumer<PendingWork> addition) {
         if (entry.pending == null) {
             entry.pending = new PendingWork();
+            busy.add(entry);
         }
         addition.accept(entry.pending);
         entry.step = step;
@@ -187,6 +212,7 @@ final class UpdateQueue<Q> {
     List<Subscriber> remove(Entry entry) {
         List<Subscriber> joining = entry.pending == null ? List.of() : entry.pending.joining;
         entry.removed = true;
+        busy.remove(entry);
         entry.pending = null;
         leave(entry);
         return joining;
@@ -200,11 +226,17 @@ final class UpdateQueue<Q> {
         }
         Key key;
         if (!entry.started) {
-            key = new Key(entry.pattern, Cost.MEDIUM, Kind.RERUN);
+            History text = firstRuns.get(entry.pattern);
+            key = new Key(
+                    entry.pattern, text == null ? Cost.MEDIUM : text.expected().atMost(Cost.MEDIUM), Kind.RERUN, true);
         } else {
             key = entry.kind == Kind.LOCKSTEP
                     ? LOCKSTEP
-                    : new Key(entry.pattern, pending.hasChanges() ? entry.cost : Cost.LOW, entry.kind);
+                    : new Key(
+                            entry.pattern,
+                            pending.hasChanges() ? entry.history.expected() : Cost.LOW,
+                            entry.kind,
+                            false);
         }
         if (entry.line == null || !entry.line.key.equals(key)) {
             leave(entry);
@@ -277,17 +309,25 @@ final class UpdateQueue<Q> {
         line.running--;
         line.expected = cost.atMost(line.last).atLeast(line.key.cost());
         line.last = cost;
+        if (line.key.first()) {
+            firstRuns.put(
+                    line.key.pattern(),
+                    firstRuns.getOrDefault(line.key.pattern(), History.CHEAP).then(cost));
+        }
         for (Entry entry : turn.entries) {
             PendingWork left = entry.work();
             entry.taken = null;
             entry.started = true;
-            entry.cost = turn.showsCost ? cost : entry.cost;
+            entry.history = turn.showsCost ? entry.history.then(cost) : entry.history;
             if (!entry.removed && (left.hasChanges() || !left.joining.isEmpty() || !left.tasks.isEmpty())) {
                 if (entry.pending != null) {
                     left.addAll(entry.pending);
                 }
                 entry.pending = left;
                 entry.step = Math.max(entry.step, step + 1);
+            }
+            if (entry.pending == null) {
+                busy.remove(entry);
             }
             place(entry, now);
         }
@@ -337,6 +377,11 @@ final class UpdateQueue<Q> {
             }
         }
         return -1;
+    }
+
+    /** Returns the backlog of the queries that are furthest behind. */
+    Backlog backlog() {
+        return busy.stream().map(Entry::backlog).reduce(Backlog.NONE, Backlog::max);
     }
 
     boolean isAnyWaiting() {

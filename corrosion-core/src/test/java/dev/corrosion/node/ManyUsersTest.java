@@ -5,11 +5,13 @@ import static org.awaitility.Awaitility.await;
 
 import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionOptions;
+import dev.corrosion.NodeActivity;
 import dev.corrosion.NodeStatus;
 import dev.corrosion.Row;
 import dev.corrosion.Statement;
 import dev.corrosion.SubscriptionEvent;
 import dev.corrosion.SubscriptionEvent.RowChange;
+import dev.corrosion.Timing;
 import dev.corrosion.internal.NodeInternals;
 import java.nio.file.Path;
 import java.util.List;
@@ -18,11 +20,14 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import reactor.core.scheduler.Scheduler;
 import reactor.core.scheduler.Schedulers;
@@ -71,6 +76,10 @@ class ManyUsersTest {
                 "SELECT text FROM messages WHERE room = ?1 ORDER BY id DESC LIMIT 20",
                 "SELECT count(*), max(text) FROM messages WHERE room = ?1 AND seen = 0",
                 INBOX,
+                "SELECT text FROM messages WHERE room = ?1 OR author IN ()",
+                "SELECT text FROM messages WHERE (room, seen) IN ((?1, 0), (?1, 1))",
+                "SELECT text FROM messages WHERE (room, seen) IN (VALUES (?1, 0))",
+                "SELECT text FROM messages WHERE ?1 = -1 OR room = ?1",
                 "SELECT text FROM messages WHERE room = ?1 OR author = ?1",
                 "SELECT text FROM messages WHERE ?1 IS NULL OR ?1 IN (room, author)",
                 "SELECT text FROM messages WHERE room IN (SELECT room FROM members WHERE user = ?1)",
@@ -85,10 +94,7 @@ class ManyUsersTest {
                 "SELECT text FROM messages WHERE room = ?1 UNION SELECT text FROM messages, json_each('[1]') WHERE author = ?1"
             })
     void evaluatesAWriteOnlyForTheUsersWhomItConcerns(String sql) {
-        for (int user = 0; user < USERS; user++) {
-            follow(Statement.of(sql, user));
-        }
-        await().until(() -> results.size() == USERS);
+        followAll(user -> Statement.of(sql, user));
 
         assertThat(evaluationsOf("INSERT INTO messages VALUES (1, 3, 3, 0, 'new')"))
                 .isEqualTo(1);
@@ -104,6 +110,80 @@ class ManyUsersTest {
         assertThat(node.explain(Statement.of(sql, 0)).reason())
                 .contains("writes to messages are routed")
                 .doesNotContain("every such query");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "seen = TRUE, 0, 1",
+        "seen IS TRUE, 0, 2",
+        "seen, NULL, 0.5",
+        "NOT seen, 1, 0",
+        "seen = false, 1, 0",
+        "seen ISNULL, 0, NULL"
+    })
+    void routesByTruthValues(String condition, String other, String meeting) {
+        followAll(user -> Statement.of("SELECT text FROM messages WHERE room = ? OR " + condition, user));
+
+        assertThat(evaluationsOf("INSERT INTO messages VALUES (1, 3, 3, " + other + ", 'new')"))
+                .isEqualTo(1);
+        assertThat(evaluationsOf("UPDATE messages SET seen = " + meeting)).isEqualTo(USERS);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 3, 600})
+    void routesByListsOfPairs(int length) {
+        followAll(user -> Statement.of(
+                "SELECT text FROM messages WHERE author = ? OR (room, id) IN (?)",
+                user,
+                IntStream.range(0, length).mapToObj(id -> List.of(user, id)).toList()));
+
+        assertThat(evaluationsOf("INSERT INTO messages VALUES (" + length / 2 + ", 3, 4, 0, 'new')"))
+                .isEqualTo(length == 0 ? 1 : 2);
+    }
+
+    @Test
+    void cancelledQueriesCostAWriteNothing() {
+        String search = "SELECT text FROM messages WHERE text LIKE ? ORDER BY text LIMIT 20";
+        for (int typed = 0; typed < 50; typed++) {
+            node.live(Statement.of(search, typed + "%")).blockFirst();
+        }
+        followAll(user -> Statement.of(search, "user" + user));
+        long before = timed(Timing.SUBSCRIPTION_EVALUATION);
+
+        evaluationsOf("INSERT INTO messages VALUES (1, 1, 1, 0, '1')");
+
+        assertThat(timed(Timing.SUBSCRIPTION_EVALUATION) - before).isEqualTo(USERS);
+        assertThat(node.status().subscriptions()).hasSize(USERS);
+        assertThat(node.live(Statement.of(search, "1%")).blockFirst()).hasSize(1);
+    }
+
+    @Test
+    void cancelledQueryServesANewSubscriberUntilItsTableIsWritten() {
+        Statement query = Statement.of(INBOX, 1);
+        node.live(query).blockFirst();
+        node.write(Statement.of("INSERT INTO marks VALUES (1)"));
+        follow(query);
+        await().until(() -> results.containsKey(query));
+        assertThat(timed(Timing.SUBSCRIPTION_EVALUATION)).isEqualTo(1);
+
+        node.write(Statement.of("INSERT INTO messages VALUES (1, 1, 1, 0, 'new')"));
+
+        await().untilAsserted(() -> assertThat(results.get(query)).hasSize(1));
+    }
+
+    @Test
+    void metersShowAQueryOfTier4ThatFallsBehind() {
+        holdUp(Statement.of(INBOX + " LIMIT 20", 1));
+        follow(Statement.of("SELECT id FROM marks"));
+        await().until(() -> results.size() == 1);
+        evaluationsOf("UPDATE messages SET text = 'second'");
+        evaluationsOf("UPDATE messages SET text = 'third'");
+
+        assertThat(gauge("corrosion.queue.length")).isEqualTo(3);
+        assertThat(gauge("corrosion.subscription.backlog.age")).isPositive();
+        released.complete(true);
+        await().until(() -> gauge("corrosion.queue.length") == 0 && gauge("corrosion.subscription.backlog.age") == 0);
+        await().until(() -> timed(Timing.SUBSCRIPTION_LAG) > 0);
     }
 
     @Test
@@ -168,6 +248,27 @@ class ManyUsersTest {
         node.write(Statement.of("INSERT INTO messages VALUES (1, 1, 1, 0, 'first')"));
         await().until(() -> events.size() == 3);
         return events;
+    }
+
+    private double gauge(String name) {
+        return node.operations().metrics().stream()
+                .filter(metric -> metric.name().equals(name)
+                        && metric.tags().getOrDefault("queue", "subscriptions").equals("subscriptions"))
+                .findFirst()
+                .orElseThrow()
+                .value();
+    }
+
+    private long timed(Timing what) {
+        return node.status().activity().latencies().stream()
+                .filter(latency -> latency.what() == what)
+                .mapToLong(NodeActivity.Latency::count)
+                .sum();
+    }
+
+    private void followAll(IntFunction<Statement> queryOfUser) {
+        IntStream.range(0, USERS).mapToObj(queryOfUser).forEach(this::follow);
+        await().until(() -> results.size() == USERS);
     }
 
     private void follow(Statement query) {

@@ -121,7 +121,6 @@ public final class Chat implements OracleWorkload {
     List<OracleQuery> queries(String sql) {
         int style = random.nextInt(3);
         List<OracleQuery> queries = new ArrayList<>();
-        // The router follows all joins for a single user, but not to choose among a few of many.
         for (int i = random.nextInt(5) == 0 ? 1 : USERS; i > 0; i--) {
             queries.add(new OracleQuery(bind(sql, style), false));
         }

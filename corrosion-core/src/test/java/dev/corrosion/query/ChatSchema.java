@@ -154,11 +154,12 @@ final class ChatSchema {
         if (!Character.isDigit(text.charAt(0))) {
             return random.nextInt(4) == 0 ? text + " " : text.toUpperCase(Locale.ROOT);
         }
-        return switch (random.nextInt(8)) {
+        return switch (random.nextInt(10)) {
             case 0, 1 -> text;
             case 2, 3 -> Long.valueOf(text);
             case 4, 5 -> Double.valueOf(text);
             case 6 -> pick("0" + text, text + ".0", text + " ");
+            case 7, 8 -> 0L;
             default -> text.getBytes(StandardCharsets.UTF_8);
         };
     }

@@ -432,13 +432,15 @@ final class ChatSelects {
         String column = operand(chance(25) ? unqualified(term, scope.own()) : term);
         String value = operand(new Term(constant(domain), domain));
         String row = "(" + value + ", " + constant(second.domain()) + ")";
-        return switch (random.nextInt(30)) {
+        return switch (random.nextInt(36)) {
             case 0, 1, 2 ->
                 column + in() + "(" + value + pick("", ", " + constant(domain), ", " + constant(domain)) + ")";
             case 3, 4 ->
                 value + in() + "(" + column + ", " + column(scope.own(), domain).sql() + ")";
             case 5 -> equality("(" + column + ", " + second.sql() + ")", row);
-            case 6 -> "(" + column + ", " + second.sql() + ")" + in() + pick("(VALUES ", "(") + row + ")";
+            case 6 ->
+                "(" + column + ", " + second.sql() + ")" + in() + pick("(VALUES ", "(") + row
+                        + pick("", ", (" + constant(domain) + ", " + constant(second.domain()) + ")") + ")";
             case 7, 8 -> "(" + pick(value, value, column) + " IS NULL OR " + equality(column, value) + ")";
             case 9 -> column + in() + "(SELECT value FROM json_each(" + array(domain) + "))";
             case 10 -> column + pick(" <> ", " IS NOT ", " > ", " IS DISTINCT FROM ", " LIKE ") + value;
@@ -446,6 +448,16 @@ final class ChatSelects {
             case 12 -> link(scope.own(), scope.all());
             case 13 -> // these look like equalities, but other operators take precedence
                 pick("NOT ", second.sql() + " BETWEEN 0 AND ", "0 = ", second.sql() + " < ") + column + " = " + value;
+            case 14 -> pick(column, "NOT " + column, column + " IS FALSE", equality(column, pick("TRUE", "FALSE")));
+            case 15 ->
+                "(" + pick(column + in() + "()", "FALSE", equality(value, pick("1", "'a'", "TRUE"))) + " OR "
+                        + condition(scope, 0) + ")";
+            case 16 -> // more alternatives than one factor takes
+                Stream.generate(() -> filterable(scope.own()))
+                        .limit(7)
+                        .map(filter -> "(" + filter.sql() + " = " + constant(filter.domain()) + " OR "
+                                + pick(scope.own()).sql() + ")")
+                        .collect(Collectors.joining(" AND ", "(", ")"));
             default -> equality(column, value);
         };
     }

@@ -124,7 +124,7 @@ final class OracleRun implements AutoCloseable {
             return;
         }
         TrackedQuery added = new TrackedQuery(query, engine.evaluation(connection, query.statement()));
-        router.register(added, added.evaluation.analysis().routing(), added.evaluation.parameters());
+        router.register(added, added.evaluation.analysis().routing(), added.evaluation);
         List<ResultRow> rows = added.evaluation.start(connection);
         for (ResultRow row : rows) {
             assertThat(added.ids.add(row.id()))
@@ -159,7 +159,8 @@ final class OracleRun implements AutoCloseable {
             changed = changed.then(before.difference(OracleContents.of(connection, schema), cause, random, written));
         }
         history.add("-- changed " + changed.tables());
-        Map<TrackedQuery, ChangedRows> routed = router.route(connection, written, changed);
+        Map<TrackedQuery, ChangedRows> routed = new HashMap<>();
+        router.route(connection, written, changed).forEach((query, parts) -> routed.put(query, ChangedRows.of(parts)));
         for (TrackedQuery each : List.copyOf(tracked)) {
             ChangedRows own = routed.getOrDefault(each, ChangedRows.NONE);
             ChangedRows all = each.missed == null ? own : each.missed.then(own);

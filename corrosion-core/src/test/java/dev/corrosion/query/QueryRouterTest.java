@@ -199,7 +199,7 @@ class QueryRouterTest {
 
     private Evaluation start(String sql, Object... parameters) throws SQLException {
         Evaluation evaluation = engine.evaluation(connection, dev.corrosion.Statement.of(sql, parameters));
-        router.register(evaluation, evaluation.analysis().routing(), evaluation.parameters());
+        router.register(evaluation, evaluation.analysis().routing(), evaluation);
         evaluation.start(connection);
         return evaluation;
     }
@@ -220,9 +220,9 @@ class QueryRouterTest {
                         key.cause()));
             }
         }
-        Map<Evaluation, ChangedRows> routed = router.route(connection, rows, changed);
+        Map<Evaluation, List<ChangedRows>> routed = router.route(connection, rows, changed);
         for (Evaluation each : routed.keySet()) {
-            each.update(connection, Objects.requireNonNull(routed.get(each)));
+            each.update(connection, ChangedRows.of(Objects.requireNonNull(routed.get(each))));
         }
         rememberRows();
         return List.copyOf(routed.keySet());

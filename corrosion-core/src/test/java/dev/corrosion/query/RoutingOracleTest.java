@@ -69,6 +69,7 @@ class RoutingOracleTest {
             assertThat(percent("with rows", "checks")).isGreaterThan(45);
             assertThat(percent("changed", "checks")).isGreaterThan(5);
             assertThat(percent("reached", "checks")).isLessThan(55);
+            assertThat(percent("further AND", "checks")).isGreaterThan(50);
             assertThat(counts).containsKeys("tier 1", "tier 2", "tier 3", "tier 4");
         }
     }

@@ -33,7 +33,7 @@ final class RoutingRun implements AutoCloseable {
     private static final int STEPS = 25;
     private static final int MAX_FIRST_ROWS = 30;
 
-    /** Most runs register each query several times, since the router follows no join to rule out only a few. */
+    /** Most runs register each query several times, so that several queries have the same constants. */
     private record Registration(Evaluation evaluation, int copy) {}
 
     private final int copies;
@@ -43,6 +43,7 @@ final class RoutingRun implements AutoCloseable {
     private final PreparedStatements prepared = new PreparedStatements(connection, StatementCache.STATEMENTS);
     private final QueryEngine engine = new QueryEngine(1_000_000, () -> 0);
     private final QueryRouter<Registration> router = new QueryRouter<>(engine);
+    private final FurtherAnd furtherAnd = new FurtherAnd(engine);
     private final Map<Evaluation, Statement> users = new LinkedHashMap<>();
     private final Map<Evaluation, ChangedRows> behind = new HashMap<>();
     private final List<Statement> absent = new ArrayList<>();
@@ -69,6 +70,11 @@ final class RoutingRun implements AutoCloseable {
                     subscribe(Statements.requireQuery(query.statement()));
                 }
             }
+            if (texts.isEmpty()) {
+                for (Evaluation query : users.keySet()) {
+                    furtherAnd.add(connection, query);
+                }
+            }
             for (int i = 0; i < STEPS; i++) {
                 step();
                 comeAndGo();
@@ -92,7 +98,7 @@ final class RoutingRun implements AutoCloseable {
             Evaluation evaluation = engine.evaluation(connection, query);
             for (int i = 0; i < copies; i++) {
                 router.register(
-                        new Registration(evaluation, i), evaluation.analysis().routing(), evaluation.parameters());
+                        new Registration(evaluation, i), evaluation.analysis().routing(), evaluation);
             }
             evaluation.start(connection);
             users.put(evaluation, query);
@@ -123,7 +129,9 @@ final class RoutingRun implements AutoCloseable {
         ChangedRows.Builder changed = new ChangedRows.Builder();
         written.forEach(changed::add);
         Map<Evaluation, ChangedRows> routed = new HashMap<>();
-        router.route(connection, written, changed.build()).forEach((to, rows) -> routed.put(to.evaluation(), rows));
+        router.route(connection, written, changed.build())
+                .forEach((to, rows) -> routed.put(to.evaluation(), ChangedRows.of(rows)));
+        counts.merge("further AND", furtherAnd.check(connection, written, changed.build()), Integer::sum);
         if (!users.keySet().containsAll(routed.keySet())) {
             throw new AssertionError("a query is reached after it has left");
         }

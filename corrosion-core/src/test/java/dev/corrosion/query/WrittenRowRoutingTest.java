@@ -81,7 +81,7 @@ class WrittenRowRoutingTest {
 
         assertThat(Objects.requireNonNull(router.routeWithoutReading(rows, changed.build()))
                         .values())
-                .extracting(ChangedRows::size)
+                .extracting(parts -> ChangedRows.of(parts).size())
                 .containsExactly(1, 1, 1);
     }
 
@@ -202,7 +202,7 @@ class WrittenRowRoutingTest {
     private Evaluation register(String sql) throws SQLException {
         Evaluation evaluation = engine.evaluation(connection, Statement.of(sql));
         evaluation.start(connection);
-        router.register(evaluation, evaluation.analysis().routing(), evaluation.parameters());
+        router.register(evaluation, evaluation.analysis().routing(), evaluation);
         return evaluation;
     }
 

@@ -82,6 +82,41 @@ class UpdateQueueTest {
     }
 
     @Test
+    void firstRunOfATextThatWasCheapDoesNotWaitForSlowQueries() {
+        started("a1");
+        beginThreeSlowQueries();
+
+        change(List.of(
+                queue.entry("unknown", 'u', UpdateQueue.Kind.INCREMENTAL),
+                queue.entry("a2", 'a', UpdateQueue.Kind.INCREMENTAL)));
+
+        assertThat(beginAll()).containsExactly("a2");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 1", "2, 0"})
+    void onePauseOfItsThreadDoesNotMakeAQueryCostly(int pauses, int turns) {
+        var entry = queue.entry("a", 'a', UpdateQueue.Kind.RERUN);
+        for (int i = 0; i <= pauses; i++) {
+            change(List.of(entry));
+            run(i == 0 ? 0 : SECOND / 20);
+        }
+        beginThreeSlowQueries();
+
+        change(List.of(entry));
+
+        assertThat(beginAll()).hasSize(turns);
+    }
+
+    private void beginThreeSlowQueries() {
+        for (int text = 0; text < 3; text++) {
+            change(List.of(queue.entry("slow", text, UpdateQueue.Kind.RERUN)));
+            assertThat(beginAll()).containsExactly("slow");
+            now += SECOND;
+        }
+    }
+
+    @Test
     void snapshotServesNoLaterChange() {
         change(List.of(started("a")));
 
@@ -126,7 +161,8 @@ class UpdateQueueTest {
 
     private void change(List<UpdateQueue<String>.Entry> entries) {
         step++;
-        entries.forEach(entry -> queue.add(entry, step, now, work -> work.add(CHANGE, now)));
+        entries.forEach(
+                entry -> queue.add(entry, step, now, work -> work.add(List.of(CHANGE), 0, new Backlog(1, now))));
     }
 
     private String run(long nanos) {

@@ -15,6 +15,7 @@ import dev.corrosion.WriteResult;
 import dev.corrosion.internal.Caller;
 import dev.corrosion.internal.Errors;
 import dev.corrosion.internal.Pool;
+import dev.corrosion.internal.Resumption;
 import dev.corrosion.internal.Threads;
 import dev.corrosion.spring.TransactionParticipation.Joined;
 import dev.corrosion.spring.internal.ConcurrencyFailures;
@@ -249,7 +250,9 @@ public final class CorrosionTemplate implements AutoCloseable {
 
     /** Returns the current rows of a query and its changes with the given options. */
     public <T> Flux<Change<T>> changes(RowMapper<T> mapper, Statement statement, SubscriptionOptions options) {
-        return subscribe(mapper, statement, options).mapNotNull(EventMapping::changeOf);
+        return subscribe(mapper, statement, options)
+                .mapNotNull(EventMapping::changeOf)
+                .contextWrite(context -> context.put(Resumption.class, Resumption.NEVER));
     }
 
     /**

@@ -12,7 +12,7 @@ import java.time.Duration;
  * @param age maximum age of the changes kept
  * @param totalBytes size of the changes kept of all queries together. Beyond it, each query keeps at most an equal
  *     share
- * @param linger how long a query without subscribers is kept up to date
+ * @param linger how long a query without subscribers is kept up to date, if it can be resumed
  * @param journalAge how long a durable query without subscribers can be continued
  * @param journalBytes size of the journal of durable queries from which further ones are rejected
  */
@@ -107,7 +107,7 @@ public record SubscriptionLimits(
             return this;
         }
 
-        /** Sets how long a query without subscribers is kept up to date. Default: 1 min. */
+        /** Sets how long a query without subscribers is kept up to date, if it can be resumed. Default: 1 min. */
         public Builder linger(Duration linger) {
             this.linger = linger;
             return this;

@@ -11,7 +11,6 @@ import org.jspecify.annotations.Nullable;
  * Condition {@code column = constant} or {@code column IN (constants)}.
  *
  * @param collation collation of the comparison
- * @param constants at least one constant
  */
 public record Equality(Column column, Collation collation, List<Constant> constants) {
 

@@ -2,6 +2,7 @@ package dev.corrosion.query.plan;
 
 import dev.corrosion.query.grammar.SQLiteParser.ExprContext;
 import dev.corrosion.query.grammar.SQLiteParser.Expr_andContext;
+import dev.corrosion.query.grammar.SQLiteParser.Expr_notContext;
 import dev.corrosion.query.grammar.SQLiteParser.Expr_orContext;
 import dev.corrosion.query.grammar.SQLiteParser.Function_callContext;
 import dev.corrosion.query.grammar.SQLiteParser.In_listContext;
@@ -11,14 +12,18 @@ import dev.corrosion.query.grammar.SQLiteParser.Over_clauseContext;
 import dev.corrosion.query.grammar.SQLiteParser.Predicate_equalityContext;
 import dev.corrosion.query.grammar.SQLiteParser.Predicate_inContext;
 import dev.corrosion.query.grammar.SQLiteParser.Predicate_isContext;
+import dev.corrosion.query.grammar.SQLiteParser.Predicate_nullContext;
 import dev.corrosion.query.grammar.SQLiteParser.Primary_columnContext;
-import dev.corrosion.query.grammar.SQLiteParser.Primary_parameterContext;
 import dev.corrosion.query.grammar.SQLiteParser.Primary_parenthesesContext;
 import dev.corrosion.query.grammar.SQLiteParser.Primary_subqueryContext;
+import dev.corrosion.query.grammar.SQLiteParser.Select_stmtContext;
 import dev.corrosion.query.grammar.SQLiteParser.SubqueryContext;
+import dev.corrosion.query.grammar.SQLiteParser.Values_clauseContext;
 import dev.corrosion.shaded.antlr.ParserRuleContext;
 import dev.corrosion.shaded.antlr.tree.ParseTree;
+import dev.corrosion.sql.Nesting;
 import dev.corrosion.sql.PlainSql;
+import dev.corrosion.sql.SqlNames;
 import dev.corrosion.sql.SqlToken;
 import dev.corrosion.sql.SqlTokenizer;
 import dev.corrosion.sql.SqlValues;
@@ -27,8 +32,8 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -42,6 +47,9 @@ final class ExpressionFacts {
 
         Relation table(In_tableContext table) throws SQLException;
     }
+
+    private static final Set<SqlToken.Kind> CONSTANT_TOKENS =
+            Set.of(SqlToken.Kind.PARAMETER, SqlToken.Kind.LITERAL, SqlToken.Kind.NUMBER);
 
     private final Connection connection;
     private final DatabaseSchema catalog;
@@ -83,13 +91,27 @@ final class ExpressionFacts {
             return whenTrue(or.expr(0)).or(whenTrue(or.expr(1)));
         }
         if (at instanceof Predicate_equalityContext equal && (equal.ASSIGN() != null || equal.EQ() != null)) {
-            return equal(row(equal.predicate()), row(equal.relation()));
+            return isConstant(equal.predicate()) && isConstant(equal.relation())
+                    ? value(equal.predicate()).is(value(equal.relation()))
+                    : equal(row(equal.predicate()), row(equal.relation()));
         }
         if (at instanceof Predicate_isContext is && (is.NOT_() == null) == (is.DISTINCT_() == null)) {
-            return nullable(is.predicate()).is(nullable(is.relation()));
+            Boolean truth = truth(is.relation());
+            return truth == null
+                    ? nullable(is.predicate()).is(nullable(is.relation()))
+                    : value(is.predicate()).hasTruth(truth);
+        }
+        if (at instanceof Predicate_nullContext test && test.ISNULL_() != null) {
+            return nullable(test.predicate()).is(literal(null));
         }
         if (at instanceof Predicate_inContext in && in.NOT_() == null) {
-            return in.in_list() == null ? inSelect(in) : inList(value(in.predicate()), in.in_list());
+            return in.in_list() == null ? inSelect(in) : inList(row(in.predicate()), in.in_list());
+        }
+        if (at instanceof Expr_notContext not) {
+            return value(not.expr()).hasTruth(false);
+        }
+        if (at instanceof Primary_columnContext) {
+            return Objects.equals(truth(at), false) ? Facts.NEVER : value(at).hasTruth(true);
         }
         if (at instanceof Primary_subqueryContext exists && exists.EXISTS_() != null) {
             return subqueries.select(exists.subquery(), false).facts();
@@ -101,13 +123,32 @@ final class ExpressionFacts {
     /** The constant of a subquery's column is NULL in an aggregate of no rows. */
     private Operand nullable(ParserRuleContext expression) throws SQLException {
         Operand value = value(expression);
-        return value instanceof Operand.Constants && !Expressions.isConstant(Expressions.unwrap(expression))
-                ? Operand.unknown()
-                : value;
+        return value instanceof Operand.Constants && !isConstant(expression) ? Operand.unknown() : value;
+    }
+
+    private static boolean isConstant(ParserRuleContext expression) {
+        return Expressions.isConstant(Expressions.unwrap(expression)) || truth(expression) != null;
+    }
+
+    /** Returns null unless the expression is the literal TRUE or FALSE. */
+    private static @Nullable Boolean truth(ParserRuleContext expression) {
+        return Expressions.unwrap(expression) instanceof Primary_columnContext name
+                        && Expressions.isTruth(name.getText())
+                ? SqlNames.same("true", name.getText())
+                : null;
+    }
+
+    private static Operand literal(@Nullable Object value) {
+        return new Operand.Constants(List.of(new Equality.Constant(value, 0)));
     }
 
     private Facts inSelect(Predicate_inContext in) throws SQLException {
         List<Operand> left = row(in.predicate());
+        List<List<Operand>> listed =
+                in.subquery() == null ? List.of() : constantRows(in.subquery().select_stmt());
+        if (!listed.isEmpty()) {
+            return inRows(left, listed, false);
+        }
         Relation right =
                 in.subquery() == null ? subqueries.table(in.in_table()) : subqueries.select(in.subquery(), false);
         return right.facts()
@@ -116,24 +157,69 @@ final class ExpressionFacts {
                         right.columns().stream().map(Relation.Output::value).toList()));
     }
 
-    private Facts inList(Operand left, In_listContext list) throws SQLException {
+    /** Returns the rows of a VALUES that has nothing but parameters and literals; otherwise none. */
+    private List<List<Operand>> constantRows(Select_stmtContext select) throws SQLException {
+        Values_clauseContext values = select.select_term(0).values_clause();
+        if (values == null || select.getChildCount() > 1 || values.nested().size() > Equality.MAX_VALUES) {
+            return List.of();
+        }
+        List<List<Operand>> rows = new ArrayList<>();
+        for (NestedContext nested : values.nested()) {
+            List<Operand> row = new ArrayList<>();
+            for (List<SqlToken> item : Nesting.items(SqlTokenizer.tokenizeStored(parsed.text(nested)), 0)) {
+                if (item.size() != 1 || !CONSTANT_TOKENS.contains(item.get(0).kind())) {
+                    return List.of();
+                }
+                row.add(constant(item.get(0).text()));
+            }
+            rows.add(row);
+        }
+        return rows;
+    }
+
+    private Facts inList(List<Operand> left, In_listContext list) throws SQLException {
         if (list.expr().size() > Equality.MAX_VALUES) {
             visit(list);
             return Facts.NONE;
         }
+        List<List<Operand>> rows = new ArrayList<>();
+        for (ExprContext item : list.expr()) {
+            rows.add(row(item));
+        }
+        return rows.isEmpty() ? Facts.NEVER : inRows(left, rows, LongLists.isShortened(parsed.text(list)));
+    }
+
+    /** Compares each column on its own, so that lists of any length give the same condition. */
+    private static Facts inRows(List<Operand> left, List<List<Operand>> rows, boolean shortened) {
+        Facts facts = Facts.NONE;
+        if (rows.stream().allMatch(row -> row.size() == left.size())) {
+            for (int column = 0; column < left.size(); column++) {
+                facts = facts.and(inColumn(left.get(column), rows, column, shortened));
+            }
+        }
+        return facts;
+    }
+
+    private static Facts inColumn(Operand left, List<List<Operand>> rows, int column, boolean shortened) {
+        int width = rows.get(0).size();
         List<Equality.Constant> constants = new ArrayList<>();
         List<Facts> alternatives = new ArrayList<>();
-        for (ExprContext item : list.expr()) {
-            Operand value = value(item);
+        for (List<Operand> row : rows) {
+            Operand value = row.get(column);
             if (value instanceof Operand.Constants some) {
                 constants.addAll(some.values());
             } else {
-                alternatives.add(left.equalTo(value));
+                // Row values are compared as a compound SELECT, in which one item can set the affinity or collation of
+                // all.
+                alternatives.add(width == 1 ? left.equalTo(value) : Facts.NONE);
             }
         }
-        if (constants.size() == 2 && LongLists.isShortened(parsed.text(list))) {
-            IntStream.range(constants.get(0).parameter() + 1, constants.get(1).parameter())
-                    .forEach(number -> constants.add(new Equality.Constant(null, number)));
+        if (constants.size() == 2 && shortened) {
+            for (int number = constants.get(0).parameter() + width;
+                    number < constants.get(1).parameter();
+                    number += width) {
+                constants.add(new Equality.Constant(null, number));
+            }
         }
         if (!constants.isEmpty()) {
             alternatives.add(left.equalTo(new Operand.Constants(List.copyOf(constants))));
@@ -163,6 +249,10 @@ final class ExpressionFacts {
 
     Operand value(ParserRuleContext expression) throws SQLException {
         ParserRuleContext at = Expressions.unwrap(expression);
+        Boolean truth = truth(at);
+        if (truth != null) {
+            return literal(truth ? 1L : 0L);
+        }
         if (at instanceof Primary_columnContext name) {
             return name.schema != null
                     ? Operand.unknown()
@@ -170,13 +260,8 @@ final class ExpressionFacts {
                             name.table == null ? null : Expressions.unquote(name.table.getText()),
                             Expressions.columnName(name));
         }
-        if (at instanceof Primary_parameterContext) {
-            return new Operand.Constants(List.of(
-                    new Equality.Constant(null, Integer.parseInt(at.getText().substring(1)))));
-        }
         if (Expressions.isConstant(at)) {
-            return new Operand.Constants(PlainSql.list(
-                    connection, "SELECT " + at.getText(), row -> new Equality.Constant(SqlValues.read(row, 1), 0)));
+            return constant(at.getText());
         }
         if (at instanceof Primary_subqueryContext scalar && scalar.EXISTS_() == null) {
             Relation relation = subqueries.select(scalar.subquery(), true);
@@ -184,6 +269,14 @@ final class ExpressionFacts {
         }
         visit(at);
         return Operand.unknown();
+    }
+
+    private Operand constant(String text) throws SQLException {
+        return new Operand.Constants(
+                text.startsWith("?")
+                        ? List.of(new Equality.Constant(null, Integer.parseInt(text.substring(1))))
+                        : PlainSql.list(
+                                connection, "SELECT " + text, row -> new Equality.Constant(SqlValues.read(row, 1), 0)));
     }
 
     /** Looks for subqueries, aggregates and windows in a part whose value does not matter. */

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /** Analyses expressions in the syntax tree of a query. */
 final class Expressions {
@@ -122,6 +123,11 @@ final class Expressions {
             }
         }
         return found;
+    }
+
+    /** Returns whether a name is TRUE or FALSE, which are literals unless a column has that name. */
+    static boolean isTruth(@Nullable String name) {
+        return SqlNames.same("true", name) || SqlNames.same("false", name);
     }
 
     static boolean isRowid(String name) {

@@ -2,6 +2,7 @@ package dev.corrosion.query.plan;
 
 import dev.corrosion.sql.Affinity;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Stream;
 
 /** What is known about the value of an expression. */
@@ -91,9 +92,29 @@ sealed interface Operand {
         if (!(other instanceof Constants constants)) {
             return this instanceof Constants ? other.is(this) : Facts.NONE;
         }
-        if (this instanceof Constants tested && constants.values.equals(List.of(new Equality.Constant(null, 0)))) {
-            return Facts.of(new Facts.IsNull(tested.values.get(0)));
+        if (this instanceof Constants tested) {
+            return same(tested.values.get(0), constants.values.get(0));
         }
         return this instanceof Stored stored && !stored.optional ? equalTo(other) : Facts.NONE;
+    }
+
+    /** Constants have no affinity, so SQLite compares them as they are. */
+    private static Facts same(Equality.Constant one, Equality.Constant other) {
+        if (other.parameter() > 0) {
+            return one.parameter() > 0 ? Facts.NONE : same(/* one= */ other, /* other= */ one);
+        }
+        Object value = Collation.BINARY.canonical(other.value());
+        boolean always = one.parameter() == 0 && Objects.equals(Collation.BINARY.canonical(one.value()), value);
+        return always || !Collation.BINARY.isExact(value) ? Facts.NONE : Facts.of(new Facts.Is(one, value));
+    }
+
+    /** Returns what holds if the value is true, or if it is false. NULL is neither. */
+    default Facts hasTruth(boolean value) {
+        if (!(this instanceof Stored stored)) {
+            return Facts.NONE;
+        }
+        return stored.origins.stream()
+                .map(origin -> Facts.of(new Facts.Truth(origin, value)))
+                .reduce(stored.unlessNull, Facts::and);
     }
 }

@@ -49,8 +49,7 @@ record Relation(List<Output> columns, Facts facts) {
 
     /** SQLite renames such a column, and may thereby hide another. */
     private boolean hasTruthName() {
-        return columns.stream()
-                .anyMatch(column -> SqlNames.same("true", column.name()) || SqlNames.same("false", column.name()));
+        return columns.stream().anyMatch(column -> Expressions.isTruth(column.name()));
     }
 
     Relation map(UnaryOperator<Operand> mapping) {

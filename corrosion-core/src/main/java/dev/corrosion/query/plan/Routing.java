@@ -94,6 +94,12 @@ public record Routing(ReadSet readSet, Shape shape, List<Equality> slots, String
         if (condition instanceof RowCondition.Equal equal) {
             return "an index on " + equal.column().name();
         }
+        if (condition instanceof RowCondition.Truth truth) {
+            return "a test of " + truth.column().name();
+        }
+        if (condition instanceof RowCondition.SlotIs slot) {
+            return slot.value() == null ? "a parameter that is NULL" : "a test of a constant";
+        }
         if (condition instanceof RowCondition.Joined joined) {
             return (joined.indexed() ? "a lookup in " : "a scan, for lack of an index, of ")
                     + joined.lookup().table().name()
@@ -101,11 +107,13 @@ public record Routing(ReadSet readSet, Shape shape, List<Equality> slots, String
                     + " and then " + describe(joined.partner());
         }
         if (condition instanceof RowCondition.And and) {
-            return and.parts().stream().map(Routing::describe).distinct().collect(Collectors.joining(" and "));
+            return and.parts().stream()
+                    .map(part -> part instanceof RowCondition.Or ? "(" + describe(part) + ")" : describe(part))
+                    .distinct()
+                    .collect(Collectors.joining(" and "));
         }
-        return condition instanceof RowCondition.Or or
-                ? or.parts().stream().map(Routing::describe).distinct().collect(Collectors.joining(", or by "))
-                : "a parameter that is NULL";
+        return ((RowCondition.Or) condition)
+                .parts().stream().map(Routing::describe).distinct().collect(Collectors.joining(", or by "));
     }
 
     private boolean needsParameter(RowCondition condition) {
@@ -118,7 +126,9 @@ public record Routing(ReadSet readSet, Shape shape, List<Equality> slots, String
         if (condition instanceof RowCondition.And and) {
             return and.parts().stream().anyMatch(this::needsParameter);
         }
-        return !(condition instanceof RowCondition.Or or) || or.parts().stream().allMatch(this::needsParameter);
+        return condition instanceof RowCondition.Or or
+                ? or.parts().stream().allMatch(this::needsParameter)
+                : condition instanceof RowCondition.SlotIs;
     }
 
     private static boolean isParameter(Equality slot) {

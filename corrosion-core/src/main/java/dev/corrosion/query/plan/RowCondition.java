@@ -2,6 +2,7 @@ package dev.corrosion.query.plan;
 
 import java.util.List;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Condition that a row of a table must meet to affect a query. A slot is a position in {@link Routing#slots}. */
 public sealed interface RowCondition {
@@ -9,8 +10,17 @@ public sealed interface RowCondition {
     /** The column has one of the values of a slot. */
     record Equal(Column column, Collation collation, int slot) implements RowCondition {}
 
-    /** The value of a slot is NULL, as in {@code ?1 IS NULL OR room = ?1}. */
-    record NullSlot(int slot) implements RowCondition {}
+    /** A slot has this canonical value, as in {@code ?1 IS NULL OR room = ?1}. */
+    record SlotIs(int slot, @Nullable Object value) implements RowCondition {}
+
+    /** The column is true or false, as in {@code NOT hidden}. */
+    record Truth(Column column, boolean value) implements RowCondition {
+
+        /** SQLite converts texts and blobs to numbers in a way that is not imitated. */
+        public boolean mayHold(@Nullable Object stored) {
+            return stored instanceof Number number ? (number.doubleValue() != 0) == value : stored != null;
+        }
+    }
 
     /**
      * A row of another table has the same values in some columns, and meets a condition.
@@ -40,6 +50,9 @@ public sealed interface RowCondition {
         return leaves().flatMap(leaf -> {
                     if (leaf instanceof Equal equal) {
                         return Stream.of(equal.column);
+                    }
+                    if (leaf instanceof Truth truth) {
+                        return Stream.of(truth.column);
                     }
                     return leaf instanceof Joined joined ? joined.own.stream() : Stream.empty();
                 })

@@ -10,6 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -37,22 +38,37 @@ final class RowConditions {
     @Nullable RowCondition of(List<TableUse> uses) throws SQLException {
         Set<RowCondition> alternatives = new LinkedHashSet<>();
         for (TableUse use : uses) {
-            for (Set<Facts.Fact> facts : use.required().alternatives()) {
-                List<RowCondition> parts = new ArrayList<>();
-                for (Facts.Fact fact : facts) {
-                    if (fact instanceof Facts.IsNull test) {
-                        parts.add(new RowCondition.NullSlot(
-                                slot(new Equality(UNTYPED, Collation.BINARY, List.of(test.constant())))));
-                    }
-                }
-                parts.addAll(conditions(use, facts, new HashSet<>(Set.of(use))));
-                if (parts.isEmpty() || !isObserved(use)) {
-                    return null;
-                }
-                alternatives.add(new RowCondition.And(List.copyOf(parts)));
+            List<RowCondition.Or> factors = new ArrayList<>();
+            for (List<Set<Facts.Fact>> factor : use.required().factors()) {
+                anyOf(use, factor).ifPresent(factors::add);
             }
+            if (factors.isEmpty() || !isObserved(use)) {
+                return null;
+            }
+            alternatives.addAll(
+                    factors.size() == 1 ? factors.get(0).parts() : List.of(new RowCondition.And(List.copyOf(factors))));
         }
         return new RowCondition.Or(List.copyOf(alternatives));
+    }
+
+    /** Returns nothing if any row may meet one of the alternatives. */
+    private Optional<RowCondition.Or> anyOf(TableUse use, List<Set<Facts.Fact>> factor) throws SQLException {
+        Set<RowCondition> alternatives = new LinkedHashSet<>();
+        for (Set<Facts.Fact> facts : factor) {
+            List<RowCondition> parts = new ArrayList<>();
+            for (Facts.Fact fact : facts) {
+                if (fact instanceof Facts.Is test) {
+                    parts.add(new RowCondition.SlotIs(
+                            slot(new Equality(UNTYPED, Collation.BINARY, List.of(test.constant()))), test.value()));
+                }
+            }
+            parts.addAll(conditions(use, facts, new HashSet<>(Set.of(use))));
+            if (parts.isEmpty()) {
+                return Optional.empty();
+            }
+            alternatives.add(new RowCondition.And(List.copyOf(parts)));
+        }
+        return Optional.of(new RowCondition.Or(List.copyOf(alternatives)));
     }
 
     /** @param visited uses that are part of the condition already, so that it is a tree */
@@ -64,6 +80,8 @@ final class RowConditions {
             if (fact instanceof Facts.Equal equal && equal.use() == use) {
                 Equality equality = equal.equality();
                 parts.add(new RowCondition.Equal(equality.column(), equality.collation(), slot(equality)));
+            } else if (fact instanceof Facts.Truth truth && truth.origin().use() == use) {
+                parts.add(new RowCondition.Truth(truth.origin().column(), truth.value()));
             } else if (fact instanceof Facts.Join join && join.uses().contains(use)) {
                 Facts.Join outward = join.one().use() == use
                         ? join

@@ -116,7 +116,9 @@ final class TableUses {
             Select_coreContext core, @Nullable Order_by_stmtContext order, Place place, @Nullable NameScope outer)
             throws SQLException {
         int first = uses.size();
-        NameScope scope = new NameScope(outer, SelectParts.aliases(core));
+        Set<String> aliases = SelectParts.aliases(core);
+        aliases.forEach(TableUses::requireNoTruth);
+        NameScope scope = new NameScope(outer, aliases);
         ExpressionFacts expressions = expressions(place, scope);
         Facts joined =
                 core.join_clause() == null ? Facts.NONE : from(core.join_clause(), place, outer, scope, expressions);
@@ -355,6 +357,7 @@ final class TableUses {
         uses.add(use);
         List<Relation.Output> columns = new ArrayList<>();
         for (Column column : table.columns()) {
+            requireNoTruth(column.name());
             columns.add(new Relation.Output(
                     column.name(),
                     catalog.collation(connection, table, column)
@@ -417,6 +420,13 @@ final class TableUses {
 
     private List<TableUse> since(int first) {
         return List.copyOf(uses.subList(first, uses.size()));
+    }
+
+    /** Such a column would hide the literal. SQLite renames those of views and subqueries. */
+    private static void requireNoTruth(String column) {
+        if (Expressions.isTruth(column)) {
+            throw new NotFollowed("it has a column with the name " + column);
+        }
     }
 
     private void countPart() {

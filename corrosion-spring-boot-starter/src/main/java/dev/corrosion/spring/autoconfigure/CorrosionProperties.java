@@ -400,7 +400,7 @@ public record CorrosionProperties(
      * @param keptFor Maximum age of the changes to keep per query.
      * @param totalKeptBytes Maximum size of the changes to keep for all queries. If it is exceeded, each query keeps at
      *     most an equal share.
-     * @param linger Time to keep the result of a query up to date after its last subscriber has left.
+     * @param linger Time to keep a query that can be resumed up to date after its last subscriber has left.
      * @param journalKeptFor Time for which a durable subscription without subscribers can be resumed.
      * @param maxJournalSize Size of the journal of durable subscriptions above which new durable subscriptions are
      *     refused.
