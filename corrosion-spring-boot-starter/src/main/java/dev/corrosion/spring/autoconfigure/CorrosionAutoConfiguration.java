@@ -11,6 +11,7 @@ import dev.corrosion.spring.CorrosionSchema;
 import dev.corrosion.spring.CorrosionTemplate;
 import dev.corrosion.spring.LiveStreams;
 import dev.corrosion.spring.SchemaReloader;
+import dev.corrosion.spring.ServerSentEvents;
 import dev.corrosion.spring.autoconfigure.databases.DatabaseBackups;
 import dev.corrosion.spring.autoconfigure.databases.DatabaseProperties;
 import dev.corrosion.spring.autoconfigure.databases.OnNamedDatabaseCondition;
@@ -314,6 +315,17 @@ public final class CorrosionAutoConfiguration {
     @ConditionalOnSetting("corrosion.backup.directory")
     DatabaseBackups corrosionDatabaseBackups(CorrosionDatabases databases, BackupProperties properties) {
         return new DatabaseBackups(databases, properties);
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(name = "org.springframework.http.codec.ServerSentEvent")
+    static class Web {
+
+        @Bean
+        @ConditionalOnMissingBean
+        ServerSentEvents corrosionServerSentEvents(LiveStreams liveStreams) {
+            return new ServerSentEvents(liveStreams);
+        }
     }
 
     @Configuration(proxyBeanMethods = false)

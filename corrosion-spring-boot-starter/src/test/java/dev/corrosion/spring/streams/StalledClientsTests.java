@@ -7,6 +7,7 @@ import dev.corrosion.Corrosion;
 import dev.corrosion.Statement;
 import dev.corrosion.spring.CorrosionSchema;
 import dev.corrosion.spring.CorrosionTemplate;
+import dev.corrosion.spring.ServerSentEvents;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -37,6 +38,7 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.core.ParameterizedTypeReference;
 import org.springframework.http.MediaType;
 import org.springframework.http.ResponseEntity;
+import org.springframework.http.codec.ServerSentEvent;
 import org.springframework.http.server.reactive.AbstractServerHttpResponse;
 import org.springframework.http.server.reactive.ServerHttpResponse;
 import org.springframework.test.web.reactive.server.WebTestClient;
@@ -98,6 +100,11 @@ class StalledClientsTests {
                     .doOnRequest(count -> requested.addAndGet(Math.min(count, Integer.MAX_VALUE)))
                     .doOnNext(rows -> sent.incrementAndGet())
                     .doFinally(signal -> ended.incrementAndGet());
+        }
+
+        @GetMapping(path = "/events", produces = "text/event-stream")
+        Flux<ServerSentEvent<List<String>>> events() {
+            return context.getBean(ServerSentEvents.class).of(all().startWith(Mono.just(List.of())));
         }
 
         @GetMapping(path = "/entity", produces = "text/event-stream")
@@ -172,7 +179,7 @@ class StalledClientsTests {
     }
 
     @ParameterizedTest
-    @CsvSource({"/all, text/event-stream", "/all, application/x-ndjson", "/entity, */*", "/route, */*"})
+    @CsvSource({"/all, text/event-stream", "/all, application/x-ndjson", "/events, */*", "/entity, */*", "/route, */*"})
     void getFewResultsAndThenTheLatest(String path, String type) throws IOException {
         application.sent.set(0);
         application.requested.set(0);
