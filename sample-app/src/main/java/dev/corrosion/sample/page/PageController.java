@@ -2,7 +2,7 @@ package dev.corrosion.sample.page;
 
 import dev.corrosion.Corrosion;
 import dev.corrosion.spring.CorrosionTemplate;
-import dev.corrosion.spring.LiveStreams;
+import dev.corrosion.spring.ServerSentEvents;
 import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;
@@ -50,15 +50,15 @@ class PageController {
             FROM orders o LEFT JOIN shipments s ON s.order_id = o.id ORDER BY o.placed_at DESC, o.id LIMIT 5""";
 
     private final CorrosionTemplate corrosion;
-    private final LiveStreams liveStreams;
+    private final ServerSentEvents events;
     private final Pulses pulses;
     private final CountRace race;
     private final Slowdown slowdown;
 
     PageController(
-            CorrosionTemplate corrosion, LiveStreams liveStreams, Pulses pulses, CountRace race, Slowdown slowdown) {
+            CorrosionTemplate corrosion, ServerSentEvents events, Pulses pulses, CountRace race, Slowdown slowdown) {
         this.corrosion = corrosion;
-        this.liveStreams = liveStreams;
+        this.events = events;
         this.pulses = pulses;
         this.race = race;
         this.slowdown = slowdown;
@@ -93,7 +93,8 @@ class PageController {
 
     @GetMapping(path = "/live", produces = MediaType.TEXT_EVENT_STREAM_VALUE)
     Flux<ServerSentEvent<Object>> live() {
-        return liveStreams.untilStop(Flux.merge(
+        return events.of(Flux.merge(
+                1, // the default would queue 32 old results of each query for a slow client
                 rows("nodes", NodeRow.class, NODES),
                 rows("instances", InstanceRow.class, INSTANCES),
                 rows("stock", StockRow.class, STOCK),
