@@ -40,11 +40,12 @@ class Pod:
         self.running = "running" in container.get("state", {})
 
     def request(self, path, form=None):
-        """Returns the status and the body, or the first line of a stream. The status is 0 without an answer."""
+        """Returns the status and the body, or the first data line of a stream. The status is 0 without an answer."""
         try:
             with HTTP.open(f"http://{self.address}:8080{path}", form and form.encode(), 40) as answer:
                 is_stream = answer.headers.get_content_type() == "text/event-stream"
-                return answer.status, (answer.readline() if is_stream else answer.read()).decode()
+                data = (line for line in answer if line.startswith(b"data:"))
+                return answer.status, (next(data, b"") if is_stream else answer.read()).decode()
         except urllib.error.HTTPError as e:
             return e.code, e.read().decode()
         except OSError as e:

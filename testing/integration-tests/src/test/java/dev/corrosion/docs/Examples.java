@@ -81,7 +81,16 @@ final class Examples {
             case "sh" -> COMMAND.matcher(text).results().forEach(command -> command(command.group(1)));
             case "java",
                     "pgsql" -> {} // JavaBlocks compiles these, and ManualTests of corrosion-postgres prepares those
-            case "", "text", "diff", "gradle", "ini", "kotlin", "mermaid", "nginx", "promql" -> {} // no parser here
+            case "",
+                    "text",
+                    "diff",
+                    "gradle",
+                    "ini",
+                    "js",
+                    "kotlin",
+                    "mermaid",
+                    "nginx",
+                    "promql" -> {} // no parser here
             default -> throw new IllegalArgumentException("there is no check for " + language);
         }
         String bom = Files.readString(Project.ROOT.resolve("libraries/corrosion-bom/pom.xml"));
