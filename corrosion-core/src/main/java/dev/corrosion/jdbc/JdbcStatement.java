@@ -30,6 +30,9 @@ final class JdbcStatement extends ProxyHandler {
     private final List<StatementExecution.BoundStatement> batch = new ArrayList<>();
     private final Statement proxy;
 
+    /** The queries behind the results of {@code getGeneratedKeys} since the last execution. */
+    private final List<JdbcStatement> keyQueries = new ArrayList<>();
+
     private @Nullable StatementExecution execution;
     private GeneratedKeys keys = new GeneratedKeys(List.of());
     private boolean closeOnCompletion;
@@ -187,7 +190,7 @@ final class JdbcStatement extends ProxyHandler {
 
     /** Executes the prepared SQL, or that of the first argument. */
     private StatementExecution execute(@Nullable Object[] args, StatementExecution.Kind kind) throws SQLException {
-        finish();
+        closeResults();
         keys = new GeneratedKeys(args.length > 1 ? GeneratedKeys.wanted(args[1]) : wantedKeys);
         JdbcSql sql = prepared == null || args.length > 0 ? textOf(args) : prepared;
         StatementExecution started = new StatementExecution(this, sql);
@@ -215,7 +218,7 @@ final class JdbcStatement extends ProxyHandler {
     }
 
     private long[] executeBatch() throws SQLException {
-        finish();
+        closeResults();
         keys = new GeneratedKeys(wantedKeys);
         List<StatementExecution.BoundStatement> steps = List.copyOf(batch);
         batch.clear();
@@ -235,6 +238,7 @@ final class JdbcStatement extends ProxyHandler {
 
     private ResultSet generatedKeys() throws SQLException {
         JdbcStatement query = new JdbcStatement(connection, JdbcSql.parse(keys.query()), List.of());
+        keyQueries.add(query);
         query.closeOnCompletion = true;
         query.parameters.setString(1, keys.json());
         ResultSet result =
@@ -293,11 +297,21 @@ final class JdbcStatement extends ProxyHandler {
         }
     }
 
+    private void closeResults() throws SQLException {
+        try {
+            finish();
+        } finally {
+            while (!keyQueries.isEmpty()) {
+                keyQueries.remove(keyQueries.size() - 1).close();
+            }
+        }
+    }
+
     private void close() throws SQLException {
         if (!closed) {
             closed = true;
             batch.clear();
-            finish();
+            closeResults();
         }
     }
 

@@ -138,4 +138,28 @@ class GeneratedKeysTest {
         node.corrosion.write(Statement.of(
                 "INSERT INTO n (id, title) VALUES (:id, 'k')", java.util.Collections.singletonMap("id", null)));
     }
+
+    @Test
+    void theKeysAreClosedWithTheirStatementAndByItsNextExecution(@TempDir Path directory) throws SQLException {
+        try (TestNode node = TestNode.withSchema(directory, SCHEMA);
+                Connection connection = node.begin()) {
+            List<ResultSet> results = new ArrayList<>();
+            try (PreparedStatement insert =
+                    connection.prepareStatement("INSERT INTO n DEFAULT VALUES", new String[] {"id"})) {
+                insert.executeUpdate();
+                results.add(insert.getGeneratedKeys());
+                insert.executeUpdate();
+                results.add(insert.getGeneratedKeys());
+                results.add(insert.getGeneratedKeys());
+                insert.getMoreResults();
+                assertThat(results.get(1).next()).isTrue();
+            }
+
+            node.corrosion.write(Statement.of("INSERT INTO t VALUES ('k', 'separate')"));
+
+            for (ResultSet keys : results) {
+                assertThat(keys.isClosed()).isTrue();
+            }
+        }
+    }
 }
