@@ -36,6 +36,8 @@ class QueryEngineTest {
             "CREATE TABLE nodes (id INTEGER PRIMARY KEY, name TEXT, first INTEGER)",
             "CREATE TABLE heap (x)",
             "CREATE VIEW up AS SELECT id, service FROM services WHERE port > 0",
+            "CREATE VIEW clock AS SELECT datetime('now') AS n",
+            "CREATE VIEW today AS SELECT date() AS n",
             "CREATE VIEW lucky AS SELECT random() AS n"
         }) {
             execute(ddl);
@@ -128,6 +130,13 @@ class QueryEngineTest {
                 "SELECT current_timestamp | line 1, column 8: current_timestamp",
                 "SELECT changes() | line 1, column 8: changes",
                 "SELECT * FROM lucky | in a view used by the query: random",
+                "SELECT n AS random FROM lucky | in a view used by the query: random",
+                "SELECT datetime(note), n FROM services, clock | in a view used by the query: datetime",
+                "SELECT date(note), n FROM services, today | in a view used by the query: date",
+                "SELECT date(note), date('now') FROM services | line 1, column 20: date",
+                "SELECT date(note), date() FROM services | line 1, column 20: date",
+                "SELECT date(date('now')) | line 1, column 13: date",
+                "SELECT date(note), date(ifnull(note, 'now')) FROM services | line 1, column 20: date",
             })
     void rejectsUnsupportedQueriesWithPosition(String sql, String message) {
         assertThatThrownBy(() -> analyze(sql))

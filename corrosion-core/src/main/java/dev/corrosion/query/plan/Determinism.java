@@ -8,9 +8,12 @@ import dev.corrosion.sql.SqlToken;
 import dev.corrosion.sql.SqlToken.Kind;
 import dev.corrosion.sql.SqlTokenizer;
 import dev.corrosion.sql.TimeFunctions;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -57,7 +60,7 @@ final class Determinism {
     void require(List<String> texts) {
         for (Instruction step : program.instructions()) {
             if (step.is("Function", "PureFunc") && NEVER.contains(SqlNames.lower(step.function()))) {
-                throw refuse(step.function());
+                throw refuse(step.function(), texts);
             }
         }
         if (!readsDates()) {
@@ -71,10 +74,16 @@ final class Determinism {
         }
         for (Instruction step : program.instructions()) {
             if (isTime(step) && usesPresent(step, present)) {
-                throw refuse(step.function());
+                throw refuse(step.function(), texts);
             }
         }
-        texts.forEach(this::requireTimes);
+        for (String text : texts) {
+            for (Call call : calls(text)) {
+                if (call.omitsTime()) {
+                    throw refuse(call.name().name(), texts);
+                }
+            }
+        }
     }
 
     private static boolean isTime(Instruction step) {
@@ -87,27 +96,63 @@ final class Determinism {
                 .anyMatch(index -> present.contains(call.p2() + index));
     }
 
-    /** Without a time value, these functions use the current time. */
-    private void requireTimes(String text) {
-        List<SqlToken> tokens = SqlTokenizer.tokenizeStored(text);
-        for (int i = 0; i + 1 < tokens.size(); i++) {
-            List<Integer> times =
-                    TimeFunctions.timeArguments(SqlNames.lower(tokens.get(i).name()));
-            boolean call =
-                    tokens.get(i).kind() != Kind.LITERAL && tokens.get(i + 1).is("(");
-            if (!times.isEmpty() && call && Nesting.items(tokens, i + 1).size() <= times.get(0)) {
-                throw refuse(tokens.get(i).name());
-            }
+    /** A call of one of the functions in question. */
+    private record Call(SqlToken name, List<Integer> times, List<List<SqlToken>> arguments) {
+
+        /** Without a time value, a function uses the current time. */
+        boolean omitsTime() {
+            return !times.isEmpty() && arguments.size() <= times.get(0);
+        }
+
+        /** Returns the number of tokens in the shortest time that contains {@code 'now'}. The lower, the surer it is the cause. */
+        int doubt() {
+            return omitsTime()
+                    ? 0
+                    : times.stream()
+                            .filter(index -> index < arguments.size())
+                            .map(arguments::get)
+                            .filter(time -> time.stream()
+                                    .anyMatch(token -> token.kind() == Kind.LITERAL
+                                            && isNow(token.text().replace("'", ""))))
+                            .mapToInt(List::size)
+                            .min()
+                            .orElse(Integer.MAX_VALUE);
         }
     }
 
-    private CorrosionException refuse(String function) {
+    private static List<Call> calls(String text) {
+        List<SqlToken> tokens = SqlTokenizer.tokenizeStored(text);
+        List<Call> calls = new ArrayList<>();
+        for (int i = 0; i < tokens.size(); i++) {
+            String name = SqlNames.lower(tokens.get(i).name());
+            List<Integer> times = TimeFunctions.timeArguments(name);
+            if (TimeFunctions.KEYWORDS.containsKey(name)) {
+                calls.add(new Call(tokens.get(i), times, List.of()));
+            } else if ((!times.isEmpty() || NEVER.contains(name))
+                    && i + 1 < tokens.size()
+                    && tokens.get(i + 1).is("(")) {
+                calls.add(new Call(tokens.get(i), times, Nesting.items(tokens, i + 1)));
+            }
+        }
+        return calls;
+    }
+
+    private static Optional<Call> likeliest(String function, List<String> texts) {
+        return texts.stream()
+                .flatMap(text -> calls(text).stream())
+                .filter(call -> SqlNames.same(call.name().name(), function))
+                .min(Comparator.comparingInt(Call::doubt));
+    }
+
+    /** The program does not tell where a call is written, and the query may have harmless calls of the same function. */
+    private CorrosionException refuse(String function, List<String> texts) {
         String why =
                 function + " returns a different value each time although no row has changed, so the query cannot be"
                         + " subscribed to; pass the value as a parameter";
-        int offset = SqlPosition.ofName(sql, function);
-        return offset < 0
-                ? new CorrosionException("in a view used by the query: " + why)
-                : SqlPosition.refuse(sql, offset, why);
+        int least = likeliest(function, texts).map(Call::doubt).orElse(Integer.MAX_VALUE);
+        return likeliest(function, List.of(sql))
+                .filter(call -> call.doubt() <= least)
+                .map(call -> SqlPosition.refuse(sql, call.name().start(), why))
+                .orElseGet(() -> new CorrosionException("in a view used by the query: " + why));
     }
 }
