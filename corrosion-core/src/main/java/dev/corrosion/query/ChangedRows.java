@@ -144,7 +144,8 @@ public final class ChangedRows {
     @Nullable Cause last(ReadSet read) {
         List<String> names = new ArrayList<>();
         tables.forEach((name, table) -> {
-            if (read.reads(name, table.columns())) {
+            // A change of the schema can be noticed later than the rows of its commit.
+            if (!name.equals(ReadSet.SCHEMA) && read.reads(name, table.columns())) {
                 names.add(name);
             }
         });

@@ -180,7 +180,11 @@ public final class Evaluation {
     private List<ResultChange> changes(Connection snapshot, ChangedRows changed) throws SQLException {
         KeptResult kept = started();
         if (engine.schemaVersion(snapshot) != analysis.schemaVersion()) {
-            return analyzeAgain(snapshot, changed);
+            QueryAnalysis again = engine.current(snapshot, query, analysis);
+            if (!again.hasSchemaOf(analysis)) {
+                return changePlan(snapshot, again, changed);
+            }
+            analysis = again; // the first hidden row of a table adds a trigger
         }
         if (!changed.touches(analysis.readSet())) {
             return List.of();
@@ -232,8 +236,8 @@ public final class Evaluation {
         return kept;
     }
 
-    private List<ResultChange> analyzeAgain(Connection snapshot, ChangedRows changed) throws SQLException {
-        QueryAnalysis again = engine.current(snapshot, query, analysis);
+    private List<ResultChange> changePlan(Connection snapshot, QueryAnalysis again, ChangedRows changed)
+            throws SQLException {
         QueryAnalysis before = analysis;
         Plan planBefore = plan;
         analysis = again;

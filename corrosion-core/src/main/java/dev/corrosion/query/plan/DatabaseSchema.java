@@ -31,6 +31,7 @@ public final class DatabaseSchema {
     private final Map<String, String> views = new HashMap<>();
     private final Map<String, Table> tables = new HashMap<>();
     private final Set<String> aggregates = new HashSet<>();
+    private final Set<String> definitions = new HashSet<>();
 
     private final Map<List<String>, Optional<Collation>> collations = new ConcurrentHashMap<>();
 
@@ -49,6 +50,9 @@ public final class DatabaseSchema {
         DatabaseSchema catalog = new DatabaseSchema(version(connection), utf8);
         catalog.owners.put(1L, SCHEMA_TABLE);
         PlainSql.forEach(connection, "SELECT type, name, tbl_name, rootpage, sql FROM sqlite_schema", row -> {
+            if (!row.getString(1).equals("trigger")) {
+                catalog.definitions.add(row.getLong(4) + " " + row.getString(5));
+            }
             if (row.getString(1).equals("view")) {
                 catalog.views.put(SqlNames.lower(row.getString(2)), Objects.requireNonNullElse(row.getString(5), ""));
             } else if (row.getLong(4) > 0) {
@@ -80,6 +84,10 @@ public final class DatabaseSchema {
 
     public long version() {
         return version;
+    }
+
+    boolean differsOnlyInTriggers(DatabaseSchema other) {
+        return definitions.equals(other.definitions);
     }
 
     /** Returns whether texts are ordered by their UTF-8 bytes. */

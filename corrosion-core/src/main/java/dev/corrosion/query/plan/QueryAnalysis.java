@@ -29,7 +29,7 @@ public final class QueryAnalysis {
     private final Plan plan;
     private final RerunPlan rerun;
     private final boolean readsDates;
-    private final long schemaVersion;
+    private final DatabaseSchema schema;
 
     private QueryAnalysis(
             String sql,
@@ -38,7 +38,7 @@ public final class QueryAnalysis {
             Plan plan,
             RerunPlan rerun,
             boolean readsDates,
-            long schemaVersion) {
+            DatabaseSchema schema) {
         this.sql = sql;
         this.columns = List.copyOf(columns);
         this.routing = routing;
@@ -52,7 +52,7 @@ public final class QueryAnalysis {
         this.plan = plan;
         this.rerun = rerun;
         this.readsDates = readsDates;
-        this.schemaVersion = schemaVersion;
+        this.schema = schema;
     }
 
     public static QueryAnalysis of(Connection connection, DatabaseSchema schema, Statement query) throws SQLException {
@@ -89,7 +89,7 @@ public final class QueryAnalysis {
                 Plan.of(connection, schema, fixed, text, rerun),
                 rerun,
                 determinism.readsDates(),
-                schema.version());
+                schema);
     }
 
     /** Refuses a text that is not one query that SQLite accepts. */
@@ -181,7 +181,12 @@ public final class QueryAnalysis {
     }
 
     public long schemaVersion() {
-        return schemaVersion;
+        return schema.version();
+    }
+
+    /** Returns whether the schemas of two analyses are the same for all queries. */
+    public boolean hasSchemaOf(QueryAnalysis other) {
+        return schema.differsOnlyInTriggers(other.schema);
     }
 
     @Override

@@ -6,6 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.corrosion.NodeMetric;
 import dev.corrosion.Row;
 import dev.corrosion.Statement;
+import dev.corrosion.SubscriptionEvent.RowChange;
+import dev.corrosion.SubscriptionEvent.Type;
+import dev.corrosion.SubscriptionOptions;
 import dev.corrosion.SyncState.Phase;
 import dev.corrosion.build.Tier;
 import dev.corrosion.node.SimulatedNode;
@@ -15,6 +18,7 @@ import dev.corrosion.simulation.simulator.Machine;
 import dev.corrosion.simulation.simulator.World;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicReference;
@@ -137,6 +141,28 @@ class HiddenRowsTest {
         cluster.start(loose, a, b);
         cluster.stop(c);
         cluster.assertEverywhere("SELECT * FROM t", "[1, 1]", "[2, bad]", "[3, null]");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"WHERE length(note) = 3", "ORDER BY id LIMIT 5"})
+    void eventsOfTheCommitThatFirstHidesARowNameItsVersion(String rest) {
+        cluster.start(WIDE, a);
+        cluster.start(NARROW, b);
+        cluster.write(b, "INSERT INTO orders VALUES (1, 'one', 'paid'), (2, 'two', 'paid')");
+        List<RowChange> changes = new ArrayList<>();
+        node(b).subscribe(Statement.of("SELECT id, state FROM orders " + rest), SubscriptionOptions.DEFAULT)
+                .ofType(RowChange.class)
+                .onErrorComplete()
+                .subscribe(changes::add);
+        world.run(Duration.ofSeconds(1));
+
+        cluster.write(a, "UPDATE orders SET state = iif(id = 1, 'refunded', 'new')");
+
+        assertThat(changes).allSatisfy(change -> {
+            assertThat(change.actor()).isEqualTo(node(a).actorId());
+            assertThat(change.version()).isEqualTo(1);
+        });
+        assertThat(changes).extracting(RowChange::type).containsExactly(Type.DELETE, Type.UPDATE);
     }
 
     @Test
