@@ -1,6 +1,7 @@
 package dev.corrosion.jdbc;
 
 import dev.corrosion.WriteException;
+import dev.corrosion.WriteResult;
 import dev.corrosion.store.QueuedWrite;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -8,6 +9,7 @@ import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -43,8 +45,8 @@ final class PassingTrial {
         this.transaction = transaction;
         this.keys = List.of(candidate);
         this.advance = candidate::advance;
-        this.write = new Writes(List.of(candidate));
-        this.ahead = new Writes(ahead);
+        this.write = new Writes(writer, transaction, List.of(candidate));
+        this.ahead = new Writes(writer, transaction, ahead);
     }
 
     /** Received versions have no order among the local writes that wait, so none of these counts as ahead. */
@@ -57,7 +59,7 @@ final class PassingTrial {
             writer.functions().serve(null);
             candidate.rehearse(connection);
         };
-        this.ahead = new Writes(List.of());
+        this.ahead = new Writes(writer, transaction, List.of());
     }
 
     /** Returns the trial of the first untried write whose thread has no earlier write waiting, or null. */
@@ -71,6 +73,20 @@ final class PassingTrial {
             }
         }
         return null;
+    }
+
+    /** Returns whether a statement of the write changes fewer rows alone than on top of a suspended transaction. */
+    static boolean needsRows(SharedWriter writer, BorrowedWriter suspended, QueuedWrite write, Connection connection) {
+        Writes tried = new Writes(writer, suspended, List.of(write));
+        try {
+            List<Long> alone = tried.countAfter(connection, nothing -> {});
+            List<Long> onTop = tried.countAfter(connection, suspended::tryReplay);
+            return alone.size() == onTop.size()
+                    && IntStream.range(0, alone.size()).anyMatch(i -> alone.get(i) < onTop.get(i));
+        } catch (SQLException | RuntimeException e) {
+            log.debug("A waiting write cannot be tried: {}", e.toString());
+            return false;
+        }
     }
 
     /** Returns what identifies the write among those that were tried. */
@@ -123,13 +139,38 @@ final class PassingTrial {
     }
 
     /** Waiting writes. Each run gets the same chance and time, and fails unless it gives the results of the first. */
-    private final class Writes implements Statements {
+    private static final class Writes implements Statements {
 
+        private final SharedWriter writer;
+        private final BorrowedWriter transaction;
         private final List<QueuedWrite> writes;
-        private final StatementLog firstRun = new StatementLog(writer.functions(), StatementLog.MAX_BYTES);
+        private final StatementLog firstRun;
 
-        Writes(List<QueuedWrite> writes) {
+        /** Rows that each statement of the last write has changed. */
+        private List<Long> counts = List.of();
+
+        Writes(SharedWriter writer, BorrowedWriter transaction, List<QueuedWrite> writes) {
+            this.writer = writer;
+            this.transaction = transaction;
             this.writes = writes;
+            this.firstRun = new StatementLog(writer.functions(), StatementLog.MAX_BYTES);
+        }
+
+        /** Returns the rows that each statement would change; empty if the write would fail. */
+        List<Long> countAfter(Connection connection, Statements earlier) throws SQLException {
+            counts = List.of();
+            Savepoints.withoutEffect(connection, driver -> {
+                earlier.run(driver);
+                try {
+                    run(driver);
+                } catch (SQLException e) {
+                    if (!SqlExceptions.isConflict(e)) { // other results than in the first run are expected
+                        throw e;
+                    }
+                }
+                return true;
+            });
+            return counts;
         }
 
         @Override
@@ -162,7 +203,9 @@ final class PassingTrial {
         private void runOne(Connection connection, QueuedWrite one, StatementLog.Entry results) throws SQLException {
             try {
                 Savepoints.atomically(connection, driver -> {
-                    results.written(writer.running().write(driver, one.statements()));
+                    WriteResult result = writer.running().write(driver, one.statements());
+                    counts = result.rowsAffectedBy();
+                    results.written(result);
                     return true;
                 });
             } catch (WriteException e) {

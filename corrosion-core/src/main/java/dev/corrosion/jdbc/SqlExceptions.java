@@ -4,6 +4,7 @@ import dev.corrosion.OverloadedException;
 import dev.corrosion.internal.OpenTransaction;
 import dev.corrosion.internal.Texts;
 import dev.corrosion.internal.access.RefusedException;
+import dev.corrosion.sql.SqliteMessages;
 import dev.corrosion.store.sqlite.DatabaseClosedException;
 import dev.corrosion.store.sqlite.SqlErrors;
 import java.sql.SQLDataException;
@@ -35,7 +36,7 @@ final class SqlExceptions {
         if (!(e instanceof SQLiteException sqlite)) {
             return e;
         }
-        String message = Objects.requireNonNullElse(e.getMessage(), e.toString());
+        String message = SqliteMessages.withRemedy(Objects.requireNonNullElse(e.getMessage(), e.toString()));
         int code = e.getErrorCode();
         return switch (SqlErrors.code(e)) {
             case SqlErrors.CONSTRAINT ->
@@ -136,6 +137,13 @@ final class SqlExceptions {
                         + ". The transaction was rolled back, and none of"
                         + " its writes is stored. If the method makes that write itself, as with REQUIRES_NEW or another"
                         + " thread, let the write join the transaction. Otherwise repeat the method, and keep waits out of it",
+                OpenTransaction.SERIALIZATION_FAILURE);
+    }
+
+    static SQLException needsUncommittedRows(Thread owner) {
+        return new SQLTransactionRollbackException(
+                "the write needs uncommitted rows of the idle transaction of thread " + owner.getName()
+                        + "; nothing was written. Let the write join that transaction, or make it after the commit",
                 OpenTransaction.SERIALIZATION_FAILURE);
     }
 

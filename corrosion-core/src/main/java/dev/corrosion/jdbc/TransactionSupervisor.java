@@ -1,10 +1,15 @@
 package dev.corrosion.jdbc;
 
 import dev.corrosion.DataSourceOptions;
+import dev.corrosion.WriteException;
 import dev.corrosion.internal.TransactionTimeoutException;
 import dev.corrosion.jdbc.WriterTurn.Place;
+import dev.corrosion.store.QueuedWrite;
+import dev.corrosion.store.sqlite.SqlErrors;
 import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -38,6 +43,9 @@ final class TransactionSupervisor {
 
     /** A trial with its replays and comparisons takes about so many times as long as the statements of the transaction. */
     private static final int TRIAL_COST = 8;
+
+    /** Time for the trials at the idle timeout, which delay all waiting work. */
+    private static final long LAST_TRIALS_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private final BorrowedWriter transaction;
     private final SharedWriter writer;
@@ -245,6 +253,7 @@ final class TransactionSupervisor {
             transaction.noteTimeout(idleTimeout);
             writer.outerOf(transaction).forEach(outer -> outer.noteTimeout(idleTimeout));
             writer.database().deadlines().suspended(System.nanoTime(), idleTimeout);
+            refuseDependentWrites();
             log.warn(
                     "Suspended the JDBC transaction of thread {}, because {}. It has blocked other writes for that time, and"
                             + " fails if they now change its rows. If the method waits for work of another thread, as"
@@ -254,6 +263,33 @@ final class TransactionSupervisor {
                     wasIdle());
         }
         expiry.update(writer.timer().schedule(this::expire, deadline - System.nanoTime(), TimeUnit.NANOSECONDS));
+    }
+
+    /**
+     * Fails the waiting writes that would now miss uncommitted rows and report success. They are tried anew, since earlier
+     * trials leave out some writes, and the later statements of the transaction.
+     */
+    private void refuseDependentWrites() {
+        List<BorrowedWriter> suspended = new ArrayList<>(writer.outerOf(transaction));
+        suspended.add(transaction);
+        suspended.removeIf(one -> !one.log().hasWrites());
+        List<QueuedWrite> waiting = writer.database().queuedWrites();
+        suspended.forEach(one -> refuseIfDependent(one, waiting.iterator(), LAST_TRIALS_NANOS));
+    }
+
+    /** Each trial has a turn of its own, since a write can roll that back. */
+    private void refuseIfDependent(BorrowedWriter suspended, Iterator<QueuedWrite> waiting, long nanosLeft) {
+        if (waiting.hasNext() && nanosLeft > 0) {
+            suspended.runNext(connection -> {
+                long started = System.nanoTime();
+                QueuedWrite write = waiting.next();
+                if (PassingTrial.needsRows(writer, suspended, write, connection)) {
+                    SQLException reason = SqlExceptions.needsUncommittedRows(suspended.lastUser());
+                    write.refuse(new WriteException(SqlErrors.explain(reason), -1, reason));
+                }
+                refuseIfDependent(suspended, waiting, nanosLeft - (System.nanoTime() - started));
+            });
+        }
     }
 
     /** The time of a deadlock does not count, or a method could not survive several. Nor does that of received changes. */

@@ -9,7 +9,7 @@
  *   <li>{@code SharedWriter} suspends a transaction for writes of its own thread, and {@code TransactionSupervisor} decides
  *       when that happens for other work.
  *   <li>{@code PassingTrial} lets a write of another thread, or received {@code PriorityChanges}, pass early only if
- *       that cannot fail the transaction.
+ *       that cannot fail the transaction. At the idle timeout it finds the writes that need uncommitted rows, which fail.
  *   <li>{@code StatementLog} replays the statements, and fails the transaction if a result differs.
  *   <li>{@code RunningTransaction.Draft} and {@code SeparateWrite} check what results do not show: that the changed order
  *       of the writes loses none of them.

@@ -100,6 +100,18 @@ final class PendingWrite<T> implements Watchdog.Watched, QueuedWrite {
         queue.advance(this);
     }
 
+    @Override
+    public void refuse(RuntimeException reason) {
+        synchronized (this) {
+            if (state != State.WAITING) {
+                return;
+            }
+            state = State.DONE;
+        }
+        queue.remove(this);
+        fail(reason);
+    }
+
     WriteLane lane() {
         return lane;
     }

@@ -13,4 +13,7 @@ public interface QueuedWrite {
 
     /** Lets the write run next and alone, unless it has left the queue. */
     void advance();
+
+    /** Fails the write, which then never runs. Does nothing if it runs or has ended. */
+    void refuse(RuntimeException reason);
 }

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import dev.corrosion.sql.SqliteMessages;
 import java.io.ByteArrayInputStream;
 import java.io.StringReader;
 import java.nio.charset.StandardCharsets;
@@ -378,5 +379,23 @@ class JdbcTest {
         connection.commit();
         assertThat(ids(connection)).containsExactly("a");
         connection.rollback();
+    }
+
+    @Test
+    void namesTheRemedyForATriggerThatFiresItself(@TempDir Path other) throws SQLException {
+        String schema = """
+                CREATE TABLE t (id INTEGER PRIMARY KEY, n INTEGER, updated_at TEXT);
+                CREATE TRIGGER touch AFTER UPDATE ON t BEGIN UPDATE t SET updated_at = datetime() WHERE id = new.id; END;""";
+        try (TestNode touching = TestNode.withSchema(other, schema);
+                Connection writing = touching.connect()) {
+            TestNode.execute(writing, "INSERT INTO t (id) VALUES (1)");
+
+            assertThatThrownBy(() -> TestNode.execute(writing, "UPDATE t SET n = 1"))
+                    .hasMessageContaining("AFTER UPDATE OF")
+                    .satisfies(e -> assertThat(SqliteMessages.forClient((SQLException) e))
+                            .containsOnlyOnce("AFTER UPDATE OF"));
+            assertThatThrownBy(() -> touching.corrosion.write(dev.corrosion.Statement.of("UPDATE t SET n = 1")))
+                    .hasMessageContaining("AFTER UPDATE OF");
+        }
     }
 }

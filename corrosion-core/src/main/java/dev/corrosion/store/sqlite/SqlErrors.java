@@ -156,7 +156,7 @@ public final class SqlErrors {
                                 + " split them. The limit for a value that a query computes grows with the heap (-Xmx)";
                     default -> "";
                 };
-        return reason(e) + advice;
+        return SqliteMessages.withRemedy(reason(e)) + advice;
     }
 
     /** Returns whether the file or its disk is no longer reliable, so that nothing more may be written. */

@@ -2,6 +2,7 @@ package dev.corrosion.sql;
 
 import java.sql.SQLException;
 import java.util.Objects;
+import java.util.regex.Pattern;
 
 /** Reads the error messages of SQLite. */
 public final class SqliteMessages {
@@ -9,6 +10,10 @@ public final class SqliteMessages {
     private static final String TOO_BIG = "string or blob too big";
     private static final String KEY_COLUMN = "the key column ";
     private static final String NOT_NULL = " must not be NULL";
+
+    /** Either wording of SQLite, at the end of its message or of the driver's. */
+    private static final Pattern RECURSION =
+            Pattern.compile("(triggers nested too deep|too many levels of trigger recursion)(?=\\)?$)");
 
     private SqliteMessages() {}
 
@@ -19,6 +24,15 @@ public final class SqliteMessages {
         return message.startsWith("[") && open > 0 && message.endsWith(")")
                 ? message.substring(open + 1, message.length() - 1)
                 : message;
+    }
+
+    /** Adds the remedy to the message about a trigger that fires itself, which a plain SQLite would run only once. */
+    public static String withRemedy(String message) {
+        return RECURSION
+                .matcher(message)
+                .replaceFirst(
+                        "$1: a trigger that writes its own table fires itself, since recursive_triggers is on."
+                                + " Declare it AFTER UPDATE OF the columns that it does not set, or give it a WHEN that ends the recursion");
     }
 
     /** Like {@link #reason}, and names the limits if a value is too large. */
