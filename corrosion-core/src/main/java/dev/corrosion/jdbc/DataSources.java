@@ -5,6 +5,7 @@ import dev.corrosion.DataSourceOptions;
 import dev.corrosion.Statement;
 import dev.corrosion.WriteException;
 import dev.corrosion.WriteResult;
+import dev.corrosion.internal.Caller;
 import dev.corrosion.internal.OpenTransaction;
 import dev.corrosion.internal.Pool;
 import dev.corrosion.internal.access.ApplicationWrites;
@@ -92,6 +93,7 @@ public final class DataSources implements AutoCloseable {
         for (BorrowedWriter open : writer.ofCaller()) {
             open.receiveUntil(answer);
         }
+        Caller.waitsForPeers();
     }
 
     /** Queues a single write so that it passes the open transactions of the caller; see {@link SeparateWrite}. */

@@ -265,6 +265,16 @@ final class JdbcConnection extends ProxyHandler {
         }
     }
 
+    /** See {@link OpenTransaction#hasTimedOutSince}. Any thread. */
+    boolean hasTimedOutSince(long nanos) {
+        BorrowedConnection running = transaction;
+        return System.nanoTime() - nanos >= options.idleTimeout().toNanos()
+                && !lock.isLocked() // by a call that waits for the writer
+                && (running == null
+                        || !running.isOpen()
+                        || (running instanceof BorrowedWriter writer && writer.hasTimedOut()));
+    }
+
     /** @param timeout shortens the timeout of the options for waiting; null to keep it */
     BorrowedConnection borrowForTemplate(@Nullable Duration timeout, OpenTransaction.Limits limits)
             throws SQLException {

@@ -59,6 +59,11 @@ final class JoinedTransaction implements OpenTransaction {
     }
 
     @Override
+    public boolean hasTimedOutSince(long nanos) {
+        return connection.hasTimedOutSince(nanos);
+    }
+
+    @Override
     public WriteResult write(List<Statement> statements, Limits limits) {
         List<Statement> kept = statements.stream().map(JoinedTransaction::copy).toList();
         Duration timeout = Wait.shorter(node.timeouts().writeTimeout(), limits.timeout());

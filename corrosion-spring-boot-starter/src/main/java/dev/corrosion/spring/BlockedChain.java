@@ -1,18 +1,16 @@
 package dev.corrosion.spring;
 
-import dev.corrosion.internal.Caller;
-import dev.corrosion.internal.Pool;
-import java.util.Map;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Publisher;
 import org.reactivestreams.Subscription;
+import reactor.core.CorePublisher;
 import reactor.core.CoreSubscriber;
 import reactor.core.Scannable;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.FluxOperator;
 import reactor.core.publisher.Mono;
+import reactor.core.publisher.MonoOperator;
 import reactor.core.publisher.Operators;
-import reactor.core.scheduler.Scheduler;
-import reactor.core.scheduler.Schedulers;
 import reactor.util.context.Context;
 import reactor.util.context.ContextView;
 
@@ -26,26 +24,52 @@ final class BlockedChain implements CoreSubscriber<Object>, Subscription {
     private final boolean single;
     private final Context context;
     private final Thread thread = Thread.currentThread();
-    private final Thread caller = Caller.current();
+    private final TimedBlock calls = new TimedBlock(this);
     private Subscription subscription = Operators.emptySubscription();
-    private @Nullable Scheduler scheduler;
 
     /** Null once the thread has stopped blocking. Operators such as {@code cache} keep their context beyond that. */
-    private volatile @Nullable Map<Object, Object> resources;
+    private volatile @Nullable TransactionBinding transaction = new TransactionBinding();
 
-    private BlockedChain(CoreSubscriber<Object> blocking, boolean single, Map<Object, Object> resources) {
+    private boolean ended;
+
+    private BlockedChain(CoreSubscriber<Object> blocking, boolean single) {
         this.blocking = blocking;
         this.single = single;
-        this.resources = resources;
         this.context = blocking.currentContext().put(BlockedChain.class, this);
     }
 
     /** Marks a chain that this thread subscribes to, if its subscriber blocks. */
-    static Publisher<Object> marked(Publisher<Object> chain, Map<Object, Object> resources) {
-        return Operators.<Object, Object>liftPublisher((source, subscriber) -> blocks(Scannable.from(subscriber))
-                        ? new BlockedChain(subscriber, source instanceof Mono, Map.copyOf(resources))
-                        : subscriber)
-                .apply(chain);
+    static Publisher<Object> marked(Publisher<Object> chain) {
+        if (chain instanceof Mono<Object> mono) {
+            return new MonoOperator<Object, Object>(mono) {
+                @Override
+                public void subscribe(CoreSubscriber<Object> subscriber) {
+                    begin(mono, subscriber);
+                }
+            };
+        }
+        if (chain instanceof Flux<Object> flux) {
+            return new FluxOperator<Object, Object>(flux) {
+                @Override
+                public void subscribe(CoreSubscriber<Object> subscriber) {
+                    begin(flux, subscriber);
+                }
+            };
+        }
+        return chain;
+    }
+
+    private static void begin(CorePublisher<Object> source, CoreSubscriber<Object> subscriber) {
+        if (!blocks(Scannable.from(subscriber))) {
+            source.subscribe(subscriber);
+            return;
+        }
+        BlockedChain chain = new BlockedChain(subscriber, source instanceof Mono);
+        try {
+            source.subscribe(chain);
+        } finally {
+            chain.calls.subscribed();
+        }
     }
 
     private static boolean blocks(Scannable subscriber) {
@@ -62,41 +86,36 @@ final class BlockedChain implements CoreSubscriber<Object>, Subscription {
         return chain != null && chain.isBlocked() ? chain : null;
     }
 
-    /** Returns whether a subscriber leads to a {@code subscribe()} of its own, to which the application has passed the context. */
-    static boolean isDetached(Object subscriber) {
-        return Scannable.from(subscriber)
-                .actuals()
-                .map(Scannable.class::cast)
-                .reduce(Scannable.from(subscriber), (earlier, later) -> later)
-                .stepName()
-                .startsWith("lambda");
+    /** Returns the last known stage behind a subscriber. The application may have passed the context of a chain to another one. */
+    static Object lastStage(Object subscriber) {
+        Object stage = subscriber;
+        for (Object next = stage; next != null; next = Scannable.from(stage).scanUnsafe(Scannable.Attr.ACTUAL)) {
+            stage = next;
+        }
+        return stage;
+    }
+
+    /** Returns whether the last stage is a {@code subscribe()}, for which nobody waits. */
+    static boolean isDetached(Object lastStage) {
+        return Scannable.from(lastStage).stepName().startsWith("lambda");
     }
 
     boolean isBlocked() {
-        return resources != null;
+        return transaction != null;
     }
 
-    /** Returns the resources of Spring's transaction; none if the thread has stopped blocking. */
-    Map<Object, Object> resources() {
-        return Objects.requireNonNullElse(resources, Map.of());
+    /** Returns the transaction of the thread; null if that has stopped blocking. */
+    @Nullable TransactionBinding transaction() {
+        return transaction;
     }
 
-    Thread caller() {
-        return caller;
+    TimedBlock calls() {
+        return calls;
     }
 
     /** Returns whether the current thread is the one that blocks when its subscription has returned. */
     boolean isSubscribing() {
         return thread.equals(Thread.currentThread());
-    }
-
-    /** Runs the calls. All threads of the template may be taken by writes that wait for this transaction. */
-    synchronized Scheduler scheduler() {
-        if (scheduler == null) {
-            scheduler = Schedulers.fromExecutor(
-                    new Pool("corrosion-calls", CorrosionTemplate.MAX_THREADS, CorrosionTemplate.MAX_QUEUED_CALLS));
-        }
-        return scheduler;
     }
 
     @Override
@@ -113,21 +132,35 @@ final class BlockedChain implements CoreSubscriber<Object>, Subscription {
     @Override
     public void onNext(Object value) {
         if (single) {
-            resources = null;
+            end(() -> {
+                blocking.onNext(value);
+                blocking.onComplete();
+            });
+        } else {
+            blocking.onNext(value);
         }
-        blocking.onNext(value);
     }
 
     @Override
     public void onError(Throwable failure) {
-        resources = null;
-        blocking.onError(failure);
+        end(() -> blocking.onError(failure));
     }
 
     @Override
     public void onComplete() {
-        resources = null;
-        blocking.onComplete();
+        end(blocking::onComplete);
+    }
+
+    /** Wakes the thread when operators such as {@code doFinally} have finished with its transaction. */
+    @SuppressWarnings("FutureReturnValueIgnored") // a blocking subscriber does not throw
+    private void end(Runnable signal) {
+        if (!ended) {
+            ended = true;
+            calls.endOfTurn().thenRun(() -> {
+                transaction = null;
+                signal.run();
+            });
+        }
     }
 
     @Override
@@ -140,7 +173,7 @@ final class BlockedChain implements CoreSubscriber<Object>, Subscription {
         try {
             subscription.cancel(); // first, so that no cancelled call runs as a transaction of its own
         } finally {
-            resources = null;
+            transaction = null;
         }
     }
 }

@@ -28,6 +28,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.concurrent.Future;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -64,7 +65,7 @@ import reactor.util.context.ContextView;
 public final class CorrosionTemplate implements AutoCloseable {
 
     static final int MAX_THREADS = Schedulers.DEFAULT_BOUNDED_ELASTIC_SIZE;
-    static final int MAX_QUEUED_CALLS =
+    private static final int MAX_QUEUED_CALLS =
             (int) Math.min(Integer.MAX_VALUE, (long) MAX_THREADS * Schedulers.DEFAULT_BOUNDED_ELASTIC_QUEUESIZE);
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(10);
 
@@ -389,21 +390,32 @@ public final class CorrosionTemplate implements AutoCloseable {
     /** Runs a call on a thread of the template, unless the subscribing or a blocked thread has a transaction. */
     private <T> Mono<T> run(BiFunction<ContextView, @Nullable Joined, Callable<T>> call) {
         return Mono.deferContextual(subscriber -> {
-            Joined joined = transactions.current();
             BlockedChain chain = BlockedChain.of(subscriber);
             Function<@Nullable Joined, Callable<T>> work = in -> signallingErrors(call.apply(subscriber, in));
-            if (transactions.concernsSubscriber(joined)) {
-                return transactions.onSubscriber(joined, chain, work.apply(joined));
-            }
             if (chain == null) {
-                return onOwnThread(work.apply(null));
+                Joined joined = transactions.current();
+                return transactions.concernsSubscriber(joined)
+                        ? transactions.onSubscriber(joined, null, work.apply(joined))
+                        : onOwnThread(work.apply(null));
             }
-            return Mono.fromDirect(actual -> Mono.defer(() -> {
-                        Mono<T> blocked = BlockedChain.isDetached(actual) ? null : transactions.inChain(chain, work);
-                        return blocked != null ? blocked : onOwnThread(work.apply(null));
-                    })
-                    .subscribe(actual));
+            return Mono.fromDirect(
+                    actual -> Mono.defer(() -> inChain(chain, actual, work)).subscribe(actual));
         });
+    }
+
+    private <T> Mono<T> inChain(
+            BlockedChain ofContext, Object subscriber, Function<@Nullable Joined, Callable<T>> work) {
+        Object last = BlockedChain.lastStage(subscriber);
+        BlockedChain chain = last instanceof BlockedChain nested ? nested : ofContext;
+        Joined joined = transactions.current();
+        // A further call takes a turn of its own, so that waits overlap and timers start. But an operator may wait for
+        // its future.
+        boolean queued = chain.calls().hasTurn() && !(last instanceof Future) && !BlockedChain.isDetached(last);
+        if (!queued && transactions.concernsSubscriber(joined)) {
+            return transactions.onSubscriber(joined, chain, work.apply(joined));
+        }
+        Mono<T> blocked = BlockedChain.isDetached(last) ? null : transactions.inChain(chain, work);
+        return blocked != null ? blocked : onOwnThread(work.apply(null));
     }
 
     private <T> Mono<T> onOwnThread(Callable<T> call) {

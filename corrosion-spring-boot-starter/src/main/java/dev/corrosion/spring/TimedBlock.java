@@ -2,64 +2,64 @@ package dev.corrosion.spring;
 
 import dev.corrosion.internal.Caller;
 import dev.corrosion.internal.Pool;
+import dev.corrosion.spring.TransactionParticipation.Joined;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.Iterator;
-import java.util.List;
-import java.util.Map;
-import java.util.Queue;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
-import org.springframework.transaction.support.TransactionSynchronization;
-import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.jspecify.annotations.Nullable;
+import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Scheduler;
 import reactor.core.scheduler.Schedulers;
 
 /**
- * Makes {@code block(timeout)} work for calls in a transaction.
+ * Runs those calls of a {@link BlockedChain} that cannot run on the blocking thread: after a change of thread, and within {@code
+ * block(timeout)}, whose timer Reactor starts only when the subscription has returned. Spring's transaction is bound
+ * meanwhile, so whatever follows from the result of a call is in the transaction too.
  *
- * <p>Reactor starts that timeout only when the subscription has returned, so the call cannot run on the blocking thread.
- * It runs on another thread instead, to which Spring's transaction is bound meanwhile. Whatever follows from its result
- * is therefore still in the transaction. Each transaction has one instance, which runs the calls in their order.
+ * <p>The calls take turns, each with the operators behind it, since an {@code EntityManager} or a savepoint cannot serve two
+ * threads. A turn ends early if its call waits for other nodes, if nobody wants its result, or at the idle timeout.
  *
  * <p>A call within a plain {@code block()} stays on its thread, since the operators behind it may need thread locals. Reactor
  * subscribes to both in the same way, so only the stack tells them apart. It does not decide whether a call joins.
  */
-final class TimedBlock implements TransactionSynchronization {
+@SuppressWarnings("FutureReturnValueIgnored") // the futures only order the turns, and do not fail
+final class TimedBlock {
 
     private static final StackWalker STACK = StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE);
 
-    private final Pool thread = new Pool("corrosion-calls", 1, Integer.MAX_VALUE);
+    private static final Scheduler TIMER = Pool.scheduler("corrosion-calls", 1);
 
-    /** What the application has registered on the other thread, for the end of the transaction. */
-    private final Queue<Registered> registered = new ConcurrentLinkedQueue<>();
+    /** Interval of the checks of a turn. One that is not wanted any more has that time again to finish. */
+    private static final long CHECK_MILLIS = 500;
 
-    private volatile CompletableFuture<?> last = CompletableFuture.completedFuture(true);
+    /** All threads of the template may be taken by writes that wait for this transaction. */
+    private final Pool threads = new Pool("corrosion-calls", CorrosionTemplate.MAX_THREADS, Integer.MAX_VALUE);
 
-    private record Registered(Map<Object, Object> resources, List<TransactionSynchronization> synchronizations) {}
+    private final BlockedChain chain;
+    private final CompletableFuture<Boolean> subscribed = new CompletableFuture<>();
+    private final AtomicReference<CompletableFuture<?>> last =
+            new AtomicReference<>(CompletableFuture.completedFuture(true));
 
-    private TimedBlock() {}
+    /** The running turn, if it follows a change of thread. */
+    private volatile @Nullable Turn current;
 
-    /**
-     * Moves a call to another thread if the current thread is subscribing to it in a blocking operator with a timeout.
-     *
-     * @param cancelled completes when the subscriber cancels
-     */
-    static <T> Mono<T> supported(Mono<T> call, CompletableFuture<?> cancelled) {
-        if (!TransactionSynchronizationManager.isSynchronizationActive() || !STACK.walk(TimedBlock::startsTimerLate)) {
-            return call;
-        }
-        TimedBlock block = ofTransaction();
-        Thread caller = Caller.current();
-        Binding binding = new Binding();
-        return call.subscribeOn(Schedulers.fromExecutor(task -> {
-            CompletableFuture<?> done = CompletableFuture.runAsync(
-                    () -> Caller.represent(caller, () -> block.registered.add(binding.run(task))), block.thread);
-            block.last = CompletableFuture.anyOf(done, cancelled);
-        }));
+    private record Turn(Thread thread, CompletableFuture<Boolean> over) {}
+
+    TimedBlock(BlockedChain chain) {
+        this.chain = chain;
+    }
+
+    /** Returns whether the current thread is subscribing in a blocking operator with a timeout. */
+    static boolean isSubscribing() {
+        return STACK.walk(TimedBlock::startsTimerLate);
     }
 
     /** Looks at the frames of Reactor up to the blocking operator. */
@@ -80,70 +80,126 @@ final class TimedBlock implements TransactionSynchronization {
         return false;
     }
 
-    private static TimedBlock ofTransaction() {
-        for (TransactionSynchronization known : TransactionSynchronizationManager.getSynchronizations()) {
-            if (known instanceof TimedBlock block) {
-                return block;
+    /** Notes that the blocking thread runs no more operators. */
+    void subscribed() {
+        subscribed.complete(true);
+    }
+
+    /** Runs a call that the blocking thread subscribes to. */
+    <T> Mono<T> timed(Mono<T> call, @Nullable Joined joined) {
+        return new Call(new TransactionBinding(), joined, false).inTurns(call);
+    }
+
+    /** Runs a call that another thread subscribes to. */
+    <T> Mono<T> moved(
+            Callable<T> work, TransactionBinding transaction, @Nullable Joined joined, CompletableFuture<?> cancelled) {
+        if (joined == null || joined.transaction().isReadOnly()) {
+            // There are no uncommitted rows to see, and a read-only transaction would drop what an operator saves with
+            // JPA.
+            return TransactionParticipation.cancellable(work, cancelled, Runnable::run)
+                    .subscribeOn(Schedulers.fromExecutor(threads));
+        }
+        Call call = new Call(transaction, joined, true);
+        return call.inTurns(
+                TransactionParticipation.cancellable(() -> call.endingTurnAtWait(work), cancelled, call::signal));
+    }
+
+    /** Returns whether the current thread has the turn of a {@link #moved} call. */
+    boolean hasTurn() {
+        return ownTurn() != null;
+    }
+
+    /** Returns the end of the current thread's turn, which is complete if it has none. */
+    CompletableFuture<Boolean> endOfTurn() {
+        Turn own = ownTurn();
+        return own == null ? CompletableFuture.completedFuture(true) : own.over();
+    }
+
+    private @Nullable Turn ownTurn() {
+        Turn turn = current;
+        return turn != null
+                        && turn.thread().equals(Thread.currentThread())
+                        && !turn.over().isDone()
+                ? turn
+                : null;
+    }
+
+    /** The turns of one call. It needs a second one if it has waited, or if its result is requested late. */
+    private final class Call implements Executor {
+
+        private final TransactionBinding transaction;
+        private final @Nullable Joined joined;
+        private final boolean moved;
+        private volatile @Nullable Thread runner;
+        private volatile boolean abandoned;
+
+        Call(TransactionBinding transaction, @Nullable Joined joined, boolean moved) {
+            this.transaction = transaction;
+            this.joined = joined;
+            this.moved = moved;
+        }
+
+        <T> Mono<T> inTurns(Mono<T> call) {
+            // An operator such as next() cancels on the thread of the call, and goes on with its result.
+            return call.subscribeOn(Schedulers.fromExecutor(this))
+                    .doOnCancel(() -> abandoned = !Thread.currentThread().equals(runner));
+        }
+
+        <T> T endingTurnAtWait(Callable<T> work) {
+            return Caller.onWaitForPeers(
+                    () -> endOfTurn().complete(true), () -> TransactionParticipation.unchecked(work));
+        }
+
+        void signal(Runnable result) {
+            if (hasTurn()) {
+                result.run();
+            } else {
+                execute(result);
             }
         }
-        TimedBlock block = new TimedBlock();
-        TransactionSynchronizationManager.registerSynchronization(block);
-        return block;
-    }
 
-    @Override
-    public int getOrder() {
-        return HIGHEST_PRECEDENCE;
-    }
-
-    @Override
-    public void beforeCommit(boolean readOnly) {
-        takeOver().forEach(late -> late.beforeCommit(readOnly));
-    }
-
-    @Override
-    public void beforeCompletion() {
-        takeOver().forEach(TransactionSynchronization::beforeCompletion);
-    }
-
-    /** Returns the synchronizations that have missed the phase that Spring is running. */
-    private List<TransactionSynchronization> takeOver() {
-        last.join(); // block() returns a moment before the other thread has finished
-        List<TransactionSynchronization> late = new ArrayList<>();
-        for (Registered next = registered.poll(); next != null; next = registered.poll()) {
-            next.resources().forEach((key, resource) -> {
-                if (!TransactionSynchronizationManager.hasResource(key)) {
-                    TransactionSynchronizationManager.bindResource(key, resource);
-                }
-            });
-            late.addAll(next.synchronizations());
+        @Override
+        public void execute(Runnable task) {
+            CompletableFuture<Boolean> over = new CompletableFuture<>();
+            transaction.endAfter(over);
+            last.getAndSet(over).thenRun(() -> threads.execute(() -> run(task, over)));
         }
-        late.forEach(TransactionSynchronizationManager::registerSynchronization);
-        return late;
-    }
 
-    /** Spring's transaction as the creating thread has it. */
-    private static final class Binding {
-
-        private final Map<Object, Object> resources = Map.copyOf(TransactionSynchronizationManager.getResourceMap());
-        private final boolean active = TransactionSynchronizationManager.isActualTransactionActive();
-        private final boolean readOnly = TransactionSynchronizationManager.isCurrentTransactionReadOnly();
-
-        Registered run(Runnable task) {
-            resources.forEach(TransactionSynchronizationManager::bindResource);
-            TransactionSynchronizationManager.setActualTransactionActive(active);
-            TransactionSynchronizationManager.setCurrentTransactionReadOnly(readOnly);
-            TransactionSynchronizationManager.initSynchronization();
+        private void run(Runnable task, CompletableFuture<Boolean> over) {
             try {
-                task.run();
-                Map<Object, Object> added = new HashMap<>(TransactionSynchronizationManager.getResourceMap());
-                added.keySet().removeAll(resources.keySet());
-                return new Registered(added, TransactionSynchronizationManager.getSynchronizations());
+                if (moved && !subscribed.isDone()) {
+                    limit(subscribed, () -> false);
+                    subscribed.join();
+                }
+                if (moved && !chain.isBlocked()) { // the call has outlived its block
+                    over.complete(true);
+                    task.run();
+                    return;
+                }
+                runner = Thread.currentThread();
+                current = moved ? new Turn(Thread.currentThread(), over) : null;
+                limit(over, () -> abandoned || (moved && !chain.isBlocked()));
+                transaction.run(task);
             } finally {
-                TransactionSynchronizationManager.clear();
-                List.copyOf(TransactionSynchronizationManager.getResourceMap().keySet())
-                        .forEach(TransactionSynchronizationManager::unbindResource);
+                over.complete(true);
             }
+        }
+
+        /** Ends a turn that hangs. An operator may be waiting for a call that is queued behind it. */
+        private void limit(CompletableFuture<Boolean> turn, BooleanSupplier unwanted) {
+            long begun = System.nanoTime();
+            Disposable checks = TIMER.schedulePeriodically(
+                    () -> {
+                        if (joined != null && joined.transaction().hasTimedOutSince(begun)) {
+                            turn.complete(true);
+                        } else if (unwanted.getAsBoolean()) {
+                            TIMER.schedule(() -> turn.complete(true), CHECK_MILLIS, TimeUnit.MILLISECONDS);
+                        }
+                    },
+                    CHECK_MILLIS,
+                    CHECK_MILLIS,
+                    TimeUnit.MILLISECONDS);
+            turn.thenRun(checks::dispose);
         }
     }
 }

@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -108,8 +109,10 @@ final class TransactionParticipation {
     /** Runs a call for the subscribing thread, so that the calls which follow from its result are in the transaction too. */
     <T> Mono<T> onSubscriber(@Nullable Joined current, @Nullable BlockedChain chain, Callable<T> call) {
         CompletableFuture<Boolean> cancelled = current == null ? new CompletableFuture<>() : current.cancelled();
-        Mono<T> work = cancellable(call, cancelled);
-        return (chain != null && chain.isSubscribing() ? TimedBlock.supported(work, cancelled) : work)
+        Mono<T> work = cancellable(call, cancelled, Runnable::run);
+        return (chain != null && chain.isSubscribing() && TimedBlock.isSubscribing()
+                        ? chain.calls().timed(work, current)
+                        : work)
                 .doOnCancel(() -> cancelled.complete(true));
     }
 
@@ -119,8 +122,12 @@ final class TransactionParticipation {
      * @return null if the blocked thread has no transaction of this node
      */
     <T> @Nullable Mono<T> inChain(BlockedChain chain, Function<@Nullable Joined, Callable<T>> call) {
-        Joined blocked = SpringJdbc.find(node, chain.resources());
-        if (blocked == null && !Caller.represent(chain.caller(), node::callerHasTransaction)) {
+        TransactionBinding transaction = chain.transaction();
+        if (transaction == null) {
+            return null;
+        }
+        Joined blocked = SpringJdbc.find(node, transaction.resources());
+        if (blocked == null && !Caller.represent(transaction.caller(), node::callerHasTransaction)) {
             return null;
         }
         CompletableFuture<Boolean> cancelled = blocked == null ? new CompletableFuture<>() : blocked.cancelled();
@@ -132,33 +139,38 @@ final class TransactionParticipation {
                 }
                 return call.apply(null).call(); // the call has outlived its block
             }
-            return Caller.represent(chain.caller(), () -> {
-                try {
-                    return joined.call();
-                } catch (Exception e) {
-                    throw Exceptions.propagate(e);
-                }
-            });
+            return Caller.represent(transaction.caller(), () -> unchecked(joined));
         };
-        return cancellable(work, cancelled)
-                .subscribeOn(chain.scheduler())
+        return chain.calls()
+                .moved(work, transaction, blocked, cancelled)
                 .doOnCancel(() -> cancelled.complete(true))
                 .transform(SubscriberErrors::signalled);
     }
 
-    private static <T> Mono<T> cancellable(Callable<T> call, CompletableFuture<?> cancelled) {
+    static <T> T unchecked(Callable<T> call) {
+        try {
+            return call.call();
+        } catch (Exception e) {
+            throw Exceptions.propagate(e);
+        }
+    }
+
+    /** @param signals passes on the outcome */
+    static <T> Mono<T> cancellable(Callable<T> call, CompletableFuture<?> cancelled, Executor signals) {
         // With fromCallable, the call would run before the operator timeout() has started its timer.
         return Mono.create(sink -> {
             T result;
             try {
                 result = call.call();
             } catch (Exception e) {
-                if (!cancelled.isDone()) { // a cancellation fails the call, which Reactor would log
-                    sink.error(e);
-                }
+                signals.execute(() -> {
+                    if (!cancelled.isDone()) { // a cancellation fails the call, which Reactor would log
+                        sink.error(e);
+                    }
+                });
                 return;
             }
-            sink.success(result);
+            signals.execute(() -> sink.success(result));
         });
     }
 
@@ -180,8 +192,10 @@ final class TransactionParticipation {
 
         static Publisher<Object> lastOperator(Publisher<Object> chain) {
             // Within NOT_SUPPORTED only the synchronization is active, but writes must pass the outer transaction.
+            // In afterCompletion it is the reverse, and a query takes the writer again.
             return TransactionSynchronizationManager.isSynchronizationActive()
-                    ? BlockedChain.marked(chain, resources())
+                            || TransactionSynchronizationManager.isActualTransactionActive()
+                    ? BlockedChain.marked(chain)
                     : chain;
         }
 
@@ -198,7 +212,8 @@ final class TransactionParticipation {
                         && holder.getConnectionHandle() != null) {
                     OpenTransaction transaction;
                     synchronized (holder) { // for the calls of a zip, a lazy proxy would open two connections
-                        transaction = node.transaction(source, holder::getConnection);
+                        // The holder forgets its connection whenever an operator on another thread releases it.
+                        transaction = node.transaction(source, holder.getConnectionHandle()::getConnection);
                     }
                     if (transaction != null) {
                         return new Joined(

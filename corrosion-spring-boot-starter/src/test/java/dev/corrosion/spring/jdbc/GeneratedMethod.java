@@ -13,6 +13,7 @@ final class GeneratedMethod {
         WRITE(6),
         TIMED_WRITE(1),
         DELAYED_WRITE(2),
+        WRITE_IN_OPERATOR(2),
         DELAYED_READ(1),
         DELAYED_COUNT(1),
         SLOW_CALL(2),

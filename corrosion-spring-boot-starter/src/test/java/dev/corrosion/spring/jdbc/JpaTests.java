@@ -222,6 +222,23 @@ class JpaTests {
     }
 
     @Test
+    void anOperatorSavesTheRowThatItsChainHasInserted(@TempDir Path directory) {
+        in(directory).run(context -> {
+            Todos todos = context.getBean(Todos.class);
+            Mono<?> chain = Mono.delay(Duration.ofMillis(1))
+                    .then(context.getBean(CorrosionTemplate.class).execute("INSERT INTO todos VALUES ('a', 'old', 0)"))
+                    .map(result -> todos.findById("a").map(todo -> {
+                        todo.title = "new";
+                        return todos.save(todo);
+                    }));
+
+            context.getBean(TransactionTemplate.class).execute(status -> chain.block());
+
+            assertThat(titles(context)).containsExactly("new");
+        });
+    }
+
+    @Test
     @Tag("long")
     void aPessimisticLockHoldsDuringASlowCall(@TempDir Path directory) {
         in(directory).run(context -> {

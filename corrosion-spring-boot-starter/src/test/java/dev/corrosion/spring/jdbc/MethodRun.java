@@ -191,6 +191,11 @@ final class MethodRun {
             case TIMED_WRITE ->
                 insert(usingTemplate(current), row -> execute(row).block(OracleNode.TIMEOUT));
             case DELAYED_WRITE -> insert(usingTemplate(current), this::delayed);
+            case WRITE_IN_OPERATOR -> {
+                if (current != null) {
+                    insert(usingTemplate(current), this::inOperator);
+                }
+            }
             case DELAYED_READ ->
                 read(
                         usingTemplate(current),
@@ -261,6 +266,15 @@ final class MethodRun {
 
     private void delayed(Statement statement) {
         DELAY.flatMap(tick -> execute(statement)).block();
+    }
+
+    private void inOperator(Statement statement) {
+        DELAY.then(node.template.queryOne(Long.class, "SELECT 1"))
+                .map(one -> node.jdbc
+                        .sql(statement.sql())
+                        .params(statement.parameters())
+                        .update())
+                .block();
     }
 
     /** Takes the lock, and calls another service. */

@@ -12,6 +12,8 @@ public final class Caller {
 
     private static final Map<Thread, Thread> ORIGINS = new ConcurrentHashMap<>();
 
+    private static final Map<Thread, Runnable> WAITS = new ConcurrentHashMap<>();
+
     private Caller() {}
 
     public static Thread current() {
@@ -34,8 +36,18 @@ public final class Caller {
         return with(ORIGINS, origin, write);
     }
 
-    private static <T> T with(Map<Thread, Thread> threads, Thread other, Supplier<T> task) {
-        Thread former = threads.put(Thread.currentThread(), other);
+    /** Runs a call, and tells the listener when all that remains of it is to wait for other nodes. */
+    public static <T> T onWaitForPeers(Runnable listener, Supplier<T> call) {
+        return with(WAITS, listener, call);
+    }
+
+    /** See {@link #onWaitForPeers}. */
+    public static void waitsForPeers() {
+        WAITS.getOrDefault(Thread.currentThread(), () -> {}).run();
+    }
+
+    private static <T, V> T with(Map<Thread, V> threads, V value, Supplier<T> task) {
+        V former = threads.put(Thread.currentThread(), value);
         try {
             return task.get();
         } finally {

@@ -41,4 +41,7 @@ public interface OpenTransaction {
     void markOutdated();
 
     boolean isOutdated();
+
+    /** Returns whether the transaction has lost or never had its lock, and the idle timeout has passed since a {@link System#nanoTime}. */
+    boolean hasTimedOutSince(long nanos);
 }
