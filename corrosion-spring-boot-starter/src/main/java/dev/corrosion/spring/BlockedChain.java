@@ -1,5 +1,7 @@
 package dev.corrosion.spring;
 
+import dev.corrosion.internal.Caller;
+import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Publisher;
 import org.reactivestreams.Subscription;
@@ -98,6 +100,18 @@ final class BlockedChain implements CoreSubscriber<Object>, Subscription {
     /** Returns whether the last stage is a {@code subscribe()}, for which nobody waits. */
     static boolean isDetached(Object lastStage) {
         return Scannable.from(lastStage).stepName().startsWith("lambda");
+    }
+
+    /**
+     * Returns whether a call takes a turn of its own, although it is subscribed in the turn of another. Then waits overlap and
+     * timers start, and a result that two methods share does not draw the calls of one into the other's transaction.
+     */
+    boolean queues(Object lastStage) {
+        TransactionBinding own = transaction;
+        Thread caller = Caller.current();
+        boolean ofOtherMethod = own != null && !caller.equals(own.caller()) && !caller.equals(Thread.currentThread());
+        // An operator may wait for a future.
+        return (calls.hasTurn() || ofOtherMethod) && !(lastStage instanceof Future) && !isDetached(lastStage);
     }
 
     boolean isBlocked() {

@@ -28,7 +28,6 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import java.util.concurrent.Future;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -408,10 +407,7 @@ public final class CorrosionTemplate implements AutoCloseable {
         Object last = BlockedChain.lastStage(subscriber);
         BlockedChain chain = last instanceof BlockedChain nested ? nested : ofContext;
         Joined joined = transactions.current();
-        // A further call takes a turn of its own, so that waits overlap and timers start. But an operator may wait for
-        // its future.
-        boolean queued = chain.calls().hasTurn() && !(last instanceof Future) && !BlockedChain.isDetached(last);
-        if (!queued && transactions.concernsSubscriber(joined)) {
+        if (!chain.queues(last) && transactions.concernsSubscriber(joined)) {
             return transactions.onSubscriber(joined, chain, work.apply(joined));
         }
         Mono<T> blocked = BlockedChain.isDetached(last) ? null : transactions.inChain(chain, work);

@@ -5,8 +5,10 @@ import dev.corrosion.internal.Pool;
 import dev.corrosion.spring.TransactionParticipation.Joined;
 import java.time.Duration;
 import java.util.Iterator;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
@@ -40,18 +42,42 @@ final class TimedBlock {
     /** Interval of the checks of a turn. One that is not wanted any more has that time again to finish. */
     private static final long CHECK_MILLIS = 500;
 
+    private static final CompletableFuture<Boolean> NOW = CompletableFuture.completedFuture(true);
+
     /** All threads of the template may be taken by writes that wait for this transaction. */
     private final Pool threads = new Pool("corrosion-calls", CorrosionTemplate.MAX_THREADS, Integer.MAX_VALUE);
 
     private final BlockedChain chain;
-    private final CompletableFuture<Boolean> subscribed = new CompletableFuture<>();
-    private final AtomicReference<CompletableFuture<?>> last =
-            new AtomicReference<>(CompletableFuture.completedFuture(true));
 
-    /** The running turn, if it follows a change of thread. */
-    private volatile @Nullable Turn current;
+    /** The operators that the blocking thread runs while it subscribes. */
+    private final Task subscription = new Task(false);
 
-    private record Turn(Thread thread, CompletableFuture<Boolean> over) {}
+    /** Only moved calls wait for this turn. */
+    private final CompletableFuture<Boolean> firstTurn = subscription.newTurn();
+
+    private final Map<Thread, Task> running = new ConcurrentHashMap<>(Map.of(Thread.currentThread(), subscription));
+    private final AtomicReference<CompletableFuture<Boolean>> lastTurn = new AtomicReference<>(NOW);
+
+    /** Timed calls keep their order even while one of them waits, as on the blocking thread. */
+    private final AtomicReference<CompletableFuture<Boolean>> lastTimed = new AtomicReference<>(NOW);
+
+    /** A call with the operators behind it, on one thread. */
+    private static final class Task {
+
+        final boolean moved;
+        final CompletableFuture<Boolean> over = new CompletableFuture<>();
+        volatile CompletableFuture<Boolean> turn = NOW;
+
+        Task(boolean moved) {
+            this.moved = moved;
+        }
+
+        CompletableFuture<Boolean> newTurn() {
+            CompletableFuture<Boolean> next = over.copy();
+            turn = next;
+            return next;
+        }
+    }
 
     TimedBlock(BlockedChain chain) {
         this.chain = chain;
@@ -82,7 +108,23 @@ final class TimedBlock {
 
     /** Notes that the blocking thread runs no more operators. */
     void subscribed() {
-        subscribed.complete(true);
+        running.remove(Thread.currentThread());
+        subscription.over.complete(true);
+    }
+
+    /** Runs a call that must stay on its thread. Others get their turns while it waits for other nodes. */
+    <T> T lendingTurnAtWait(Callable<T> work) throws Exception {
+        Task own = running.get(Thread.currentThread());
+        if (own == null || own.moved) {
+            return work.call();
+        }
+        try {
+            return Caller.onWaitForPeers(() -> own.turn.complete(true), () -> TransactionParticipation.unchecked(work));
+        } finally {
+            if (own.turn.isDone() && !own.over.isDone()) {
+                lastTurn.getAndSet(own.newTurn()).join();
+            }
+        }
     }
 
     /** Runs a call that the blocking thread subscribes to. */
@@ -106,22 +148,13 @@ final class TimedBlock {
 
     /** Returns whether the current thread has the turn of a {@link #moved} call. */
     boolean hasTurn() {
-        return ownTurn() != null;
+        return !endOfTurn().isDone();
     }
 
     /** Returns the end of the current thread's turn, which is complete if it has none. */
     CompletableFuture<Boolean> endOfTurn() {
-        Turn own = ownTurn();
-        return own == null ? CompletableFuture.completedFuture(true) : own.over();
-    }
-
-    private @Nullable Turn ownTurn() {
-        Turn turn = current;
-        return turn != null
-                        && turn.thread().equals(Thread.currentThread())
-                        && !turn.over().isDone()
-                ? turn
-                : null;
+        Task own = running.get(Thread.currentThread());
+        return own != null && own.moved ? own.over : NOW;
     }
 
     /** The turns of one call. It needs a second one if it has waited, or if its result is requested late. */
@@ -159,29 +192,31 @@ final class TimedBlock {
         }
 
         @Override
-        public void execute(Runnable task) {
-            CompletableFuture<Boolean> over = new CompletableFuture<>();
-            transaction.endAfter(over);
-            last.getAndSet(over).thenRun(() -> threads.execute(() -> run(task, over)));
+        public void execute(Runnable work) {
+            Task task = new Task(moved);
+            transaction.endAfter(task.over);
+            if (moved && !subscription.over.isDone()) {
+                limit(subscription.over, () -> false);
+            }
+            CompletableFuture<Boolean> earlier = moved ? NOW : lastTimed.getAndSet(task.over);
+            earlier.thenCompose(done -> lastTurn.getAndSet(task.newTurn()))
+                    .runAfterBothAsync(moved ? firstTurn : NOW, () -> run(work, task), threads);
         }
 
-        private void run(Runnable task, CompletableFuture<Boolean> over) {
+        private void run(Runnable work, Task task) {
             try {
-                if (moved && !subscribed.isDone()) {
-                    limit(subscribed, () -> false);
-                    subscribed.join();
-                }
                 if (moved && !chain.isBlocked()) { // the call has outlived its block
-                    over.complete(true);
-                    task.run();
+                    task.over.complete(true);
+                    work.run();
                     return;
                 }
                 runner = Thread.currentThread();
-                current = moved ? new Turn(Thread.currentThread(), over) : null;
-                limit(over, () -> abandoned || (moved && !chain.isBlocked()));
-                transaction.run(task);
+                running.put(Thread.currentThread(), task);
+                limit(task.over, () -> abandoned || (moved && !chain.isBlocked()));
+                transaction.run(work);
             } finally {
-                over.complete(true);
+                running.remove(Thread.currentThread());
+                task.over.complete(true);
             }
         }
 

@@ -109,7 +109,8 @@ final class TransactionParticipation {
     /** Runs a call for the subscribing thread, so that the calls which follow from its result are in the transaction too. */
     <T> Mono<T> onSubscriber(@Nullable Joined current, @Nullable BlockedChain chain, Callable<T> call) {
         CompletableFuture<Boolean> cancelled = current == null ? new CompletableFuture<>() : current.cancelled();
-        Mono<T> work = cancellable(call, cancelled, Runnable::run);
+        Mono<T> work = cancellable(
+                chain == null ? call : () -> chain.calls().lendingTurnAtWait(call), cancelled, Runnable::run);
         return (chain != null && chain.isSubscribing() && TimedBlock.isSubscribing()
                         ? chain.calls().timed(work, current)
                         : work)

@@ -1,6 +1,7 @@
 package dev.corrosion.spring.jdbc;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 import static org.springframework.transaction.TransactionDefinition.PROPAGATION_REQUIRES_NEW;
 
 import dev.corrosion.Acknowledgement;
@@ -13,6 +14,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.NullUnmarked;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import reactor.core.publisher.Flux;
@@ -111,6 +114,33 @@ class ChainOperatorTests extends TransactionFixture {
         });
 
         assertThat(n("a")).isZero();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void anAwaitBeforeTheChangeOfThreadDoesNotHoldUpOtherCalls(boolean timed) {
+        Mono<?> write = template.execute(Acknowledgement.byNodes(1).within(Duration.ofMillis(1)), row("a", 0));
+        Mono<?> awaited = template.await(node.actorId(), 1, FOR_EVER);
+        Mono<?> update = template.execute(INCREMENT);
+        Mono<?> chain =
+                timed ? Mono.when(awaited, update, REMOTE.then(write)) : Mono.when(REMOTE.then(write), awaited, update);
+
+        committed(timed ? () -> chain.block(FOR_EVER) : chain::block);
+
+        assertThat(n("a")).isEqualTo(1);
+    }
+
+    @Test
+    void aCallOfAnotherMethodsChainJoinsThatMethod() {
+        CompletableFuture<Boolean> result = new CompletableFuture<>();
+        CompletableFuture<?> other =
+                inThread(() -> committed(Mono.fromFuture(result).then(insert("b"))::block));
+        await().until(() -> result.getNumberOfDependents() > 0);
+
+        rolledBack(afterInsert("a", () -> result.complete(true))::block);
+        other.join();
+
+        assertThat(ids()).isEqualTo("b");
     }
 
     @Test
