@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.corrosion.NodeMetric;
 import dev.corrosion.Row;
 import dev.corrosion.Statement;
+import dev.corrosion.SubscriptionEvent;
 import dev.corrosion.SubscriptionEvent.RowChange;
-import dev.corrosion.SubscriptionEvent.Type;
 import dev.corrosion.SubscriptionOptions;
 import dev.corrosion.SyncState.Phase;
 import dev.corrosion.build.Tier;
@@ -162,7 +162,9 @@ class HiddenRowsTest {
             assertThat(change.actor()).isEqualTo(node(a).actorId());
             assertThat(change.version()).isEqualTo(1);
         });
-        assertThat(changes).extracting(RowChange::type).containsExactly(Type.DELETE, Type.UPDATE);
+        assertThat(changes)
+                .extracting(RowChange::type)
+                .containsExactly(SubscriptionEvent.Type.DELETE, SubscriptionEvent.Type.UPDATE);
     }
 
     @Test
