@@ -71,7 +71,7 @@ final class TransactionBinding {
     }
 
     /** Lets the end of the transaction wait for a task. */
-    @SuppressWarnings("FutureReturnValueIgnored") // removing does not fail
+    @SuppressWarnings({"FutureReturnValueIgnored", "CollectionUndefinedEquality"}) // removes by identity
     void endAfter(CompletableFuture<?> task) {
         handover.unfinished.add(task);
         task.thenRun(() -> handover.unfinished.remove(task));
