@@ -136,6 +136,10 @@ final class GroupMatcher<Q> {
         }
     }
 
+    int skippedLookups() {
+        return skippedLookups;
+    }
+
     /**
      * Returns the candidates whose condition a row may meet.
      *

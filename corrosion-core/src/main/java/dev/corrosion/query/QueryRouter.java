@@ -43,6 +43,7 @@ public final class QueryRouter<Q> {
     private final Map<String, Map<Column, Integer>> columnCounts = new HashMap<>();
 
     private final Map<String, RoutedColumns> columns = new ConcurrentHashMap<>();
+    private long skippedLookups;
 
     public QueryRouter(QueryEngine engine) {
         this.statements = engine.statements();
@@ -111,6 +112,11 @@ public final class QueryRouter<Q> {
         return find(() -> snapshot, rows, changed);
     }
 
+    /** Returns how often a join was not followed, because updating the queries was cheaper. */
+    public long skippedLookups() {
+        return skippedLookups;
+    }
+
     /** Like {@link #route}, but returns null if the values of the rows are not enough. */
     public @Nullable Map<Q, List<ChangedRows>> routeWithoutReading(List<WrittenRow> rows, ChangedRows changed) {
         try {
@@ -139,7 +145,9 @@ public final class QueryRouter<Q> {
             }
             ChangedRows read = changed.only(group.readSet());
             if (hasConditions(group, changed)) {
-                new GroupMatcher<>(group, versions, statements, snapshot).route(read, routed::put);
+                GroupMatcher<Q> matcher = new GroupMatcher<>(group, versions, statements, snapshot);
+                matcher.route(read, routed::put);
+                skippedLookups += matcher.skippedLookups();
             } else {
                 List<ChangedRows> all = List.of(read);
                 group.members()

@@ -117,6 +117,10 @@ final class CostRun implements AutoCloseable {
         return reached;
     }
 
+    long skippedLookups() {
+        return router.skippedLookups();
+    }
+
     /** A query of tier 4 has no use for keys. Another one may refer to about a thousand rows, which the queries share. */
     void checkMemory() {
         long ofQueries = waiting.keySet().stream()
