@@ -132,10 +132,8 @@ final class ExpressionFacts {
 
     /** Returns null unless the expression is the literal TRUE or FALSE. */
     private static @Nullable Boolean truth(ParserRuleContext expression) {
-        return Expressions.unwrap(expression) instanceof Primary_columnContext name
-                        && Expressions.isTruth(name.getText())
-                ? SqlNames.same("true", name.getText())
-                : null;
+        String text = Expressions.unwrap(expression) instanceof Primary_columnContext name ? name.getText() : null;
+        return Expressions.isTruth(text) ? SqlNames.same("true", text) : null;
     }
 
     private static Operand literal(@Nullable Object value) {
