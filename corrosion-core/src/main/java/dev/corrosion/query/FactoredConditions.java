@@ -4,13 +4,16 @@ import dev.corrosion.query.plan.RowCondition;
 import dev.corrosion.query.plan.RowCondition.And;
 import dev.corrosion.query.plan.RowCondition.Joined;
 import dev.corrosion.query.plan.RowCondition.Or;
-import java.util.Collections;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 
 /**
  * Rewrites conditions so that what alternatives have in common is tested once. Four optional filters make 16 alternatives, which all
@@ -18,57 +21,65 @@ import java.util.Set;
  */
 final class FactoredConditions {
 
-    private final Map<RowCondition, RowCondition> joins = new HashMap<>();
+    /** Parts go by their numbers, since the hash of a join covers whole tables. */
+    private final Map<RowCondition, Integer> numbers = new HashMap<>();
+
+    private final List<RowCondition> parts = new ArrayList<>();
 
     RowCondition of(RowCondition condition) {
         if (condition instanceof And and) {
             return new And(and.parts().stream().map(this::of).toList());
         }
-        if (condition instanceof Or or) {
-            return anyOf(or.parts().stream()
-                    .map(this::of)
-                    .map(part -> part instanceof And and ? and.parts() : List.of(part))
-                    .toList());
-        }
-        return condition instanceof Joined ? joins.computeIfAbsent(condition, first -> first) : condition;
+        return condition instanceof Or or
+                ? anyOf(or.parts().stream().map(this::numbersOf).toList())
+                : condition;
     }
 
-    private static RowCondition anyOf(List<List<RowCondition>> alternatives) {
-        Map<RowCondition, Integer> counts = new LinkedHashMap<>();
-        alternatives.forEach(parts -> parts.stream().distinct().forEach(part -> counts.merge(part, 1, Integer::sum)));
-        RowCondition common = counts.entrySet().stream()
-                .filter(count -> count.getValue() > 1)
-                .max(Map.Entry.comparingByValue())
-                .map(Map.Entry::getKey)
-                .orElse(null);
-        if (common == null) {
-            return new Or(alternatives.stream().<RowCondition>map(And::new).toList());
+    private BitSet numbersOf(RowCondition alternative) {
+        BitSet found = new BitSet();
+        for (RowCondition part : alternative instanceof And and ? and.parts() : List.of(alternative)) {
+            found.set(numbers.computeIfAbsent(of(part), first -> {
+                parts.add(first);
+                return parts.size() - 1;
+            }));
+        }
+        return found;
+    }
+
+    private RowCondition anyOf(Collection<BitSet> alternatives) {
+        Map<Integer, Set<BitSet>> beside = new TreeMap<>();
+        for (BitSet alternative : alternatives) {
+            alternative.stream().forEach(part -> {
+                BitSet rest = (BitSet) alternative.clone();
+                rest.clear(part);
+                beside.computeIfAbsent(part, first -> new LinkedHashSet<>()).add(rest);
+            });
+        }
+        Set<BitSet> most =
+                beside.values().stream().max(Comparator.comparingInt(Set::size)).orElse(Set.of());
+        if (most.size() < 2) {
+            return new Or(alternatives.stream()
+                    .<RowCondition>map(all -> new And(conditions(all)))
+                    .toList());
         }
         // (a AND x) OR (b AND x) is (a OR b) AND x.
-        Set<Set<RowCondition>> rest = beside(common, alternatives);
-        List<RowCondition> heads = counts.keySet().stream()
-                .filter(part -> beside(part, alternatives).equals(rest))
-                .toList();
-        RowCondition head = heads.size() == 1 ? common : new Or(heads);
-        RowCondition tail = anyOf(rest.stream().map(List::copyOf).toList());
+        BitSet shared = new BitSet();
+        beside.forEach((part, rests) -> shared.set(part, rests.equals(most)));
+        List<RowCondition> heads = conditions(shared);
+        RowCondition head = heads.size() == 1 ? heads.get(0) : new Or(heads);
+        RowCondition tail = anyOf(most);
         RowCondition with =
                 new And(heads.stream().anyMatch(Joined.class::isInstance) ? List.of(tail, head) : List.of(head, tail));
-        List<List<RowCondition>> others = alternatives.stream()
-                .filter(parts -> Collections.disjoint(parts, heads))
-                .toList();
+        List<BitSet> others =
+                alternatives.stream().filter(all -> !all.intersects(shared)).toList();
         return others.isEmpty() ? with : new Or(List.of(with, anyOf(others)));
     }
 
-    /** Returns the rest of each alternative that has this part. */
-    private static Set<Set<RowCondition>> beside(RowCondition part, List<List<RowCondition>> alternatives) {
-        Set<Set<RowCondition>> rests = new LinkedHashSet<>();
-        for (List<RowCondition> parts : alternatives) {
-            if (parts.contains(part)) {
-                Set<RowCondition> rest = new LinkedHashSet<>(parts);
-                rest.remove(part);
-                rests.add(rest);
-            }
-        }
-        return rests;
+    /** Joins come last, since they must read. */
+    private List<RowCondition> conditions(BitSet some) {
+        return some.stream()
+                .mapToObj(parts::get)
+                .sorted(Comparator.comparing(Joined.class::isInstance))
+                .toList();
     }
 }
