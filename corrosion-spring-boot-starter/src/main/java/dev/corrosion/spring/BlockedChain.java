@@ -1,6 +1,7 @@
 package dev.corrosion.spring;
 
 import dev.corrosion.internal.Caller;
+import java.util.Set;
 import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Publisher;
@@ -21,6 +22,10 @@ import reactor.util.context.ContextView;
  * into the {@link Context}, where the calls of the template find it on any thread.
  */
 final class BlockedChain implements CoreSubscriber<Object>, Subscription {
+
+    /** Step names of the operators that pass one result to several subscribers. */
+    private static final Set<String> SHARING =
+            Set.of("cacheTime", "cacheInvalidateIf", "cacheInvalidateWhen", "nextProcessor", "publish", "replay");
 
     private final CoreSubscriber<Object> blocking;
     private final boolean single;
@@ -102,6 +107,11 @@ final class BlockedChain implements CoreSubscriber<Object>, Subscription {
         return Scannable.from(lastStage).stepName().startsWith("lambda");
     }
 
+    /** Returns whether the last stage is an operator such as {@code cache()} or {@code share()}, which has no single subscriber. */
+    static boolean isShared(Object lastStage) {
+        return lastStage instanceof Scannable stage && SHARING.contains(stage.stepName());
+    }
+
     /**
      * Returns whether a call takes a turn of its own, although it is subscribed in the turn of another. Then waits overlap and
      * timers start, and a result that two methods share does not draw the calls of one into the other's transaction.
@@ -110,8 +120,12 @@ final class BlockedChain implements CoreSubscriber<Object>, Subscription {
         TransactionBinding own = transaction;
         Thread caller = Caller.current();
         boolean ofOtherMethod = own != null && !caller.equals(own.caller()) && !caller.equals(Thread.currentThread());
-        // An operator may wait for a future.
-        return (calls.hasTurn() || ofOtherMethod) && !(lastStage instanceof Future) && !isDetached(lastStage);
+        return (calls.hasTurn() || ofOtherMethod) && !mayBeOfOperator(lastStage);
+    }
+
+    /** Returns whether the last stage is a {@code subscribe()} or a future, with which an operator can make a call of its own. */
+    static boolean mayBeOfOperator(Object lastStage) {
+        return lastStage instanceof Future || isDetached(lastStage);
     }
 
     boolean isBlocked() {

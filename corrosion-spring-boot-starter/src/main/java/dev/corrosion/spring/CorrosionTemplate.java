@@ -394,15 +394,27 @@ public final class CorrosionTemplate implements AutoCloseable {
         return Mono.deferContextual(subscriber -> {
             BlockedChain chain = BlockedChain.of(subscriber);
             Function<@Nullable Joined, Callable<T>> work = in -> signallingErrors(call.apply(subscriber, in));
-            if (chain == null) {
-                Joined joined = transactions.current();
-                return transactions.concernsSubscriber(joined)
-                        ? transactions.onSubscriber(joined, null, work.apply(joined))
-                        : onOwnThread(work.apply(null));
+            if (chain == null && !TimedBlock.isBehindMovedCall()) {
+                return withoutChain(work);
             }
-            return Mono.fromDirect(
-                    actual -> Mono.defer(() -> inChain(chain, actual, work)).subscribe(actual));
+            return Mono.fromDirect(actual -> Mono.defer(
+                            () -> chain == null ? behindOtherChain(actual, work) : inChain(chain, actual, work))
+                    .subscribe(actual));
         });
+    }
+
+    private <T> Mono<T> withoutChain(Function<@Nullable Joined, Callable<T>> work) {
+        Joined joined = transactions.current();
+        return transactions.concernsSubscriber(joined)
+                ? transactions.onSubscriber(joined, null, work.apply(joined))
+                : onOwnThread(work.apply(null));
+    }
+
+    /** An operator may have woken another caller, as by a future. A rollback must not undo the write of that caller. */
+    private <T> Mono<T> behindOtherChain(Object subscriber, Function<@Nullable Joined, Callable<T>> work) {
+        return BlockedChain.mayBeOfOperator(BlockedChain.lastStage(subscriber))
+                ? withoutChain(work)
+                : onOwnThread(work.apply(null));
     }
 
     private <T> Mono<T> inChain(
@@ -413,7 +425,8 @@ public final class CorrosionTemplate implements AutoCloseable {
         if (!chain.queues(last) && transactions.concernsSubscriber(joined)) {
             return transactions.onSubscriber(joined, chain, work.apply(joined));
         }
-        Mono<T> blocked = BlockedChain.isDetached(last) ? null : transactions.inChain(chain, work);
+        Mono<T> blocked =
+                BlockedChain.isDetached(last) ? null : transactions.inChain(chain, BlockedChain.isShared(last), work);
         return blocked != null ? blocked : onOwnThread(work.apply(null));
     }
 

@@ -6,11 +6,13 @@ import dev.corrosion.spring.TransactionParticipation.Joined;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
@@ -42,7 +44,12 @@ final class TimedBlock {
     /** Interval of the checks of a turn. One that is not wanted any more has that time again to finish. */
     private static final long CHECK_MILLIS = 500;
 
+    /** Longest wait of a moved call for a synchronous source, unless both could use one session. */
+    private static final long SOURCE_MILLIS = 50;
+
     private static final CompletableFuture<Boolean> NOW = CompletableFuture.completedFuture(true);
+
+    private static final Set<Thread> IN_MOVED_CALL = ConcurrentHashMap.newKeySet();
 
     /** All threads of the template may be taken by writes that wait for this transaction. */
     private final Pool threads = new Pool("corrosion-calls", CorrosionTemplate.MAX_THREADS, Integer.MAX_VALUE);
@@ -53,8 +60,9 @@ final class TimedBlock {
     private final Task subscription = new Task(false);
 
     /** Only moved calls wait for this turn. */
-    private final CompletableFuture<Boolean> firstTurn = subscription.newTurn();
+    private final CompletableFuture<Boolean> firstTurn = subscription.newTurn().copy();
 
+    private final AtomicBoolean sourceLimited = new AtomicBoolean();
     private final Map<Thread, Task> running = new ConcurrentHashMap<>(Map.of(Thread.currentThread(), subscription));
     private final AtomicReference<CompletableFuture<Boolean>> lastTurn = new AtomicReference<>(NOW);
 
@@ -86,6 +94,11 @@ final class TimedBlock {
     /** Returns whether the current thread is subscribing in a blocking operator with a timeout. */
     static boolean isSubscribing() {
         return STACK.walk(TimedBlock::startsTimerLate);
+    }
+
+    /** Returns whether the current thread runs the operators behind a {@link #moved} call of any chain. */
+    static boolean isBehindMovedCall() {
+        return IN_MOVED_CALL.contains(Thread.currentThread());
     }
 
     /** Looks at the frames of Reactor up to the blocking operator. */
@@ -132,12 +145,19 @@ final class TimedBlock {
         return new Call(new TransactionBinding(), joined, false).inTurns(call);
     }
 
-    /** Runs a call that another thread subscribes to. */
+    /**
+     * Runs a call that another thread subscribes to.
+     *
+     * @param shared whether the operators behind the call may be those of other callers, whose writes a rollback must not undo
+     */
     <T> Mono<T> moved(
-            Callable<T> work, TransactionBinding transaction, @Nullable Joined joined, CompletableFuture<?> cancelled) {
-        if (joined == null || joined.transaction().isReadOnly()) {
-            // There are no uncommitted rows to see, and a read-only transaction would drop what an operator saves with
-            // JPA.
+            Callable<T> work,
+            TransactionBinding transaction,
+            @Nullable Joined joined,
+            CompletableFuture<?> cancelled,
+            boolean shared) {
+        if (shared || joined == null || joined.transaction().isReadOnly()) {
+            // A read-only transaction has no uncommitted rows, and would drop what an operator saves with JPA.
             return TransactionParticipation.cancellable(work, cancelled, Runnable::run)
                     .subscribeOn(Schedulers.fromExecutor(threads));
         }
@@ -195,8 +215,11 @@ final class TimedBlock {
         public void execute(Runnable work) {
             Task task = new Task(moved);
             transaction.endAfter(task.over);
-            if (moved && !subscription.over.isDone()) {
+            if (moved && !subscription.over.isDone() && !sourceLimited.getAndSet(true)) {
                 limit(subscription.over, () -> false);
+                if (!transaction.hasSession()) {
+                    TIMER.schedule(() -> firstTurn.complete(true), SOURCE_MILLIS, TimeUnit.MILLISECONDS);
+                }
             }
             CompletableFuture<Boolean> earlier = moved ? NOW : lastTimed.getAndSet(task.over);
             earlier.thenCompose(done -> lastTurn.getAndSet(task.newTurn()))
@@ -213,8 +236,12 @@ final class TimedBlock {
                 runner = Thread.currentThread();
                 running.put(Thread.currentThread(), task);
                 limit(task.over, () -> abandoned || (moved && !chain.isBlocked()));
+                if (moved) {
+                    IN_MOVED_CALL.add(Thread.currentThread());
+                }
                 transaction.run(work);
             } finally {
+                IN_MOVED_CALL.remove(Thread.currentThread());
                 running.remove(Thread.currentThread());
                 task.over.complete(true);
             }

@@ -11,6 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.jspecify.annotations.Nullable;
+import org.springframework.jdbc.datasource.ConnectionHolder;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
@@ -18,7 +19,6 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 final class TransactionBinding {
 
     private final Thread caller = Caller.current();
-    private final Map<Object, Object> resources = Map.copyOf(TransactionSynchronizationManager.getResourceMap());
     private final boolean active = TransactionSynchronizationManager.isActualTransactionActive();
     private final boolean readOnly = TransactionSynchronizationManager.isCurrentTransactionReadOnly();
     private final @Nullable String name = TransactionSynchronizationManager.getCurrentTransactionName();
@@ -27,10 +27,10 @@ final class TransactionBinding {
     /** False in {@code afterCompletion}, where nothing can be registered any more. */
     private final boolean synchronizing = TransactionSynchronizationManager.isSynchronizationActive();
 
+    private final Handover handover = synchronizing ? Handover.ofTransaction() : new Handover();
+    private final Map<Object, Object> resources = Map.copyOf(TransactionSynchronizationManager.getResourceMap());
     private final List<TransactionSynchronization> synchronizations =
-            synchronizing ? TransactionSynchronizationManager.getSynchronizations() : List.of();
-
-    private final Handover handover = handover();
+            synchronizing ? handover.owners(resources) : List.of();
 
     /** Resources that a task has bound, such as a session of MyBatis, with the synchronizations that release them. */
     private record Registered(Map<Object, Object> resources, List<TransactionSynchronization> synchronizations) {
@@ -45,20 +45,10 @@ final class TransactionBinding {
         }
     }
 
-    private Handover handover() {
-        for (TransactionSynchronization known : synchronizations) {
-            if (known instanceof Handover own) {
-                return own;
-            }
-            if (known instanceof Inherited inherited) {
-                return inherited.handover;
-            }
-        }
-        Handover first = new Handover();
-        if (synchronizing) {
-            TransactionSynchronizationManager.registerSynchronization(first);
-        }
-        return first;
+    /** Returns whether the transaction has more than connections, such as an {@code EntityManager}, which serves only one thread. */
+    boolean hasSession() {
+        return resources.values().stream()
+                .anyMatch(one -> !(one instanceof ConnectionHolder || one instanceof Handover));
     }
 
     Thread caller() {
@@ -108,7 +98,7 @@ final class TransactionBinding {
         TransactionSynchronizationManager.setCurrentTransactionReadOnly(readOnly);
         TransactionSynchronizationManager.setCurrentTransactionName(name);
         TransactionSynchronizationManager.setCurrentTransactionIsolationLevel(isolation);
-        Inherited inherited = new Inherited(handover, synchronizations);
+        Inherited inherited = new Inherited(synchronizations);
         for (Registered earlier : handover.withResources) {
             if (earlier.bind()) {
                 inherited.owners.addAll(earlier.synchronizations());
@@ -124,11 +114,9 @@ final class TransactionBinding {
     /** Stands for the owners of the resources that a task was given, so that its {@code REQUIRES_NEW} does not use them. */
     private static final class Inherited implements TransactionSynchronization {
 
-        final Handover handover;
         final List<TransactionSynchronization> owners;
 
-        Inherited(Handover handover, List<TransactionSynchronization> owners) {
-            this.handover = handover;
+        Inherited(List<TransactionSynchronization> owners) {
             this.owners = new ArrayList<>(owners);
         }
 
@@ -153,6 +141,49 @@ final class TransactionBinding {
 
         private final Queue<Registered> registered = new ConcurrentLinkedQueue<>();
 
+        private volatile Registered owned = new Registered(Map.of(), List.of());
+        private volatile boolean completing;
+
+        /** It is a resource, since Spring copies and sorts all synchronizations for a search, and each event adds one. */
+        static Handover ofTransaction() {
+            if (TransactionSynchronizationManager.getResource(Handover.class) instanceof Handover known) {
+                return known;
+            }
+            Handover first = new Handover();
+            TransactionSynchronizationManager.registerSynchronization(first);
+            first.resume();
+            return first;
+        }
+
+        /** Returns synchronizations among which are those that release the resources of the current thread. */
+        List<TransactionSynchronization> owners(Map<Object, Object> resources) {
+            Registered known = owned;
+            if (!known.resources().equals(resources)) {
+                known = new Registered(resources, TransactionSynchronizationManager.getSynchronizations());
+                owned = known;
+            }
+            return known.synchronizations();
+        }
+
+        @Override
+        public void suspend() {
+            if (!completing) {
+                TransactionSynchronizationManager.unbindResourceIfPossible(Handover.class);
+            }
+        }
+
+        @Override
+        public void resume() {
+            if (!completing) {
+                TransactionSynchronizationManager.bindResource(Handover.class, this);
+            }
+        }
+
+        private void release() {
+            suspend();
+            completing = true;
+        }
+
         void add(Registered late) {
             if (!late.resources().isEmpty()) {
                 withResources.add(late);
@@ -174,12 +205,16 @@ final class TransactionBinding {
 
         @Override
         public void beforeCompletion() {
-            takeOver().forEach(TransactionSynchronization::beforeCompletion);
+            List<TransactionSynchronization> late = takeOver();
+            release();
+            late.forEach(TransactionSynchronization::beforeCompletion);
         }
 
         @Override
         public void afterCompletion(int status) {
-            takeOver().forEach(late -> late.afterCompletion(status));
+            List<TransactionSynchronization> late = takeOver();
+            release();
+            late.forEach(one -> one.afterCompletion(status));
         }
 
         /** Returns the synchronizations that have missed the phase that Spring is running. */

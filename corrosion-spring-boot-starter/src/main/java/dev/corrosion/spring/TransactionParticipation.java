@@ -122,7 +122,7 @@ final class TransactionParticipation {
      *
      * @return null if the blocked thread has no transaction of this node
      */
-    <T> @Nullable Mono<T> inChain(BlockedChain chain, Function<@Nullable Joined, Callable<T>> call) {
+    <T> @Nullable Mono<T> inChain(BlockedChain chain, boolean shared, Function<@Nullable Joined, Callable<T>> call) {
         TransactionBinding transaction = chain.transaction();
         if (transaction == null) {
             return null;
@@ -143,7 +143,7 @@ final class TransactionParticipation {
             return Caller.represent(transaction.caller(), () -> unchecked(joined));
         };
         return chain.calls()
-                .moved(work, transaction, blocked, cancelled)
+                .moved(work, transaction, blocked, cancelled, shared)
                 .doOnCancel(() -> cancelled.complete(true))
                 .transform(SubscriberErrors::signalled);
     }

@@ -91,6 +91,7 @@ class ChainOperatorTests extends TransactionFixture {
         Runnable increment = () -> template.execute(set("a", n("a") + 1)).block();
 
         committed(() -> {
+            session(new AtomicInteger());
             Flux.range(0, 20)
                     .doOnNext(i -> increment.run())
                     .flatMap(i -> afterInsert("row " + i, increment))
@@ -141,6 +142,70 @@ class ChainOperatorTests extends TransactionFixture {
         other.join();
 
         assertThat(ids()).isEqualTo("b");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"cache", "cacheInvalidateIf", "replay", "share", "shareNext"})
+    void aRollbackKeepsTheWritesOfOtherSubscribersOfASharedResult(String operator) {
+        CompletableFuture<Boolean> answer = new CompletableFuture<>();
+        Mono<Long> read = Mono.fromFuture(answer).then(REMOTE).then(template.queryOne(Long.class, "SELECT 1"));
+        Flux<Long> shared =
+                switch (operator) {
+                    case "cache" -> read.cache().flux();
+                    case "cacheInvalidateIf" ->
+                        read.cacheInvalidateIf(one -> false).flux();
+                    case "replay" -> read.flux().cache();
+                    case "share" -> read.flux().share();
+                    default -> read.flux().shareNext().flux();
+                };
+        CompletableFuture<?> method = inThread(() -> rolledBack(shared::blockLast));
+        await().until(() -> answer.getNumberOfDependents() > 0);
+        CompletableFuture<?> other = shared.flatMap(one -> insert("b")).then().toFuture();
+
+        answer.complete(true);
+        CompletableFuture.allOf(method, other).join();
+
+        assertThat(ids()).isEqualTo("b");
+    }
+
+    @Test
+    void aRollbackKeepsTheWriteOfACallerThatAnOperatorWakes() {
+        CompletableFuture<Boolean> result = new CompletableFuture<>();
+        CompletableFuture<?> other = inThread(Mono.fromFuture(result).then(insert("b"))::block);
+        await().until(() -> result.getNumberOfDependents() > 0);
+
+        rolledBack(afterInsert("a", () -> result.complete(true))::block);
+        other.join();
+
+        assertThat(ids()).isEqualTo("b");
+    }
+
+    @Test
+    void aSlowSourceDoesNotHoldUpCalls() {
+        CompletableFuture<Boolean> inserted = new CompletableFuture<>();
+
+        committed(Mono.when(afterInsert("a", () -> inserted.complete(true)), Mono.fromCallable(inserted::get))::block);
+
+        assertThat(ids()).isEqualTo("a");
+    }
+
+    @Test
+    void blocksDoNotSortTheSynchronizationsOfEarlierEvents() {
+        AtomicInteger comparisons = new AtomicInteger();
+
+        committed(() -> {
+            for (int i = 0; i < 100; i++) {
+                insert("row " + i).block();
+                TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+                    @Override
+                    public int getOrder() {
+                        comparisons.incrementAndGet();
+                        return 0;
+                    }
+                });
+            }
+            assertThat(comparisons).hasValueLessThan(100);
+        });
     }
 
     @Test
