@@ -192,6 +192,12 @@ public interface Database extends AutoCloseable {
     /** Returns {@link DatabaseLoad#diskError}, without asking the file system. */
     Optional<String> diskError();
 
+    /** Checks whether the disk still answers. Call it each second, on one thread at a time. Does not block. */
+    void checkDisk();
+
+    /** Returns whether the {@link #diskError} is that the disk does not answer. {@link #write} then fails at once. */
+    boolean isStalled();
+
     /** Returns sizes and queue lengths. Does not block. */
     DatabaseLoad load();
 

@@ -13,7 +13,8 @@ import java.util.Optional;
  * @param appliedWaiting batches of changes from peers that wait
  * @param maintenanceWaiting maintenance tasks that wait
  * @param maxMaintenanceWaiting limit of these
- * @param diskError why the last write failed, if the disk was full or read-only and has not taken a write since, or still has no room
+ * @param diskError why the last write failed, if the disk was full or read-only and has not taken a write since, or still has no room;
+ *     or that the disk does not answer
  */
 public record DatabaseLoad(
         long fileBytes,

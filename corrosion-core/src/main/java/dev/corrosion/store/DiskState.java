@@ -1,5 +1,6 @@
 package dev.corrosion.store;
 
+import dev.corrosion.internal.Threads;
 import dev.corrosion.store.sqlite.SqlErrors;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -8,6 +9,8 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.sql.SQLException;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -21,6 +24,8 @@ final class DiskState {
 
     /** Space that a disk must have to count as no longer full. */
     private static final int ROOM_BYTES = 256 << 10;
+
+    private static final int PAGE_BYTES = 4096;
 
     /** A disk with a little room refuses and takes writes in turns. */
     private static final long QUIET_NANOS = TimeUnit.MINUTES.toNanos(10);
@@ -59,7 +64,7 @@ final class DiskState {
 
     /** Records a commit that has changed rows after an {@link #error}. */
     void written() {
-        if (hasRoom()) {
+        if (write(ROOM_BYTES, false)) {
             if (logged) {
                 log.info("Resolved: {} can be written again", database);
             }
@@ -68,13 +73,23 @@ final class DiskState {
         }
     }
 
+    /** Writes and flushes a page on a thread of its own, and completes when the disk has answered. Any thread. */
+    Future<?> probe() {
+        return CompletableFuture.supplyAsync(
+                () -> write(PAGE_BYTES, true),
+                task -> Threads.daemon("corrosion-disk-probe", task).start());
+    }
+
     /** Writes a file, since the reported free space tells neither quotas nor the blocks that are reserved for root. */
-    private boolean hasRoom() {
+    private boolean write(int bytes, boolean flush) {
         try (FileChannel file = FileChannel.open(
                 probe, StandardOpenOption.CREATE, StandardOpenOption.WRITE, StandardOpenOption.DELETE_ON_CLOSE)) {
-            ByteBuffer zeros = ByteBuffer.allocate(ROOM_BYTES);
+            ByteBuffer zeros = ByteBuffer.allocate(bytes);
             while (zeros.hasRemaining()) {
                 file.write(zeros);
+            }
+            if (flush) {
+                file.force(false);
             }
             return true;
         } catch (IOException e) {

@@ -25,6 +25,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -44,11 +45,17 @@ final class SqliteDatabase implements Database {
     private final Watchdog watchdog;
     private final WriterThread writer;
     private final ReaderPool readers;
+    private final DiskStall stall;
     private final DamageSigns damageSigns = new DamageSigns();
     private final RunningCopies copies = new RunningCopies(this::checkpoint);
 
     /** Null if COMMIT itself waits for the disk. */
     private final @Nullable WalFlusher flusher;
+
+    /** Calls of {@link #checkDisk}, which owns this field and the next. */
+    private long checks;
+
+    private long flushedTransactions;
 
     private SqliteDatabase(
             Path file,
@@ -68,8 +75,10 @@ final class SqliteDatabase implements Database {
         this.readers = new ReaderPool(file, files, watchdog, commits);
         Checkpointer checkpoints =
                 new Checkpointer(connection, setup, file, readers, files, copies, () -> whenDurable(() -> {}));
-        this.writer = new WriterThread(
-                connection, setup, watchdog, checkpoints, files, commits, new DiskState(file), limits, damageSigns);
+        DiskState disk = new DiskState(file);
+        this.stall = new DiskStall(file, disk::probe);
+        this.writer =
+                new WriterThread(connection, setup, watchdog, checkpoints, files, commits, disk, limits, damageSigns);
         this.flusher = wal == null ? null : new WalFlusher(wal, writer::end);
         files.start(new FileGuard.Listener() {
             @Override
@@ -168,6 +177,10 @@ final class SqliteDatabase implements Database {
 
     @Override
     public <T> CompletableFuture<T> write(WriteTask<T> task, Duration timeout) {
+        Optional<CorrosionException> refusal = stall.refusal();
+        if (refusal.isPresent()) {
+            return CompletableFuture.failedFuture(refusal.get());
+        }
         return writer.submit(
                 task, task.isUrgent() ? WriteLane.URGENT : WriteLane.LOCAL, DatabaseOptions.requireTimeout(timeout));
     }
@@ -305,12 +318,32 @@ final class SqliteDatabase implements Database {
 
     @Override
     public Optional<String> diskError() {
-        return writer.diskError();
+        return stall.error().or(writer::diskError);
+    }
+
+    @Override
+    public void checkDisk() {
+        long transactions = writer.activity().tasks();
+        if (++checks % DiskStall.BUSY_CHECKS == 0 && flusher != null && transactions != flushedTransactions) {
+            // A node that only receives seldom flushes, and the page cache would hide a device that hangs.
+            flushedTransactions = transactions;
+            flusher.flushSoon();
+        }
+        stall.check(Stream.concat(
+                        Stream.of(writer.activity()), Stream.ofNullable(flusher).map(WalFlusher::activity))
+                .flatMap(activity -> activity.current().stream())
+                .mapToLong(ThreadActivity.Span::since)
+                .min());
+    }
+
+    @Override
+    public boolean isStalled() {
+        return stall.error().isPresent();
     }
 
     @Override
     public DatabaseLoad load() {
-        return writer.load(size(file), size(wal(file)), flusher == null ? 0 : flusher.flushes());
+        return writer.load(size(file), size(wal(file)), flusher == null ? 0 : flusher.flushes(), diskError());
     }
 
     @Override

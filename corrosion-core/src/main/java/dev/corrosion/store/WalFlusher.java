@@ -36,6 +36,7 @@ final class WalFlusher implements AutoCloseable {
     private final Consumer<Throwable> onFailure;
     private final Thread thread;
     private final LongAdder flushes = new LongAdder();
+    private final ThreadActivity activity = new ThreadActivity();
 
     /** Guarded by itself, as are the fields below. */
     private final ArrayDeque<Runnable> waiting = new ArrayDeque<>();
@@ -73,6 +74,19 @@ final class WalFlusher implements AutoCloseable {
         }
     }
 
+    /** Has the WAL flushed. Does not block. */
+    void flushSoon() {
+        synchronized (waiting) {
+            if (waiting.isEmpty()) {
+                whenDurable(() -> {});
+            }
+        }
+    }
+
+    ThreadActivity activity() {
+        return activity;
+    }
+
     long flushes() {
         return flushes.sum();
     }
@@ -88,7 +102,9 @@ final class WalFlusher implements AutoCloseable {
         try (wal) {
             for (List<Runnable> batch = next(); !batch.isEmpty(); batch = next()) {
                 long next = System.nanoTime() + BUSY_INTERVAL_NANOS;
+                activity.begin();
                 wal.force(false);
+                activity.end();
                 flushes.increment();
                 boolean busy = batch.size() > 1 || isAnyWaiting();
                 batch.forEach(WalFlusher::run);
@@ -97,6 +113,7 @@ final class WalFlusher implements AutoCloseable {
                 }
             }
         } catch (Throwable e) { // after an Error, too, the writer must not wait for this thread
+            activity.end();
             fail(e);
         }
     }

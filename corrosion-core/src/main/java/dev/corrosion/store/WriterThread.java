@@ -139,7 +139,7 @@ final class WriterThread implements AutoCloseable {
         return activity;
     }
 
-    DatabaseLoad load(long fileBytes, long walBytes, long flushes) {
+    DatabaseLoad load(long fileBytes, long walBytes, long flushes, Optional<String> diskError) {
         return new DatabaseLoad(
                 fileBytes,
                 walBytes,
@@ -149,7 +149,7 @@ final class WriterThread implements AutoCloseable {
                 queue.waiting(WriteLane.APPLY),
                 queue.waiting(WriteLane.MAINTENANCE),
                 WriteLane.MAINTENANCE.maxWaiting,
-                disk.error());
+                diskError);
     }
 
     Optional<String> diskError() {

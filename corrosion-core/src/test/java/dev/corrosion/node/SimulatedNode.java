@@ -57,6 +57,10 @@ public final class SimulatedNode {
         /** Returns monotonic nanoseconds. */
         long nanos();
 
+        default boolean isPaused() {
+            return false;
+        }
+
         Random newRandom();
 
         ActorId newActorId();
@@ -253,7 +257,7 @@ public final class SimulatedNode {
         @Override
         public Runnable every(String name, Duration interval, Runnable task) {
             AtomicBoolean stopped = new AtomicBoolean();
-            // Only the probe shows an idle node that its disk has room again. Other tasks watch real threads or files.
+            // Other tasks watch real threads or files.
             if (name.equals("disk")) {
                 repeat(interval, task, stopped);
             }
@@ -263,7 +267,9 @@ public final class SimulatedNode {
         private void repeat(Duration interval, Runnable task, AtomicBoolean stopped) {
             machine.schedule(interval, () -> {
                 if (!stopped.get()) {
-                    task.run();
+                    if (!machine.isPaused()) {
+                        task.run();
+                    }
                     repeat(interval, task, stopped);
                 }
             });

@@ -17,8 +17,10 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -34,6 +36,11 @@ public final class SimulatedDatabase implements Database {
 
         /** Runs the task when the disk has flushed everything written so far. */
         void whenFlushed(Runnable task);
+
+        /** Runs the task when the disk has flushed another file, even if the writer is busy. */
+        default void whenProbed(Runnable task) {
+            whenFlushed(task);
+        }
 
         /** Returns whether the disk is full. */
         boolean isDiskFull();
@@ -63,6 +70,12 @@ public final class SimulatedDatabase implements Database {
     private final ThreadActivity activity = new ThreadActivity();
     private final DamageSigns damageSigns = new DamageSigns();
     private @Nullable Throwable writerFailure;
+    private final DiskStall stall;
+
+    /** Numbers of the writes and flushes in progress. */
+    private final Set<Long> pending = new LinkedHashSet<>();
+
+    private long begun;
     private long flushedBytes;
 
     /** Snapshots that subscriptions have taken. */
@@ -83,6 +96,11 @@ public final class SimulatedDatabase implements Database {
         this.file = file;
         this.host = host;
         this.setup = setup;
+        this.stall = new DiskStall(file, () -> {
+            CompletableFuture<Boolean> answer = new CompletableFuture<>();
+            host.whenProbed(() -> answer.complete(true));
+            return answer;
+        });
         this.connection = ConnectionFactory.openWriter(file, Synchronous.NORMAL);
         SplittableRandom random = new SplittableRandom(host.seed());
         org.sqlite.Function.create(
@@ -127,19 +145,36 @@ public final class SimulatedDatabase implements Database {
 
     @Override
     public DatabaseLoad load() {
-        return new DatabaseLoad(0, walBytes(), 0, 0, 0, 0, 0, 0, diskError);
+        return new DatabaseLoad(0, walBytes(), 0, 0, 0, 0, 0, 0, diskError());
     }
 
     @Override
     public Optional<String> diskError() {
-        return diskError;
+        return stall.error().or(() -> diskError);
+    }
+
+    @Override
+    public void checkDisk() {
+        stall.check(pending.stream().mapToLong(Long::longValue).findFirst());
+    }
+
+    @Override
+    public boolean isStalled() {
+        return stall.error().isPresent();
+    }
+
+    private Runnable tracked(Runnable work) {
+        long number = begun++;
+        pending.add(number);
+        return () -> {
+            pending.remove(number);
+            work.run();
+        };
     }
 
     @Override
     public <T> CompletableFuture<T> write(WriteTask<T> task) {
-        CompletableFuture<T> outcome = new CompletableFuture<>();
-        host.later(() -> run(task, outcome));
-        return outcome;
+        return stall.refusal().map(CompletableFuture::<T>failedFuture).orElseGet(() -> writeInternal(task));
     }
 
     @Override
@@ -149,12 +184,14 @@ public final class SimulatedDatabase implements Database {
 
     @Override
     public <T> CompletableFuture<T> writeInternal(WriteTask<T> task) {
-        return write(task);
+        CompletableFuture<T> outcome = new CompletableFuture<>();
+        host.later(tracked(() -> run(task, outcome)));
+        return outcome;
     }
 
     @Override
     public <T> CompletableFuture<T> maintain(WriteTask<T> task) {
-        return write(task);
+        return writeInternal(task);
     }
 
     private <T> void run(WriteTask<T> task, CompletableFuture<T> outcome) {
@@ -276,7 +313,7 @@ public final class SimulatedDatabase implements Database {
     public void whenDurable(Runnable task) {
         long written = walBytes();
         long epoch = generation;
-        host.whenFlushed(() -> {
+        host.whenFlushed(tracked(() -> {
             if (closed) {
                 return;
             }
@@ -285,7 +322,7 @@ public final class SimulatedDatabase implements Database {
             }
             task.run();
             checkpoint();
-        });
+        }));
     }
 
     /** Lets everything written so far reach the disk, as the operating system may do at any time. */

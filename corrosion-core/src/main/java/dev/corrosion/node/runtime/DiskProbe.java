@@ -6,18 +6,24 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 
-/** Writes periodically while the disk fails: otherwise nobody might write, and the recovery would go unnoticed. */
+/**
+ * Has the database check its disk each second. It also writes periodically while the disk refuses writes: otherwise nobody might
+ * write, and the recovery would go unnoticed.
+ */
 public final class DiskProbe implements AutoCloseable {
 
-    public static final Duration INTERVAL = Duration.ofSeconds(5);
+    private static final Duration INTERVAL = Duration.ofSeconds(1);
+    private static final int CHECKS_PER_WRITE = 5;
 
     private final Runnable stop;
+    private long checks;
 
     /** Starts the probe. */
     @SuppressWarnings("FutureReturnValueIgnored") // the database records the outcome
     public DiskProbe(Host host, Database database) {
         this.stop = host.every("disk", INTERVAL, () -> {
-            if (database.diskError().isPresent()) {
+            database.checkDisk();
+            if (++checks % CHECKS_PER_WRITE == 0 && database.diskError().isPresent() && !database.isStalled()) {
                 database.maintain(DiskProbe::write);
             }
         });

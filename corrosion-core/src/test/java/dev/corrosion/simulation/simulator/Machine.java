@@ -92,6 +92,9 @@ public final class Machine {
     private @Nullable NamedRun named;
     private boolean isLeaving;
     private int starts;
+    private boolean writesWait;
+    private boolean flushesWait;
+    private final List<Runnable> waitingForDisk = new ArrayList<>();
 
     Machine(World world, int number, Path directory) {
         this.world = world;
@@ -112,6 +115,38 @@ public final class Machine {
 
     public Path file() {
         return directory.resolve("corrosion.db");
+    }
+
+    /** Lets all writes and flushes wait, as on a frozen file system. Reads go on. */
+    public void stallDisk() {
+        writesWait = true;
+        flushesWait = true;
+    }
+
+    /** Lets flushes wait, as on a device that does not answer. Writes reach the page cache. */
+    public void hangDisk() {
+        flushesWait = true;
+    }
+
+    /** Ends a stall or a hang. */
+    public void resumeDisk() {
+        writesWait = false;
+        flushesWait = false;
+        List<Runnable> waiting = List.copyOf(waitingForDisk);
+        waitingForDisk.clear();
+        waiting.forEach(Runnable::run);
+    }
+
+    boolean writesWait() {
+        return writesWait;
+    }
+
+    void whenDiskAnswers(Runnable task) {
+        if (flushesWait) {
+            waitingForDisk.add(task);
+        } else {
+            task.run();
+        }
     }
 
     public void start() {

@@ -34,8 +34,8 @@ public final class NodeRun implements SimulatedNode.Machine, SimulatedDatabase.H
     private final String schema;
     private Duration skew;
     private final Clock clock;
-    private final WorkerThread writer = new WorkerThread();
-    private final WorkerThread loop = new WorkerThread();
+    private final WorkerThread writer = new WorkerThread(true);
+    private final WorkerThread loop = new WorkerThread(false);
     private @Nullable LinkedTransport transport;
     private @Nullable SimulatedDatabase database;
     private @Nullable SimulatedDatabase journal;
@@ -165,7 +165,7 @@ public final class NodeRun implements SimulatedNode.Machine, SimulatedDatabase.H
 
     @Override
     public Executor newThread() {
-        return new WorkerThread();
+        return new WorkerThread(false);
     }
 
     @Override
@@ -227,7 +227,17 @@ public final class NodeRun implements SimulatedNode.Machine, SimulatedDatabase.H
     @Override
     public void whenFlushed(Runnable task) {
         flushes++;
-        world.time.in(machine.flushTime, () -> writer.execute(task));
+        whenProbed(() -> writer.execute(task));
+    }
+
+    @Override
+    public void whenProbed(Runnable task) {
+        world.time.in(machine.flushTime, () -> machine.whenDiskAnswers(task));
+    }
+
+    @Override
+    public boolean isPaused() {
+        return machine.pausedUntil > world.time.now();
     }
 
     @Override
@@ -256,7 +266,7 @@ public final class NodeRun implements SimulatedNode.Machine, SimulatedDatabase.H
     /** Disk of the machine, to which a separate thread writes the journal. */
     private final class JournalDisk implements SimulatedDatabase.Host {
 
-        private final WorkerThread thread = new WorkerThread();
+        private final WorkerThread thread = new WorkerThread(true);
 
         @Override
         public void later(Runnable task) {
@@ -266,7 +276,7 @@ public final class NodeRun implements SimulatedNode.Machine, SimulatedDatabase.H
         @Override
         public void whenFlushed(Runnable task) {
             flushes++;
-            world.time.in(machine.flushTime, () -> thread.execute(task));
+            NodeRun.this.whenProbed(() -> thread.execute(task));
         }
 
         @Override
@@ -286,10 +296,15 @@ public final class NodeRun implements SimulatedNode.Machine, SimulatedDatabase.H
         private record Task(long cpuNanos, Runnable action) {}
 
         private final ArrayDeque<Task> tasks = new ArrayDeque<>();
+        private final boolean writes;
         private boolean planned;
         private boolean running;
         private long busyUntil;
         private long owedNanos;
+
+        WorkerThread(boolean writes) {
+            this.writes = writes;
+        }
 
         /** Spends this CPU time after the task that is running. */
         void charge(long cpuNanos) {
@@ -344,6 +359,14 @@ public final class NodeRun implements SimulatedNode.Machine, SimulatedDatabase.H
             planned = false;
             if (dead) {
                 tasks.clear();
+                return;
+            }
+            if (writes && machine.writesWait()) {
+                planned = true;
+                machine.whenDiskAnswers(() -> {
+                    planned = false;
+                    plan();
+                });
                 return;
             }
             if (machine.pausedUntil <= world.time.now()) {
