@@ -84,6 +84,9 @@ public record Feature(int number) {
     /** Adds the CRC of a snapshot in place of its SHA-256. */
     public static final Feature SNAPSHOT_CRC = new Feature(13);
 
+    /** Adds to the records of members whether they can write. */
+    public static final Feature UNWRITABLE_MEMBERS = new Feature(14);
+
     /** Features that this version supports. */
     public static final Set<Feature> SUPPORTED = Set.of(
             MEMBER_SOFTWARE,
@@ -98,7 +101,8 @@ public record Feature(int number) {
             COMPRESSION,
             FETCH_NOTICES,
             FETCH_LEDGER,
-            SNAPSHOT_CRC);
+            SNAPSHOT_CRC,
+            UNWRITABLE_MEMBERS);
 
     /** Highest feature number. */
     public static final int MAX_NUMBER = 0xFFFF;

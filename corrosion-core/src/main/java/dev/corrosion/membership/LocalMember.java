@@ -53,6 +53,10 @@ final class LocalMember {
         become(record.in(region, record.incarnation() + 1));
     }
 
+    void setWritable(boolean canWrite) {
+        become(record.with(record.state(), record.incarnation() + 1).writable(canWrite));
+    }
+
     void leave() {
         become(record.with(Member.State.LEFT));
     }

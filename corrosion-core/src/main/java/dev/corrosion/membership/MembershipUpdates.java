@@ -94,7 +94,16 @@ final class MembershipUpdates {
             return;
         }
         MemberRecord known = members.get(said.id());
-        if (known == null && !said.isPresent()) {
+        if (known != null
+                && known.isPresent()
+                && known.incarnation() == said.incarnation()
+                && known.canWrite() != said.canWrite()) {
+            // One of the two records has come through an earlier version.
+            if (known.canWrite()) {
+                markUnwritable(known, passOn, now);
+            }
+            hear(new Rumor(said.writable(false), rumor.accuser()), places, passOn, now);
+        } else if (known == null && !said.isPresent()) {
             // An unknown member that is gone: stored, so that older updates about it are not believed, but not passed
             // on.
             if (members.size() < places) {
@@ -113,6 +122,16 @@ final class MembershipUpdates {
             if (addAccuser(rumor, now) && passOn) {
                 outbox.tell(rumor, urgent);
             }
+        }
+    }
+
+    /** Leaves a suspicion of the member as it is. */
+    private void markUnwritable(MemberRecord known, boolean passOn, long now) {
+        MemberRecord marked = known.writable(false);
+        members.put(marked, now);
+        report(suspicions.shown(known), suspicions.shown(marked));
+        if (passOn && marked.state() == Member.State.ALIVE) {
+            outbox.tell(new Rumor(marked));
         }
     }
 

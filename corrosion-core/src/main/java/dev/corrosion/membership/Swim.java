@@ -118,8 +118,10 @@ public final class Swim {
             regions.measured(measured.address(), measured.nanos());
         } else if (event instanceof SwimEvent.Moved moved) {
             self.moveTo(moved.address());
-            outbox.tell(new Rumor(self.record()));
-            outbox.add(new SwimEffect.SelfChanged(self.record()));
+            announceSelf();
+        } else if (event instanceof SwimEvent.Writable writable) {
+            self.setWritable(writable.canWrite());
+            announceSelf();
         } else if (event instanceof SwimEvent.Leave) {
             leave(now);
         }
@@ -127,6 +129,11 @@ public final class Swim {
         probing.reconnect(now);
         views.compareWhenSettled(now);
         return outbox.drain(now);
+    }
+
+    private void announceSelf() {
+        outbox.tell(new Rumor(self.record()));
+        outbox.add(new SwimEffect.SelfChanged(self.record()));
     }
 
     private boolean isOfBanned(SwimEvent event) {

@@ -44,6 +44,9 @@ public sealed interface SwimEvent {
     /** This node is reachable at another address. */
     record Moved(InetSocketAddress address) implements SwimEvent {}
 
+    /** This node can no longer write its database, or can again. */
+    record Writable(boolean canWrite) implements SwimEvent {}
+
     /** Leave the cluster. */
     record Leave() implements SwimEvent {}
 }

@@ -10,9 +10,12 @@ import dev.corrosion.protocol.membership.Rumor;
 import dev.corrosion.protocol.membership.SwimPacket;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** Encodes and decodes membership messages, without the two bytes that {@link Wire} puts before each message. */
@@ -36,6 +39,9 @@ public final class SwimCodec {
     /** Minimum size of an encoded {@link MemberRecord}: ID, two texts, an IPv4 address with port, three numbers. */
     private static final int MIN_MEMBER_BYTES = ActorId.BYTES + 2 + 6 + 3;
 
+    /** The most that a member which cannot write adds to a datagram: its position, and the framing of that field. */
+    private static final int UNWRITABLE_BYTES = 8;
+
     /** Bit set in the state of a suspect if the accuser follows. */
     private static final int ACCUSED = 0x80;
 
@@ -49,7 +55,7 @@ public final class SwimCodec {
     public static int size(MemberRecord member) {
         ByteWriter out = new ByteWriter(128);
         writeMember(out, member, 0);
-        return out.size();
+        return out.size() + (member.canWrite() ? 0 : UNWRITABLE_BYTES);
     }
 
     /** Returns the size of a rumor in a packet. */
@@ -70,6 +76,40 @@ public final class SwimCodec {
         if (!packet.software().isEmpty()) {
             out.field(Feature.NEIGHBOURS, field -> writeSoftware(field, packet));
         }
+        writeUnwritable(out, packet.from(), packet.gossip(), Rumor::member);
+    }
+
+    /** Writes the positions of the members that cannot write, if there are any. The sender has position 0. */
+    private static <T> void writeUnwritable(
+            ByteWriter out, MemberRecord from, List<T> others, Function<T, MemberRecord> member) {
+        List<Long> positions = new ArrayList<>();
+        for (int position = 0; position <= others.size(); position++) {
+            if (!(position == 0 ? from : member.apply(others.get(position - 1))).canWrite()) {
+                positions.add((long) position);
+            }
+        }
+        if (!positions.isEmpty()) {
+            out.field(Feature.UNWRITABLE_MEMBERS, field -> field.list(positions, field::varint));
+        }
+    }
+
+    /** Marks those of the others that cannot write, and returns whether the sender can. */
+    private static <T> boolean readUnwritable(ByteReader in, List<T> others, UnaryOperator<T> mark) {
+        ByteReader field = in.field(Feature.UNWRITABLE_MEMBERS);
+        if (field == null) {
+            return true;
+        }
+        List<Long> positions = field.list(1, field::number);
+        field.end();
+        for (long position : positions) {
+            if (position > others.size()) {
+                throw new ProtocolException("a message names member " + position + " of " + others.size());
+            }
+            if (position > 0) {
+                others.set((int) position - 1, mark.apply(others.get((int) position - 1)));
+            }
+        }
+        return !positions.contains(0L);
     }
 
     /** Writes the distinct versions, and then the index of its version for each rumor. An empty version means unknown. */
@@ -100,9 +140,15 @@ public final class SwimCodec {
     static SwimPacket readPacket(ByteReader in) {
         MemberRecord from = readMember(in);
         SwimPacket.Body body = readBody(in);
-        List<Rumor> gossip = in.list(MIN_MEMBER_BYTES, () -> readRumor(in));
+        List<Rumor> gossip = new ArrayList<>(in.list(MIN_MEMBER_BYTES, () -> readRumor(in)));
+        boolean canWrite =
+                readUnwritable(in, gossip, rumor -> new Rumor(rumor.member().writable(false), rumor.accuser()));
         ByteReader software = in.field(Feature.NEIGHBOURS);
-        return new SwimPacket(from, body, gossip, software == null ? Map.of() : readRumoredSoftware(software, gossip));
+        return new SwimPacket(
+                from.writable(canWrite),
+                body,
+                gossip,
+                software == null ? Map.of() : readRumoredSoftware(software, gossip));
     }
 
     static void write(ByteWriter out, PushPull view) {
@@ -113,13 +159,16 @@ public final class SwimCodec {
             out.field(Feature.MEMBER_SOFTWARE, field -> view.members()
                     .forEach(member -> field.text(view.software().getOrDefault(member.id(), ""))));
         }
+        writeUnwritable(out, view.from(), view.members(), Function.identity());
     }
 
     static PushPull readView(ByteReader in) {
         MemberRecord from = readMember(in);
         long digest = in.fixed64();
-        List<MemberRecord> members = in.list(MIN_MEMBER_BYTES, () -> readMember(in));
-        return new PushPull(from, digest, members, readSoftware(in.field(Feature.MEMBER_SOFTWARE), members));
+        List<MemberRecord> members = new ArrayList<>(in.list(MIN_MEMBER_BYTES, () -> readMember(in)));
+        boolean canWrite = readUnwritable(in, members, member -> member.writable(false));
+        return new PushPull(
+                from.writable(canWrite), digest, members, readSoftware(in.field(Feature.MEMBER_SOFTWARE), members));
     }
 
     /** Reads a version for each member; an empty one means unknown. */

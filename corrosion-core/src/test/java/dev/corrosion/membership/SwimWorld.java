@@ -3,6 +3,7 @@ package dev.corrosion.membership;
 import dev.corrosion.ActorId;
 import dev.corrosion.Member;
 import dev.corrosion.MembershipOptions;
+import dev.corrosion.feature.Software;
 import dev.corrosion.protocol.Wire;
 import dev.corrosion.protocol.membership.MemberRecord;
 import dev.corrosion.protocol.membership.PushPull;
@@ -54,6 +55,7 @@ final class SwimWorld {
         InetSocketAddress address;
         final List<InetSocketAddress> seeds;
         final List<SwimEffect.IdentityConflict> conflicts = new ArrayList<>();
+        Software software = Software.current();
         private boolean dead;
 
         private Node(ActorId id, InetSocketAddress address, List<InetSocketAddress> seeds) {
@@ -97,14 +99,27 @@ final class SwimWorld {
             on(new SwimEvent.Moved(address));
         }
 
+        void announceWritable(boolean canWrite) {
+            on(new SwimEvent.Writable(canWrite));
+        }
+
+        /** Returns a message as this node understands it. */
+        private Message read(Message message) {
+            return Wire.decode(Wire.encode(message, software));
+        }
+
         void leave() {
             on(new SwimEvent.Leave());
             dead = true;
         }
 
-        private void ask(InetSocketAddress address, SwimEvent question) {
+        private void ask(InetSocketAddress address, Message question) {
             deliver(this, address, false, to -> {
-                List<SwimEffect> effects = to.swim.on(question, now);
+                List<SwimEffect> effects = to.swim.on(
+                        question instanceof PushPull
+                                ? new SwimEvent.ViewRequested((PushPull) to.read(question))
+                                : new SwimEvent.StreamPinged((SwimPacket) to.read(question)),
+                        now);
                 to.carryOut(effects);
                 effects.stream()
                         .filter(SwimEffect.Answer.class::isInstance)
@@ -114,7 +129,7 @@ final class SwimWorld {
         }
 
         private void answer(Node from, Message answer) {
-            Message message = Wire.decode(Wire.encode(answer));
+            Message message = read(answer);
             deliver(
                     from,
                     address,
@@ -125,7 +140,7 @@ final class SwimWorld {
                                     : new SwimEvent.PacketReceived((SwimPacket) message)));
         }
 
-        private void on(SwimEvent event) {
+        void on(SwimEvent event) {
             if (!dead) {
                 carryOut(swim.on(event, now));
             }
@@ -134,7 +149,7 @@ final class SwimWorld {
         private void carryOut(List<SwimEffect> effects) {
             for (SwimEffect effect : effects) {
                 if (effect instanceof SwimEffect.Send send) {
-                    byte[] bytes = Wire.encode(send.packet());
+                    byte[] bytes = Wire.encode(send.packet(), Software.current());
                     if (bytes.length > 1100) {
                         throw new AssertionError("a datagram of " + bytes.length + " bytes");
                     }
@@ -142,11 +157,11 @@ final class SwimWorld {
                             this,
                             send.to(),
                             true,
-                            to -> to.on(new SwimEvent.PacketReceived((SwimPacket) Wire.decode(bytes))));
+                            to -> to.on(new SwimEvent.PacketReceived((SwimPacket) to.read(send.packet()))));
                 } else if (effect instanceof SwimEffect.StreamPing ping) {
-                    ask(ping.to(), new SwimEvent.StreamPinged(ping.packet()));
+                    ask(ping.to(), ping.packet());
                 } else if (effect instanceof SwimEffect.Exchange exchange) {
-                    ask(exchange.with(), new SwimEvent.ViewRequested(exchange.view()));
+                    ask(exchange.with(), exchange.view());
                 } else if (effect instanceof SwimEffect.StartTimer timer) {
                     at(timer.delay(), () -> on(new SwimEvent.TimerFired(timer.timer())));
                 } else if (effect instanceof SwimEffect.Measure measure) {

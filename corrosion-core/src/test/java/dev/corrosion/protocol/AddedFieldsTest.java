@@ -10,9 +10,13 @@ import dev.corrosion.feature.Payload;
 import dev.corrosion.feature.Software;
 import dev.corrosion.protocol.membership.MemberRecord;
 import dev.corrosion.protocol.membership.PushPull;
+import dev.corrosion.protocol.membership.Rumor;
+import dev.corrosion.protocol.membership.SwimPacket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -105,5 +109,33 @@ class AddedFieldsTest {
         assertThatExceptionOfType(ProtocolException.class)
                 .isThrownBy(() -> Wire.decode(out.toBytes()))
                 .withMessageContaining("two fields");
+    }
+
+    @Test
+    void marksUnwritableMembersOnlyForPeersWithFeature() {
+        PushPull view = new PushPull(A.writable(false), 7, List.of(A, B.writable(false)));
+        assertThat(Wire.decode(Wire.encode(view, Software.current()))).isEqualTo(view);
+        assertThat(Wire.encode(view, Software.UNANNOUNCED)).isEqualTo(Wire.encode(PLAIN));
+    }
+
+    @Test
+    void reservesRoomForMarkOfUnwritableMember() {
+        List<Rumor> rumors = new ArrayList<>(Collections.nCopies(30, new Rumor(A)));
+        rumors.add(new Rumor(B.with(Member.State.SUSPECT).writable(false), A.id()));
+        SwimPacket packet = new SwimPacket(A, new SwimPacket.Gossip(), rumors);
+        byte[] bytes = Wire.encode(packet, Software.current());
+        assertThat(Wire.decode(bytes)).isEqualTo(packet);
+        assertThat(bytes.length - Wire.encode(packet).length)
+                .isLessThanOrEqualTo(SwimCodec.size(B.writable(false)) - SwimCodec.size(B));
+    }
+
+    @Test
+    void rejectsMarkOfMemberThatMessageLacks() {
+        byte[] bytes = new EncodedMessage(
+                        null, Wire.encode(PLAIN), Map.of(Feature.UNWRITABLE_MEMBERS, new byte[] {1, 3}))
+                .complete();
+        assertThatExceptionOfType(ProtocolException.class)
+                .isThrownBy(() -> Wire.decode(bytes))
+                .withMessageContaining("member 3 of 2");
     }
 }

@@ -70,6 +70,7 @@ public final class SyncProgress {
 
     private Memory stored;
     private Set<ActorId> storedAbsent;
+    private boolean announcedWritable = true;
     private boolean storing;
     private boolean marked;
     private boolean clearing;
@@ -362,6 +363,10 @@ public final class SyncProgress {
 
     private void publish(SyncState next) {
         phase = machine.phase();
+        if (announcedWritable != next.may(SyncState.Permission.WRITE)) {
+            announcedWritable = !announcedWritable;
+            members.announceWritable(announcedWritable);
+        }
         if (next.equals(state)) {
             return;
         }

@@ -1,6 +1,8 @@
 package dev.corrosion.node.members;
 
 import dev.corrosion.ActorId;
+import dev.corrosion.Member;
+import dev.corrosion.node.runtime.NodeContext;
 import dev.corrosion.protocol.membership.MemberRecord;
 import dev.corrosion.protocol.membership.PushPull;
 import dev.corrosion.protocol.membership.Rumor;
@@ -54,6 +56,20 @@ public final class MemberRuns {
                 own.add(member.startedAt());
             }
         }
+    }
+
+    /** Returns the record with which this node begins its run. */
+    static MemberRecord begin(NodeContext context, List<MemberRecord> remembered, IncarnationCheck plausible) {
+        long started = context.startedAt().toEpochMilli();
+        String name = MemberRecord.shortened(context.options().name());
+        String region = context.options().region();
+        InetSocketAddress address = context.transport().address();
+        // If the clock was set back, others would otherwise take the last run for the newer one.
+        long incarnation = remembered.stream()
+                .filter(last -> last.id().equals(context.self()) && plausible.isTrueOf(last))
+                .mapToLong(last -> last.incarnation() + 1)
+                .reduce(started, Math::max);
+        return new MemberRecord(context.self(), name, region, address, started, incarnation, Member.State.ALIVE);
     }
 
     void saw(MemberRecord member) {

@@ -119,7 +119,7 @@ public final class Membership implements MemberView {
         this.counters = context.counters();
         this.clock = context.clock();
         IncarnationCheck plausible = new IncarnationCheck(clock);
-        this.self = self(context, remembered, plausible);
+        this.self = MemberRuns.begin(context, remembered, plausible);
         this.runs = new MemberRuns(
                 self,
                 context.replica().own().started(self.startedAt()),
@@ -171,19 +171,6 @@ public final class Membership implements MemberView {
                 context.host().newRandom());
     }
 
-    private static MemberRecord self(NodeContext context, List<MemberRecord> remembered, IncarnationCheck plausible) {
-        long started = context.startedAt().toEpochMilli();
-        String name = MemberRecord.shortened(context.options().name());
-        String region = context.options().region();
-        InetSocketAddress address = context.transport().address();
-        // If the clock was set back, others would otherwise take the last run for the newer one.
-        long incarnation = remembered.stream()
-                .filter(last -> last.id().equals(context.self()) && plausible.isTrueOf(last))
-                .mapToLong(last -> last.incarnation() + 1)
-                .reduce(started, Math::max);
-        return new MemberRecord(context.self(), name, region, address, started, incarnation, Member.State.ALIVE);
-    }
-
     /** Must be called before the transport delivers the first message. */
     public void reportCopiesTo(MemberRuns.Listener listener) {
         copies = listener;
@@ -208,6 +195,11 @@ public final class Membership implements MemberView {
     /** Records that this node is reachable at another address. */
     public void moved(InetSocketAddress address) {
         loop.execute(() -> handle(new SwimEvent.Moved(address)));
+    }
+
+    @Override
+    public void announceWritable(boolean canWrite) {
+        loop.execute(() -> handle(new SwimEvent.Writable(canWrite)));
     }
 
     /**
@@ -568,6 +560,10 @@ public final class Membership implements MemberView {
                 || !before.address().equals(after.address())) {
             lines.info(
                     "Member {} ({}) at {} is {}", after.name(), after.id().shortId(), after.address(), after.state());
+        }
+        if (after.isPresent() && after.canWrite() != (before == null || before.canWrite())) {
+            String news = after.canWrite() ? "can write again" : "cannot write its database";
+            lines.info("Member {} ({}) {}", after.name(), after.id().shortId(), news);
         }
         show(after, shown.software(after));
         untold.add(changed);

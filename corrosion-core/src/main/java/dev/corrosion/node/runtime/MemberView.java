@@ -36,6 +36,9 @@ public interface MemberView {
 
     SeedView seeds();
 
+    /** Tells the members that this node can no longer write, or can again; see {@link MemberRecord#canWrite}. */
+    void announceWritable(boolean canWrite);
+
     /** Registers a listener. Listeners are called in the order of their registration, which must end before the node starts. */
     void addListener(Listener listener);
 

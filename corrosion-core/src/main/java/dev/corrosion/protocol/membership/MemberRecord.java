@@ -18,6 +18,8 @@ import org.jspecify.annotations.Nullable;
  * @param startedAt time at which its process opened the database, in milliseconds since 1970
  * @param incarnation starts at {@code startedAt}, or above that of the last run; only the member itself increases it
  * @param state state that the sender of the record attributes to it
+ * @param canWrite false if it has announced that it cannot write its database. Each change begins an incarnation. Earlier versions
+ *     drop the announcement from the records that they pass on, so within an incarnation false wins
  */
 public record MemberRecord(
         ActorId id,
@@ -26,27 +28,44 @@ public record MemberRecord(
         InetSocketAddress address,
         long startedAt,
         long incarnation,
-        Member.State state) {
+        Member.State state,
+        boolean canWrite) {
 
     /** Maximum length of a name, so that a datagram has room for several records. */
     public static final int MAX_NAME_BYTES = 64;
+
+    /** Creates the record of a member that can write. */
+    public MemberRecord(
+            ActorId id,
+            String name,
+            String region,
+            InetSocketAddress address,
+            long startedAt,
+            long incarnation,
+            Member.State state) {
+        this(id, name, region, address, startedAt, incarnation, state, true);
+    }
+
+    public MemberRecord writable(boolean canWrite) {
+        return new MemberRecord(id, name, region, address, startedAt, incarnation, state, canWrite);
+    }
 
     public MemberRecord with(Member.State state) {
         return with(state, incarnation);
     }
 
     public MemberRecord with(Member.State state, long incarnation) {
-        return new MemberRecord(id, name, region, address, startedAt, incarnation, state);
+        return new MemberRecord(id, name, region, address, startedAt, incarnation, state, canWrite);
     }
 
     /** Returns this record with another region. Only the member itself may change its region. */
     public MemberRecord in(String region, long incarnation) {
-        return new MemberRecord(id, name, region, address, startedAt, incarnation, state);
+        return new MemberRecord(id, name, region, address, startedAt, incarnation, state, canWrite);
     }
 
     /** Returns this record with another address. Only the member itself may change its address. */
     public MemberRecord at(InetSocketAddress address, long incarnation) {
-        return new MemberRecord(id, name, region, address, startedAt, incarnation, state);
+        return new MemberRecord(id, name, region, address, startedAt, incarnation, state, canWrite);
     }
 
     public boolean isPresent() {
