@@ -87,6 +87,9 @@ public record Feature(int number) {
     /** Adds to the records of members whether they can write. */
     public static final Feature UNWRITABLE_MEMBERS = new Feature(14);
 
+    /** Adds the requests by which a node that is behind follows the tables with priority of a peer. */
+    public static final Feature PEER_LOOKUPS = new Feature(15);
+
     /** Features that this version supports. */
     public static final Set<Feature> SUPPORTED = Set.of(
             MEMBER_SOFTWARE,
@@ -102,7 +105,8 @@ public record Feature(int number) {
             FETCH_NOTICES,
             FETCH_LEDGER,
             SNAPSHOT_CRC,
-            UNWRITABLE_MEMBERS);
+            UNWRITABLE_MEMBERS,
+            PEER_LOOKUPS);
 
     /** Highest feature number. */
     public static final int MAX_NUMBER = 0xFFFF;

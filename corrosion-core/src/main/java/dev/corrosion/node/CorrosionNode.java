@@ -27,6 +27,7 @@ import dev.corrosion.WriteResult;
 import dev.corrosion.crdt.ReplicatedTable;
 import dev.corrosion.internal.NodeInternals;
 import dev.corrosion.internal.OpenTransaction;
+import dev.corrosion.internal.PeerRowsReader;
 import dev.corrosion.internal.QueryReport;
 import dev.corrosion.internal.SeedRegistry;
 import dev.corrosion.internal.SpooledRows;
@@ -36,6 +37,7 @@ import dev.corrosion.node.antientropy.AntiEntropy;
 import dev.corrosion.node.antientropy.SyncServer;
 import dev.corrosion.node.damage.DamageWatch;
 import dev.corrosion.node.damage.Healing;
+import dev.corrosion.node.lookups.PeerLookups;
 import dev.corrosion.node.members.MemberStore;
 import dev.corrosion.node.members.Membership;
 import dev.corrosion.node.members.SeedResolver;
@@ -192,6 +194,7 @@ final class CorrosionNode implements Corrosion, NodeInternals, SpooledRows.Sourc
                 new IdentityRenewal(context, replication.writer(), membership),
                 new DamageWatch(context, membership, antiEntropy),
                 new Healing(context, antiEntropy, horizons, this::carriedOver),
+                new PeerLookups(context, membership, replication, antiEntropy, subscriptions),
                 new HandOver(context, membership, seeds, antiEntropy.client(), replication.writer()));
         this.operations = new NodeOperations(
                 parts,
@@ -282,6 +285,11 @@ final class CorrosionNode implements Corrosion, NodeInternals, SpooledRows.Sourc
     @Override
     public List<QueryReport> subscribedQueries() {
         return subscriptions.reports();
+    }
+
+    @Override
+    public Flux<Void> followPeers(PeerRowsReader reader) {
+        return parts.lookups().follow(reader);
     }
 
     @Override
@@ -539,6 +547,7 @@ final class CorrosionNode implements Corrosion, NodeInternals, SpooledRows.Sourc
         disk.close();
         parts.damage().close();
         parts.healing().close();
+        parts.lookups().close();
         antiEntropy.stop();
         readers.shutdownNow();
         context.transport().close();

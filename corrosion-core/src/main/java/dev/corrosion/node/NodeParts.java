@@ -3,6 +3,7 @@ package dev.corrosion.node;
 import dev.corrosion.node.antientropy.AntiEntropy;
 import dev.corrosion.node.damage.DamageWatch;
 import dev.corrosion.node.damage.Healing;
+import dev.corrosion.node.lookups.PeerLookups;
 import dev.corrosion.node.members.Membership;
 import dev.corrosion.node.replication.Replication;
 import dev.corrosion.node.runtime.NodeContext;
@@ -34,4 +35,5 @@ record NodeParts(
         IdentityRenewal identity,
         DamageWatch damage,
         Healing healing,
+        PeerLookups lookups,
         HandOver handOver) {}

@@ -13,6 +13,7 @@ import dev.corrosion.protocol.message.ClockReading;
 import dev.corrosion.protocol.message.Message;
 import dev.corrosion.protocol.sync.FetchNotice;
 import dev.corrosion.protocol.sync.HandOverRequest;
+import dev.corrosion.protocol.sync.LookupMessage;
 import dev.corrosion.protocol.sync.SyncMessage;
 import dev.corrosion.protocol.sync.VerifyMessage;
 import dev.corrosion.transport.ExchangeResponder;
@@ -80,6 +81,8 @@ final class PeerMessageRouter implements TransportListener {
                 parts.clocks().answer(from, responder);
             } else if (parts.damage().isDamaged()) {
                 responder.fail(); // its rows may be wrong, and its versions incomplete
+            } else if (message instanceof LookupMessage.Request lookup) {
+                parts.lookups().serve(from, lookup, responder);
             } else if (message instanceof VerifyMessage question) {
                 parts.verifier().serve(from, question, responder);
             } else if (message instanceof SyncMessage sync) {

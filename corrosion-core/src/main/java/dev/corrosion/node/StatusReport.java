@@ -131,6 +131,7 @@ final class StatusReport {
         warnings.addAll(parts.antiEntropy().tables().conflicts());
 
         warnings.addAll(read(parts.context().database(), SqliteVersion::warnings, List.of()));
+        warnings.addAll(parts.lookups().warnings());
         warnings.addAll(parts.verifier().warnings());
         warnings.addAll(parts.stalls().stalled());
         warnings.addAll(parts.context().host().warnings());

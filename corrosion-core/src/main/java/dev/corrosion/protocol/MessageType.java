@@ -37,7 +37,10 @@ enum MessageType {
     VERIFY_STATES(43),
     VERIFY_REPAIR(44),
     KNOWN_TABLES(50, Feature.KEPT_TABLES),
-    CLOCK_READING(51, Feature.CLOCKS);
+    CLOCK_READING(51, Feature.CLOCKS),
+    LOOKUP_REQUEST(70, Feature.PEER_LOOKUPS),
+    LOOKUP_ROWS(71, Feature.PEER_LOOKUPS),
+    LOOKUP_END(72, Feature.PEER_LOOKUPS);
 
     /** Highest number; the next bit marks a message with added fields. */
     static final int MAX_NUMBER = 0x7f;

@@ -20,8 +20,10 @@ import dev.corrosion.protocol.message.Message;
 import dev.corrosion.protocol.sync.FetchNotice;
 import dev.corrosion.protocol.sync.HandOverReply;
 import dev.corrosion.protocol.sync.HandOverRequest;
+import dev.corrosion.protocol.sync.LookupMessage;
 import dev.corrosion.protocol.sync.SyncMessage;
 import java.util.List;
+import java.util.Map;
 
 /**
  * Encodes and decodes messages: a byte for the format version, one for the type, then the fields. See docs/internals/protocol.md
@@ -113,10 +115,9 @@ public final class Wire {
             BroadcastCodec.write(out, announcement.versions());
         } else if (message instanceof FetchNotice notice) {
             out.type(MessageType.FETCH_NOTICE);
-            out.map(notice.versions(), (actor, versions) -> {
-                out.actor(actor);
-                writeRanges(out, versions.ranges());
-            });
+            writeVersions(out, notice.versions());
+        } else if (message instanceof LookupMessage lookup) {
+            LookupCodec.write(out, lookup);
         } else if (message instanceof Want want) {
             out.type(MessageType.WANT);
             BroadcastCodec.write(out, want.versions());
@@ -158,8 +159,10 @@ public final class Wire {
                     case PUSH_PULL -> SwimCodec.readView(in);
                     case CHANGES -> new Changes(ChangeCodec.read(in));
                     case COMPRESSED_CHANGES -> CompressedChanges.read(in);
-                    case FETCH_NOTICE ->
-                        new FetchNotice(in.map(ActorId.BYTES + 1, in::actor, () -> RangeSet.of(readRanges(in))));
+                    case FETCH_NOTICE -> new FetchNotice(readVersions(in));
+                    case LOOKUP_REQUEST -> LookupCodec.readRequest(in);
+                    case LOOKUP_ROWS -> LookupCodec.readRows(in);
+                    case LOOKUP_END -> LookupCodec.readEnd(in);
                     case EMPTY_VERSIONS -> new EmptyVersions(in.actor(), readRanges(in));
                     case VERSION_HEAD -> new VersionHead(in.actor(), in.number());
                     case AWAIT_VERSION -> new AwaitVersion(in.actor(), in.number(), in.number());
@@ -199,6 +202,17 @@ public final class Wire {
         } catch (ProtocolException e) {
             return 0; // decode() reports what is wrong
         }
+    }
+
+    static void writeVersions(ByteWriter out, Map<ActorId, RangeSet> all) {
+        out.map(all, (actor, versions) -> {
+            out.actor(actor);
+            writeRanges(out, versions.ranges());
+        });
+    }
+
+    static Map<ActorId, RangeSet> readVersions(ByteReader in) {
+        return in.map(ActorId.BYTES + 1, in::actor, () -> RangeSet.of(readRanges(in)));
     }
 
     static void writeRanges(ByteWriter out, List<VersionRange> ranges) {

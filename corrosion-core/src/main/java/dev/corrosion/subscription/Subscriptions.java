@@ -41,6 +41,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -99,6 +100,8 @@ public final class Subscriptions implements AutoCloseable {
     private final Set<Subscriber> all = Collections.synchronizedSet(new LinkedHashSet<>());
     /** Completes the streams of table updates. */
     private final Sinks.Empty<Void> closing = Sinks.empty();
+
+    private final List<CommitWatcher> watchers = new CopyOnWriteArrayList<>();
 
     private volatile boolean closed;
 
@@ -262,7 +265,15 @@ public final class Subscriptions implements AutoCloseable {
     /** Returns whether changes of this table have to be delivered to subscribers. Any thread. */
     public boolean observes(String table) {
         String name = SqlNames.lower(table);
-        return libraries.observes(name) || application.observes(name);
+        return libraries.observes(name)
+                || application.observes(name)
+                || (!watchers.isEmpty() && watchers.stream().anyMatch(watcher -> watcher.observes(name)));
+    }
+
+    /** Adds a watcher, and returns what removes it. Any thread. */
+    public Runnable watch(CommitWatcher watcher) {
+        watchers.add(watcher);
+        return () -> watchers.remove(watcher);
     }
 
     /** Names the tables of discovery and configuration, in lower case. Any thread. */
@@ -281,6 +292,7 @@ public final class Subscriptions implements AutoCloseable {
 
     /** Records a commit. On the writer thread, as part of the commit; does not block. */
     public void committed(Commit commit) {
+        watchers.forEach(watcher -> watcher.committed(commit.rows, commit.whole.keySet()));
         // A query that is not counted yet has its first run later, and so sees this commit.
         List<String> tables = commit.tables();
         for (QueryUpdater updater : updaters) {
@@ -303,6 +315,7 @@ public final class Subscriptions implements AutoCloseable {
      * view may now read other tables. On the writer thread, after the commit.
      */
     public void schemaChanged(Set<String> tables) {
+        watchers.forEach(watcher -> watcher.committed(List.of(), tables));
         for (QueryUpdater updater : updaters) {
             if (!queries.isEmpty() || !updater.updates.tables().isEmpty()) {
                 Set<String> changed = new TreeSet<>(tables);

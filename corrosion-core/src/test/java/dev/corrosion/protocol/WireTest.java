@@ -34,6 +34,7 @@ import dev.corrosion.protocol.membership.SwimPacket;
 import dev.corrosion.protocol.message.Message;
 import dev.corrosion.protocol.sync.FetchNotice;
 import dev.corrosion.protocol.sync.HorizonMismatch;
+import dev.corrosion.protocol.sync.LookupMessage;
 import dev.corrosion.protocol.sync.RowsConfirmed;
 import dev.corrosion.protocol.sync.RowsIncomplete;
 import dev.corrosion.protocol.sync.SnapshotChunk;
@@ -108,6 +109,14 @@ class WireTest {
                 new Want(List.of(new VersionId(B, 1L << 40))),
                 new SyncDigest(new Fingerprint(-1, 1), new Fingerprint(Long.MIN_VALUE, 7)),
                 new FetchNotice(Map.of(A, RangeSet.EMPTY.plus(3, 4))),
+                new LookupMessage.Request(-1, 2, 1, List.of("t"), Map.of(A, RangeSet.EMPTY.plus(3, 4))),
+                new LookupMessage.Rows(
+                        "t",
+                        List.of("id", "v"),
+                        true,
+                        List.of(List.of(1L, "ü"), List.of(2L, 0.5)),
+                        List.of(List.of(3L))),
+                new LookupMessage.End(true, Map.of(A, new ActorVersions(7, RangeSet.EMPTY.plus(3, 4)))),
                 new SyncEqual(),
                 new KnownTables(
                         List.of(-1L),

@@ -38,7 +38,9 @@ import reactor.core.scheduler.Schedulers;
  * {@code checks} and the view {@code corrosion_members}. If a subscription fails, the last snapshot is kept and the
  * subscription is retried.
  *
- * <p>There is no snapshot while a node that has just started is {@linkplain Corrosion#unavailable unavailable}. Meanwhile streams
+ * <p>While the node's own copy is behind, the snapshot follows another member. An {@link InstanceQuery} always reads the own copy.
+ *
+ * <p>A node that has just started has no snapshot until it is {@linkplain Corrosion#unavailable available} or follows a member. Meanwhile streams
  * and listeners get nothing, and lookups wait as {@link #whenLoaded} does. On a thread that must not block, they fail at once.
  *
  * <p>Thread-safe.
@@ -105,17 +107,27 @@ public final class CorrosionDiscovery implements AutoCloseable {
 
     /** Completes when the snapshot exists. Signals a {@link CorrosionException} with the reason if that takes more than 10 s. */
     public Mono<Void> whenLoaded() {
-        return loaded ? Mono.empty() : source.whenLoaded();
+        return loaded ? Mono.empty() : source.whenAnySnapshot();
     }
 
     private InstanceIndex awaitCatalog() {
         if (!loaded) {
-            if (Schedulers.isInNonBlockingThread()) {
-                throw source.notLoaded();
-            }
-            whenLoaded().block();
+            await(whenLoaded());
         }
         return catalog;
+    }
+
+    private void await(Mono<Void> event) {
+        if (Schedulers.isInNonBlockingThread()) {
+            throw source.notLoaded();
+        }
+        event.block();
+    }
+
+    /** Returns whether SQL shows the catalogue. Lookups may answer earlier, with the rows of another member. */
+    private boolean hasTables() {
+        Catalog now = source.latest();
+        return source.isLoaded() || (now != null && !now.fromPeer());
     }
 
     /** Returns the names of all services with callable instances, sorted. Management servers are only found by their name. */
@@ -145,7 +157,9 @@ public final class CorrosionDiscovery implements AutoCloseable {
      * @throws CorrosionException if the query fails or does not select all columns
      */
     public List<CorrosionServiceInstance> instances(InstanceQuery query) {
-        awaitCatalog();
+        if (!hasTables()) {
+            await(source.whenLoaded());
+        }
         return parse(withoutStopped(corrosion.query(query.statement(options.namespace()))));
     }
 
@@ -171,7 +185,7 @@ public final class CorrosionDiscovery implements AutoCloseable {
      */
     public Flux<List<CorrosionServiceInstance>> watch(InstanceQuery query) {
         Flux<List<Row>> results =
-                corrosion.live(query.statement(options.namespace())).delaySubscription(catalogs.asFlux());
+                corrosion.live(query.statement(options.namespace())).delaySubscription(source.loaded());
         Flux<Boolean> changes = catalogs.asFlux().map(changed -> true).onBackpressureLatest();
         return liveStreams.untilStop(Flux.combineLatest(results, changes, (rows, changed) -> rows)
                 .onBackpressureLatest()

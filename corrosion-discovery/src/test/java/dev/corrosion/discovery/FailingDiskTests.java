@@ -4,13 +4,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.corrosion.Corrosion;
+import dev.corrosion.DataSourceOptions;
 import dev.corrosion.Statement;
+import dev.corrosion.build.BusyWriter;
 import dev.corrosion.build.FailingDisk;
+import dev.corrosion.discovery.catalog.Catalog;
+import dev.corrosion.discovery.catalog.LiveCatalog;
 import dev.corrosion.discovery.registration.CorrosionServiceRegistry;
 import dev.corrosion.discovery.registration.Machine;
 import dev.corrosion.spring.LiveStreams;
 import dev.corrosion.test.TestCluster;
 import dev.corrosion.test.TestNode;
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
@@ -47,7 +53,7 @@ class FailingDiskTests {
 
     @Test
     @Tag("medium")
-    void followsTheMembersMeanwhileAndCatchesUpAfterwards() {
+    void followsAPeerMeanwhileAndCatchesUpAfterwards() {
         register(cluster.node(1), 1);
         await().until(() -> ports().equals(List.of(1)));
         cluster.stop(cluster.node(2));
@@ -57,14 +63,64 @@ class FailingDiskTests {
         cluster.awaitMembers(3);
         register(cluster.node(2), 2);
         cluster.stop(cluster.node(1));
-        await().until(() -> ports().isEmpty());
+        await().until(() -> ports().equals(List.of(2)));
+        assertThat(discovery.instances(InstanceQuery.where("port = 2"))).isEmpty();
+        assertThat(caller.status().warnings()).anyMatch(line -> line.startsWith("lookups follow member"));
 
         FailingDisk.repair(caller);
-        await().until(() -> ports().equals(List.of(2)));
+        await().until(() -> caller.status().warnings().stream().noneMatch(line -> line.startsWith("lookups")));
+        assertThat(ports()).containsExactly(2);
         await().until(() -> caller.query(Statement.of("SELECT group_concat(port) FROM healthy_instances"))
                 .get(0)
                 .values()
                 .contains("2"));
+    }
+
+    @Test
+    @Tag("medium")
+    void hasTheCatalogueOfItsSourceWhileTheWriterIsBusy() throws SQLException {
+        Corrosion author = cluster.node(1).corrosion();
+        DataSourceOptions patient = DataSourceOptions.defaults()
+                .withTransactionTimeout(Duration.ofHours(1))
+                .withIdleTimeout(Duration.ofHours(1));
+        try (LiveCatalog followed = LiveCatalog.complete(caller);
+                Connection busy = caller.dataSource(patient).getConnection()) {
+            BusyWriter.occupy(busy);
+            register(cluster.node(1), 1);
+            register(cluster.node(1), 2);
+            for (String sql : List.of(
+                    "UPDATE services SET host = '127.0.0.1', metadata = x'00ff', weight = 1.5",
+                    "INSERT INTO checks (instance_id, check_id) VALUES ('stock:1', 'a'), ('stock:1', 'b'), ('gone', 'a')",
+                    "UPDATE checks SET status = 'passing' WHERE check_id = 'a'",
+                    "DELETE FROM checks WHERE check_id = 'b'",
+                    "UPDATE services SET namespace = 'other' WHERE port = 2",
+                    "UPDATE services SET instance_id = 'renamed' WHERE port = 1",
+                    "INSERT INTO machines (node_id, zone) SELECT DISTINCT node_id, 'west' FROM services",
+                    "DELETE FROM services")) {
+                author.write(Statement.of(sql));
+                try (LiveCatalog stored = LiveCatalog.complete(author)) {
+                    await().untilAsserted(
+                                    () -> assertThat(content(followed)).as(sql).isEqualTo(content(stored)));
+                    await().until(() -> ports().size()
+                            == author.query(Statement.of("SELECT 1 FROM healthy_instances WHERE namespace = 'default'"))
+                                    .size());
+                }
+            }
+            assertThat(followed.current().fromPeer()).isTrue();
+            busy.rollback();
+            await().until(() -> !followed.current().fromPeer());
+        }
+    }
+
+    private static List<?> content(LiveCatalog live) {
+        Catalog now = live.current();
+        return List.of(
+                now.namespace("default").service("stock").instances(),
+                now.namespace("other").service("stock").instances(),
+                now.nodes().values().stream()
+                        .map(node -> String.valueOf(node.row().get("node_zone")))
+                        .sorted()
+                        .toList());
     }
 
     @Test

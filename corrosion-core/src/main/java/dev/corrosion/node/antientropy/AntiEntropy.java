@@ -163,7 +163,8 @@ public final class AntiEntropy {
                         (all, one) -> all.thenCombine(one, Boolean::logicalAnd));
     }
 
-    private boolean mayCopyFrom(Peer peer) {
+    /** Returns whether the write rules admit a snapshot of this peer. Any thread. */
+    public boolean mayCopyFrom(Peer peer) {
         return guard.admitsCopy(
                 peer,
                 context.replica().tables().stream().map(ReplicatedTable::name).toList());

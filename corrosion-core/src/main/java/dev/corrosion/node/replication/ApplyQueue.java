@@ -20,6 +20,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -101,6 +102,9 @@ public final class ApplyQueue {
     private List<Item> applying = List.of();
     private long waitingBytes;
 
+    /** Arrival times of the unsettled messages with priority, pushed or fetched, and of the first one that found no room. */
+    private final Map<CompletableFuture<Void>, Long> arrivals = new LinkedHashMap<>();
+
     /** Written under the lock. */
     private volatile ApplyState state = ApplyState.IDLE;
 
@@ -134,6 +138,7 @@ public final class ApplyQueue {
         CompletableFuture<Void> room = CompletableFuture.completedFuture(null);
         boolean hurry = !(event instanceof ReceivedVersions received) || urgent.test(received) || isHolding();
         ReceivedVersions overtaking = withPriority(event);
+        boolean hasPriority = overtaking != null || isFetchedWithPriority(event);
         synchronized (this) {
             state = hurry ? state.hurry() : state;
             long bytes = event instanceof ReceivedVersions received ? bytes(received.message()) : OTHER_MESSAGE_BYTES;
@@ -145,11 +150,31 @@ public final class ApplyQueue {
             waitingBytes += bytes;
             if (waitingBytes > MAX_WAITING_BYTES) {
                 room = new CompletableFuture<>();
+                if (heldBack.isEmpty()) {
+                    arrivals.put(room, loop.now());
+                }
                 heldBack.add(room);
+            }
+            if (hasPriority) {
+                arrivals.put(settled, loop.now());
             }
         }
         applyNext();
         return new Receipt(room, settled);
+    }
+
+    private boolean isFetchedWithPriority(ApplyEvent event) {
+        return event instanceof ReceivedVersions received
+                && received.fetched()
+                && received.message() instanceof Changes changes
+                && changes.parts().stream().anyMatch(priority::areChangedBy);
+    }
+
+    /** Returns for how long a change with priority has waited. While the queue is full, one may wait in the transport. */
+    public synchronized Duration priorityDelay() {
+        return arrivals.isEmpty()
+                ? Duration.ZERO
+                : Duration.ofNanos(loop.now() - arrivals.values().iterator().next());
     }
 
     private @Nullable ReceivedVersions withPriority(ApplyEvent event) {
@@ -256,6 +281,7 @@ public final class ApplyQueue {
             applying = batch;
             if (waitingBytes <= MAX_WAITING_BYTES / 2) {
                 released = List.copyOf(heldBack);
+                heldBack.forEach(arrivals::remove);
                 heldBack.clear();
             }
         }
@@ -361,6 +387,10 @@ public final class ApplyQueue {
         synchronized (this) {
             state = state.endBatch();
             applying = List.of();
+            if (!arrivals.isEmpty()) {
+                batch.forEach(item -> arrivals.remove(item.settled()));
+                overtakersInBatch.forEach(overtaker -> arrivals.remove(overtaker.settled()));
+            }
             overtakersInBatch.clear();
             if (failure instanceof DatabaseClosedException) {
                 batch = new ArrayList<>(batch);

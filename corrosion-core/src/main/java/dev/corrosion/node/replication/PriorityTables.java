@@ -36,6 +36,10 @@ public final class PriorityTables {
         return true;
     }
 
+    public boolean contains(String table) {
+        return names.contains(SqlNames.lower(table));
+    }
+
     boolean haveAllChangesOf(VersionPart part) {
         return part.changes().stream().allMatch(change -> names.contains(SqlNames.lower(change.table())));
     }

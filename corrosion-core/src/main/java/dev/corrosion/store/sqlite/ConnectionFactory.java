@@ -115,6 +115,13 @@ public final class ConnectionFactory {
         }
     }
 
+    /** Opens an empty database that never uses the disk. */
+    public static Connection openInMemory() {
+        SQLiteConfig config = common(READER_CACHE_KIB);
+        config.setTempStore(SQLiteConfig.TempStore.MEMORY);
+        return open(Path.of(":memory:"), config);
+    }
+
     /** Loads the classes and the native library that the first connection needs. */
     public static void preload() {
         Path memory = Path.of(":memory:");

@@ -12,10 +12,16 @@ import java.util.Map;
  *
  * @param nodes members by ID
  * @param revision increases with each snapshot
+ * @param fromPeer whether the rows are those of another member, which must not justify a write
  */
-public record Catalog(SnapshotMap<Namespace> namespaces, Map<String, Node> nodes, long nodesRevision, long revision) {
+public record Catalog(
+        SnapshotMap<Namespace> namespaces,
+        Map<String, Node> nodes,
+        long nodesRevision,
+        long revision,
+        boolean fromPeer) {
 
-    public static final Catalog EMPTY = new Catalog(SnapshotMap.empty(), Map.of(), 0, 0);
+    public static final Catalog EMPTY = new Catalog(SnapshotMap.empty(), Map.of(), 0, 0, false);
 
     /**
      * The services of a namespace.
@@ -45,6 +51,10 @@ public record Catalog(SnapshotMap<Namespace> namespaces, Map<String, Node> nodes
 
     /** A member, with the standing of the instances of its current run. */
     public record Node(Row row, Standing standing) {}
+
+    Catalog markedAsFromPeer() {
+        return new Catalog(namespaces, nodes, nodesRevision, revision, true);
+    }
 
     /** Returns a namespace; without services if there is none. */
     public Namespace namespace(String name) {

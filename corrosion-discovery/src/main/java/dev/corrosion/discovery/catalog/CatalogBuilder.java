@@ -144,8 +144,8 @@ final class CatalogBuilder {
         // New sets, since iterating over one that has been large stays slow.
         changedInstances = new HashSet<>();
         changedServices = new HashSet<>();
-        catalog =
-                new Catalog(namespaces, nodes, nodes == catalog.nodes() ? catalog.nodesRevision() : revision, revision);
+        catalog = new Catalog(
+                namespaces, nodes, nodes == catalog.nodes() ? catalog.nodesRevision() : revision, revision, false);
         return catalog;
     }
 

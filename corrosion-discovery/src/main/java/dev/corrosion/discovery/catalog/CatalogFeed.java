@@ -91,7 +91,19 @@ final class CatalogFeed {
         return namespace == null || namespace.equals(name);
     }
 
-    private CatalogBuilder builder() {
+    /** Returns the query for all instances. */
+    Statement services() {
+        return services;
+    }
+
+    /** Returns the query for one instance. SQLite moves the condition on the group into the WHERE clause. */
+    Statement instance(String id) {
+        return namespace == null
+                ? Statement.of(services.sql() + " HAVING s.instance_id = ?1", id)
+                : Statement.of(services.sql() + " HAVING s.instance_id = ?2", namespace, id);
+    }
+
+    CatalogBuilder builder() {
         return new CatalogBuilder(
                 row -> namespace == null ? row.get("namespace") : namespace, revisions::incrementAndGet);
     }

@@ -10,7 +10,6 @@ import dev.corrosion.internal.FailureLog;
 import dev.corrosion.internal.Pool;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -27,8 +26,8 @@ import reactor.core.publisher.Sinks;
 
 /**
  * The catalogue in memory. It is read once and then updated by subscriptions. If these fail, the last snapshot is kept and they
- * are retried. There is no snapshot while a node that has just started is {@linkplain Corrosion#unavailable unavailable}.
- * Thread-safe.
+ * are retried. While the node's own copy is behind, the snapshots are {@linkplain Catalog#fromPeer those of another member}. Without one,
+ * there is no snapshot while a node that has just started is {@linkplain Corrosion#unavailable unavailable}. Thread-safe.
  */
 public final class LiveCatalog implements AutoCloseable {
 
@@ -41,6 +40,7 @@ public final class LiveCatalog implements AutoCloseable {
 
     private final Corrosion corrosion;
     private final CatalogFeed feed;
+    private final CatalogSwitch copies;
     private final List<Consumer<Catalog>> listeners = new CopyOnWriteArrayList<>();
     private final AppliedVersions applied = new AppliedVersions();
     private final UnconnectedLookups unconnected = new UnconnectedLookups(SteadyClock.start());
@@ -48,7 +48,9 @@ public final class LiveCatalog implements AutoCloseable {
     /** Listeners that have failed, and get the latest snapshot again. */
     private final Set<Consumer<Catalog>> behind = ConcurrentHashMap.newKeySet();
 
+    private final Sinks.Empty<Void> firstSnapshot = Sinks.empty();
     private final Sinks.Empty<Void> loaded = Sinks.empty();
+    private volatile boolean isLoaded;
     private volatile Disposable subscription = Disposables.disposed();
     private volatile boolean closed = true;
     private volatile @Nullable Catalog catalog;
@@ -64,6 +66,7 @@ public final class LiveCatalog implements AutoCloseable {
     private LiveCatalog(Corrosion corrosion, @Nullable String namespace) {
         this.corrosion = corrosion;
         this.feed = new CatalogFeed(corrosion, namespace);
+        this.copies = new CatalogSwitch(corrosion, feed, this::update, this::onFailure);
         start();
     }
 
@@ -86,13 +89,14 @@ public final class LiveCatalog implements AutoCloseable {
         if (available) {
             read();
         }
-        subscription = availability()
+        Disposable ownCopy = availability()
                 .startWith(available)
                 .distinctUntilChanged()
                 .<Runnable>switchMap(now -> now
-                        ? feed.follow(this::onFailure).map(update -> () -> update(update))
+                        ? copies.followOwnCopy().startWith(Mono.just(this::markLoaded))
                         : Mono.just(() -> complete = false))
                 .subscribe(Runnable::run);
+        subscription = Disposables.composite(ownCopy, copies.followPeers());
         closed = false;
     }
 
@@ -111,7 +115,7 @@ public final class LiveCatalog implements AutoCloseable {
     /** A node with the HTTP API must start even if its catalogue does not fit, so that rows can be deleted through it. */
     private void read() {
         try {
-            update(new CatalogFeed.Update(feed.read(), Map.of()));
+            copies.readOwnCopy();
         } catch (CorrosionException e) {
             if (!feed.hasAllNamespaces()) {
                 throw e;
@@ -127,7 +131,12 @@ public final class LiveCatalog implements AutoCloseable {
 
     /** Returns whether the listeners have a snapshot with the data of the cluster. */
     public boolean isComplete() {
-        return complete && corrosion.unavailable().isEmpty();
+        return (complete || isFromPeer()) && corrosion.unavailable().isEmpty();
+    }
+
+    private boolean isFromPeer() {
+        Catalog now = catalog;
+        return now != null && now.fromPeer();
     }
 
     /**
@@ -149,7 +158,7 @@ public final class LiveCatalog implements AutoCloseable {
         return unconnected;
     }
 
-    /** Returns whether the snapshot follows the changes of other nodes, so that this node may change their rows because of it. */
+    /** Returns whether the snapshot follows the changes of other nodes, and this node can write. */
     public boolean followsCluster() {
         return writable && problem() == null;
     }
@@ -165,9 +174,35 @@ public final class LiveCatalog implements AutoCloseable {
                 : new CorrosionException("The service catalogue is not being updated: " + cause.getMessage(), cause);
     }
 
-    /** Completes on a thread that may block when the listeners have a snapshot. Fails with the reason after 10 s. */
+    /** Returns whether {@link #whenLoaded} has completed. */
+    public boolean isLoaded() {
+        return isLoaded;
+    }
+
+    /** Completes like {@link #whenAnySnapshot}, but not before the node answers clients and has the tables. */
     public Mono<Void> whenLoaded() {
-        return loaded.asMono()
+        return await(loaded);
+    }
+
+    /** Completes on a thread that may block when the listeners have a snapshot. Fails with the reason after 10 s. */
+    public Mono<Void> whenAnySnapshot() {
+        return await(firstSnapshot);
+    }
+
+    /** Completes like {@link #whenLoaded}, but without a timeout and on any thread. */
+    public Mono<Void> loaded() {
+        return loaded.asMono();
+    }
+
+    private void markLoaded() {
+        if (!isLoaded && (isFromPeer() ? isComplete() : complete)) {
+            isLoaded = true;
+            loaded.tryEmitEmpty();
+        }
+    }
+
+    private Mono<Void> await(Sinks.Empty<Void> event) {
+        return event.asMono()
                 .timeout(LOAD_TIMEOUT, Mono.error(this::notLoaded), Pool.elastic())
                 .publishOn(Pool.elastic());
     }
@@ -242,7 +277,8 @@ public final class LiveCatalog implements AutoCloseable {
             listeners.forEach(listener -> tell(listener, update.catalog()));
             complete = true;
         }
-        loaded.tryEmitEmpty();
+        markLoaded();
+        firstSnapshot.tryEmitEmpty();
         applied.advance(update.versions());
     }
 

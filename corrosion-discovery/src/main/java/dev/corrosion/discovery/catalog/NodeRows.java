@@ -18,7 +18,7 @@ import reactor.core.publisher.Flux;
  */
 public final class NodeRows {
 
-    private static final Statement MACHINES = FixedQuery.select(
+    static final Statement MACHINES = FixedQuery.select(
                     "node_id, name, host, region, zone, version, metadata, updated_at", "machines")
             .statement();
 
@@ -42,7 +42,7 @@ public final class NodeRows {
                 .onBackpressureLatest();
     }
 
-    private static List<Row> join(List<Row> members, List<Row> machines) {
+    static List<Row> join(List<Row> members, List<Row> machines) {
         Map<String, Row> byId = new HashMap<>();
         machines.forEach(machine -> byId.put(Columns.text(machine, "node_id"), machine));
         return members.stream()

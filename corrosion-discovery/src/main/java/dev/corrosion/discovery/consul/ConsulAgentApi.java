@@ -195,7 +195,7 @@ public final class ConsulAgentApi implements ApiExtension, NodeFollower {
     private Mono<ApiResponse> read(Call call) {
         Answers.Lookup lookup = lookup(parameters(call));
         BlockingQueryOptions options = options(call);
-        if (catalog.latest() == null && isOfCatalog(call.path())) {
+        if (!catalog.isLoaded() && isOfCatalog(call.path())) {
             return catalog.whenLoaded()
                     .onErrorComplete()
                     .then(Mono.defer(() -> queries.execute(answers.get(lookup), options)));

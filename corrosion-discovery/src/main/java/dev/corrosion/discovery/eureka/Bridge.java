@@ -63,8 +63,14 @@ final class Bridge {
     /** While Eureka does not answer, the copies of its instances stay. */
     void exchange(Catalog catalog) throws IOException {
         fetch();
+        List<Entry> entries =
+                listing.ofOwnCopy(() -> listing.select(entry -> true)).orElse(null);
+        if (entries == null || catalog.fromPeer()) {
+            return;
+        }
         originals.values().forEach(instance -> copyIn(instance, catalog));
-        listing.select(entry -> entry.registration.origin() == Origin.COPY
+        entries.stream()
+                .filter(entry -> entry.registration.origin() == Origin.COPY
                         && registry.owns(entry.registration)
                         && !originals.containsKey(entry.name()))
                 .forEach(entry -> removeCopy(entry.name()));
@@ -142,9 +148,15 @@ final class Bridge {
     }
 
     private void copyOut() throws IOException {
+        List<Entry> entries = listing.ofOwnCopy(
+                        () -> listing.select(entry -> entry.registration.origin() != Origin.COPY))
+                .orElse(null);
+        if (entries == null) {
+            return;
+        }
         Set<Name> gone = new HashSet<>(sent.keySet());
         gone.addAll(listedCopies.keySet());
-        for (Entry entry : listing.select(entry -> entry.registration.origin() != Origin.COPY)) {
+        for (Entry entry : entries) {
             gone.remove(entry.name());
             keepRegistered(entry);
         }

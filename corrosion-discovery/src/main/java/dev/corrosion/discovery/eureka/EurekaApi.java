@@ -95,7 +95,9 @@ public final class EurekaApi implements ApiExtension, NodeFollower {
                 !bridgeUrls.isEmpty());
         RepeatedTask monitoring = repeated(
                 "check the leases of Eureka's API",
-                () -> catalog.followsCluster() ? monitor.check(catalog.current(), used) : monitor.pause());
+                () -> catalog.followsCluster()
+                        ? monitor.check(catalog.current(), used)
+                        : monitor.pause(catalog.problem() != null));
         if (bridgeUrls.isEmpty()) {
             this.tasks = List.of(monitoring);
         } else {

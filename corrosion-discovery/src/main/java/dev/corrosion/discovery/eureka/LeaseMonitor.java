@@ -63,11 +63,14 @@ final class LeaseMonitor {
      */
     Duration check(Catalog catalog, boolean used) {
         Duration suspended = leases.tick();
+        if (catalog.fromPeer()) {
+            return BUSY;
+        }
         boolean changed = catalog.revision() != revision;
         revision = catalog.revision();
         if (used || !leased.isEmpty() || (changed && hasLeases(catalog))) {
             listing.update(catalog);
-            leased = changed ? listing.leased() : leased;
+            leased = changed ? listing.ofOwnCopy(listing::leased).orElse(leased) : leased;
         }
         Agents.View known = leased.isEmpty() ? Agents.View.NONE : agents.read();
         noteAbsent(known.absent(catalog));
@@ -129,9 +132,11 @@ final class LeaseMonitor {
         }
     }
 
-    /** Takes the place of a check while the catalogue is not being updated. */
-    Duration pause() {
-        listing.clear();
+    /** Takes the place of a check while the node cannot write, or the catalogue has failed. */
+    Duration pause(boolean failed) {
+        if (failed) {
+            listing.clear();
+        }
         leased = List.of();
         revision = 0;
         return IDLE;

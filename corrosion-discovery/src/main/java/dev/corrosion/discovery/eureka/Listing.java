@@ -26,10 +26,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -85,6 +87,11 @@ final class Listing {
     /** Returns whether this has been updated to a snapshot, or to a later one. Does not block. */
     boolean isAt(Catalog snapshot) {
         return catalog.revision() >= snapshot.revision();
+    }
+
+    /** Reads the listing in order to write. Is empty while the listing has the rows of another member. */
+    synchronized <T> Optional<T> ofOwnCopy(Supplier<T> read) {
+        return catalog.fromPeer() ? Optional.empty() : Optional.of(read.get());
     }
 
     /** @throws OverloadedException if a further instance could exhaust the heap, of this node and of others like it */

@@ -51,7 +51,7 @@ public final class PrometheusTargets implements ApiExtension {
     /** For the auto-configuration, whose beans share one catalogue; not part of the API. */
     public PrometheusTargets(String namespace, LiveCatalog catalog) {
         this.catalog = services -> {
-            if (catalog.latest() == null) {
+            if (!catalog.isLoaded()) {
                 catalog.whenLoaded().onErrorComplete().block();
             }
             CatalogView view = new CatalogView(catalog.current());

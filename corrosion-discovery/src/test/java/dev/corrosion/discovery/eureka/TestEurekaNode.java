@@ -205,6 +205,10 @@ final class TestEurekaNode implements AutoCloseable {
         awaitCatalog();
     }
 
+    void runTasks() {
+        api.runTasks();
+    }
+
     /** Lets time pass in which the node does nothing. */
     void suspend(Duration time) {
         millis.addAndGet(time.toMillis());

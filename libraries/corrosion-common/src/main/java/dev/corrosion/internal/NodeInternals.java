@@ -12,6 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
+import reactor.core.publisher.Flux;
 
 /**
  * What a node in this process offers the other modules beyond {@link Corrosion}. The client of an agent, a mock and a user's own
@@ -131,6 +132,11 @@ public interface NodeInternals {
     /** Returns whether the disk is full or has failed. The node still answers queries then, and might not open again. */
     default boolean hasDiskFailure() {
         return false;
+    }
+
+    /** Serves the reader for as long as the result has a subscriber. The result emits nothing. */
+    default Flux<Void> followPeers(PeerRowsReader reader) {
+        return Flux.never();
     }
 
     /** Returns the subscribed queries by their texts, the costliest first; null if they are in another process. */

@@ -25,6 +25,7 @@ import dev.corrosion.WriteResult;
 import dev.corrosion.client.ContinuedSubscription;
 import dev.corrosion.internal.NodeInternals;
 import dev.corrosion.internal.OpenTransaction;
+import dev.corrosion.internal.PeerRowsReader;
 import dev.corrosion.internal.Pool;
 import dev.corrosion.internal.QueryReport;
 import dev.corrosion.internal.SpooledRows;
@@ -336,6 +337,11 @@ public final class RestartableCorrosion
     @Override
     public @Nullable List<QueryReport> subscribedQueries() {
         return NodeInternals.of(node).subscribedQueries();
+    }
+
+    @Override
+    public Flux<Void> followPeers(PeerRowsReader reader) {
+        return acrossRestarts(open -> NodeInternals.of(open).followPeers(reader));
     }
 
     @Override

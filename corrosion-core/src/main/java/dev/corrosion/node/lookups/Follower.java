@@ -1,0 +1,296 @@
+package dev.corrosion.node.lookups;
+
+import dev.corrosion.ActorId;
+import dev.corrosion.CorrosionException;
+import dev.corrosion.Row;
+import dev.corrosion.Statement;
+import dev.corrosion.internal.PeerRowsReader;
+import dev.corrosion.ledger.ActorVersions;
+import dev.corrosion.ledger.RangeSet;
+import dev.corrosion.node.runtime.NodeContext;
+import dev.corrosion.protocol.Wire;
+import dev.corrosion.protocol.message.Message;
+import dev.corrosion.protocol.sync.LookupMessage;
+import dev.corrosion.subscription.Subscriptions;
+import dev.corrosion.transport.ExchangeHandler;
+import dev.corrosion.transport.Peer;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Random;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs a {@link FollowerStateMachine} for one reader, from when the own copy falls behind until it has been current for a while.
+ * Confined to its thread, which never reads the disk.
+ */
+final class Follower {
+
+    private static final Logger log = LoggerFactory.getLogger(Follower.class);
+
+    /** Also the least interval between requests, so that many changes share an answer. */
+    private static final Duration TICK = Duration.ofMillis(100);
+
+    private final NodeContext context;
+    private final OwnCopy own;
+    private final Sources sources;
+    private final SerialThread thread;
+    private final PeerRowsReader reader;
+    private final FollowerStateMachine machine;
+    private final long id;
+    private final Set<ActorId> untrusted = new HashSet<>();
+
+    /** Changes of the own copy since the last answer. */
+    private final ChangedKeys ownChanges;
+
+    private final Runnable unwatch;
+    private @Nullable MemoryCopy copy;
+    private boolean readerHasCopy;
+    private boolean lackedOwnWrites;
+    private @Nullable ActorId logged;
+    private volatile @Nullable String warning;
+    private volatile boolean closed;
+
+    Follower(OwnCopy own, Sources sources, Subscriptions subscriptions, PeerRowsReader reader) {
+        this.context = own.context();
+        this.own = own;
+        this.sources = sources;
+        this.reader = reader;
+        this.thread = new SerialThread(context, "lookups");
+        Random random = context.host().newRandom();
+        this.id = random.nextLong();
+        this.machine = new FollowerStateMachine(
+                context.self(), random, reader.shownVersions(), context.loop().now());
+        this.ownChanges = new ChangedKeys(reader.tables(), () -> {});
+        ownChanges.take();
+        this.unwatch = subscriptions.watch(ownChanges);
+    }
+
+    /** Any thread. */
+    void start() {
+        thread.execute(this::tick);
+    }
+
+    private void tick() {
+        if (closed) {
+            return;
+        }
+        thread.schedule(TICK, this::tick);
+        for (FollowerStateMachine.Effect effect : machine.tick(facts(), now())) {
+            if (effect instanceof FollowerStateMachine.Ask ask) {
+                ask(ask);
+            } else if (effect instanceof FollowerStateMachine.Search search) {
+                search(search.missing());
+            } else if (effect instanceof FollowerStateMachine.ReturnToOwnCopy) {
+                readerHasCopy = false;
+                reader.returnToOwnCopy();
+            } else if (effect instanceof FollowerStateMachine.Finish) {
+                close();
+            }
+        }
+        report();
+    }
+
+    private FollowerStateMachine.Facts facts() {
+        return new FollowerStateMachine.Facts(
+                own.obstacle() != null || own.isIncomplete(),
+                sources.candidates(untrusted),
+                context.ledger()::snapshot,
+                actor -> sources.members().find(actor).isPresent());
+    }
+
+    private void ask(FollowerStateMachine.Ask ask) {
+        Message request = new LookupMessage.Request(id, ask.number(), ask.since(), reader.tables(), ask.wanted());
+        sources.members().find(ask.source()).ifPresent(source -> context.transport()
+                .exchange(source.address(), Wire.payload(request), new Response(ask)));
+    }
+
+    /**
+     * A node that reaches nobody has no evidence that the versions are lost. It keeps the last rows until its own tables change, since
+     * lookups must not hide new registrations for ever.
+     */
+    @SuppressWarnings("FutureReturnValueIgnored") // both outcomes are reported
+    private void search(Map<ActorId, RangeSet> missing) {
+        boolean hasEvidence = !sources.witnesses(missing).isEmpty()
+                || (!facts().behind() && (own.progress().state().isCurrent() || !ownChanges.isEmpty()));
+        sources.search(hasEvidence ? missing : Map.of())
+                .exceptionally(failure -> Map.of())
+                .thenAcceptAsync(nowhere -> machine.searched(nowhere, now()), thread);
+    }
+
+    private void received(FollowerStateMachine.Ask ask, List<byte[]> frames) {
+        try {
+            if (copy == null) {
+                copy = new MemoryCopy(TableSql.of(context.replica().tables(), reader.tables()));
+            }
+            machine.answered(copy.apply(frames), now());
+            ownChanges.take();
+            FollowerStateMachine.Facts facts = facts();
+            BooleanSupplier mayShow = () -> !closed && machine.mayShowCopy(facts);
+            if (machine.showsOwnCopy() ? reader.leaveOwnCopyIf(mayShow) : mayShow.getAsBoolean()) {
+                show(copy);
+            }
+        } catch (SQLException | RuntimeException e) {
+            log.debug("Failed to use the rows of {}", ask.source(), e);
+            context.host()
+                    .incidents()
+                    .report(
+                            "lookups",
+                            "lookups failed to use the rows of member " + sources.describe(ask.source())
+                                    + ", and have asked again: " + e.getMessage());
+            if (machine.awaits(ask)) {
+                machine.failed(now());
+            }
+        }
+    }
+
+    private void show(MemoryCopy rows) {
+        boolean lacksOwnWrites = machine.copied()
+                        .getOrDefault(context.self(), ActorVersions.NONE)
+                        .prefix()
+                < context.replica().own().version();
+        if (readerHasCopy && rows.changed.isEmpty() && (lacksOwnWrites || !lackedOwnWrites)) {
+            return;
+        }
+        lackedOwnWrites = lacksOwnWrites;
+        Map<ActorId, Long> versions = new TreeMap<>();
+        machine.copied().forEach((actor, held) -> versions.put(actor, held.prefix()));
+        ChangedKeys.Taken changed = rows.changed.take();
+        Shown shown = new Shown(
+                rows,
+                readerHasCopy ? changed : ChangedKeys.Taken.ALL,
+                versions,
+                lacksOwnWrites ? context.self() : null);
+        machine.copyShown();
+        report();
+        readerHasCopy = false; // if the reader fails, it gets all rows with the next answer
+        reader.show(shown);
+        readerHasCopy = true;
+    }
+
+    private void report() {
+        ActorId source = machine.source(now());
+        if (machine.showsOwnCopy()) {
+            warning = null;
+            return;
+        }
+        String reason = Objects.requireNonNullElse(own.obstacle(), "this node has not caught up");
+        if (source == null) {
+            warning = "lookups keep their last rows, because " + reason + ", and no member can serve as their source";
+        } else {
+            warning = "lookups follow member " + sources.describe(source) + ", because " + reason;
+            if (!source.equals(logged)) {
+                logged = source;
+                log.info("Lookups follow member {} while {}", sources.describe(source), reason);
+            }
+        }
+    }
+
+    /** Any thread. */
+    @Nullable String warning() {
+        return warning;
+    }
+
+    /** Any thread. */
+    boolean isClosed() {
+        return closed;
+    }
+
+    /** Any thread. */
+    void close() {
+        closed = true;
+        unwatch.run();
+        thread.execute(() -> {
+            if (copy != null) {
+                copy.close();
+            }
+        });
+        thread.close();
+    }
+
+    private long now() {
+        return context.loop().now();
+    }
+
+    private record Shown(
+            MemoryCopy copy,
+            ChangedKeys.Taken keys,
+            Map<ActorId, Long> versions,
+            @Nullable ActorId lacksWritesOf) implements PeerRowsReader.Rows {
+
+        @Override
+        public List<Row> query(Statement statement) {
+            return copy.query(statement);
+        }
+
+        @Override
+        public @Nullable List<List<@Nullable Object>> changed(String table) {
+            return keys.of(table);
+        }
+    }
+
+    /** Collects the frames of one answer on the threads of the transport. */
+    private final class Response implements ExchangeHandler {
+
+        /** Well above what {@link SourceAnswer} makes of its largest answer. */
+        private static final int MAX_FRAMES = 1024;
+
+        private final FollowerStateMachine.Ask ask;
+        private final List<byte[]> frames = new ArrayList<>();
+        private boolean trusted;
+        private long bytes;
+
+        Response(FollowerStateMachine.Ask ask) {
+            this.ask = ask;
+        }
+
+        @Override
+        public void onPeer(Peer peer) {
+            boolean isAsked = peer.actorId().equals(ask.source());
+            trusted = isAsked && sources.antiEntropy().mayCopyFrom(peer);
+            if (isAsked && !trusted) {
+                ifAwaited(() -> untrusted.add(ask.source()));
+            }
+        }
+
+        @Override
+        public CompletionStage<?> onFrame(byte[] frame) {
+            bytes += frame.length;
+            if (!trusted || bytes > SourceAnswer.MAX_BYTES || frames.size() >= MAX_FRAMES) {
+                return CompletableFuture.failedFuture(new CorrosionException("the answer is not accepted"));
+            }
+            frames.add(frame);
+            ifAwaited(() -> machine.receiving(now()));
+            return CompletableFuture.completedFuture(null);
+        }
+
+        @Override
+        public void onEnd() {
+            ifAwaited(frames.isEmpty() ? () -> machine.failed(now()) : () -> received(ask, frames));
+        }
+
+        @Override
+        public void onFailure(Throwable cause) {
+            ifAwaited(() -> machine.failed(now()));
+        }
+
+        private void ifAwaited(Runnable task) {
+            thread.execute(() -> {
+                if (!closed && machine.awaits(ask)) {
+                    task.run();
+                }
+            });
+        }
+    }
+}

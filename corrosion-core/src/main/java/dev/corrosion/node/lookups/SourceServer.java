@@ -1,0 +1,210 @@
+package dev.corrosion.node.lookups;
+
+import dev.corrosion.ActorId;
+import dev.corrosion.CorrosionException;
+import dev.corrosion.ledger.ActorVersions;
+import dev.corrosion.node.replication.PriorityTables;
+import dev.corrosion.node.runtime.NodeContext;
+import dev.corrosion.protocol.sync.LookupMessage;
+import dev.corrosion.store.sqlite.PreparedStatements;
+import dev.corrosion.subscription.Subscriptions;
+import dev.corrosion.sync.VersionSets;
+import dev.corrosion.transport.ExchangeResponder;
+import dev.corrosion.transport.Peer;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Answers the requests of followers. Its state is confined to its thread. */
+final class SourceServer {
+
+    private static final Logger log = LoggerFactory.getLogger(SourceServer.class);
+
+    static final int MAX_FOLLOWERS = 8;
+
+    /** Time for which a request waits for a change, or for the versions that it wants. */
+    static final Duration HOLD = Duration.ofSeconds(1);
+
+    /** Time without a request after which a follower gives up its place to another. */
+    private static final Duration IDLE = Duration.ofSeconds(5);
+
+    private static final Duration TICK = Duration.ofMillis(100);
+
+    private record FollowerId(ActorId node, long follower, List<String> tables) {}
+
+    private record Held(LookupMessage.Request request, ExchangeResponder responder) {}
+
+    private final NodeContext context;
+    private final OwnCopy own;
+    private final PriorityTables priority;
+    private final Subscriptions subscriptions;
+    private final SerialThread thread;
+    private final Map<FollowerId, Session> sessions = new LinkedHashMap<>();
+
+    /** Room for requests that wait for the thread. */
+    private final Semaphore room = new Semaphore(2 * MAX_FOLLOWERS);
+
+    private boolean ticking;
+
+    SourceServer(NodeContext context, OwnCopy own, PriorityTables priority, Subscriptions subscriptions) {
+        this.context = context;
+        this.own = own;
+        this.priority = priority;
+        this.subscriptions = subscriptions;
+        this.thread = new SerialThread(context, "lookup-source");
+    }
+
+    /** Any thread; does not block. */
+    void serve(Peer from, LookupMessage.Request request, ExchangeResponder responder) {
+        if (own.mayServe() && request.tables().stream().allMatch(priority::contains) && room.tryAcquire()) {
+            thread.execute(() -> {
+                room.release();
+                accept(
+                        new FollowerId(from.actorId(), request.follower(), request.tables()),
+                        new Held(request, responder));
+            });
+        } else {
+            responder.end();
+        }
+    }
+
+    private void accept(FollowerId id, Held held) {
+        if (!hasPlaceFor(id)) {
+            dropIdle(IDLE);
+        }
+        if (!hasPlaceFor(id)) {
+            held.responder().end();
+            return;
+        }
+        sessions.computeIfAbsent(id, first -> new Session(first.tables())).hold(held);
+        scheduleTick();
+    }
+
+    private boolean hasPlaceFor(FollowerId id) {
+        return sessions.size() < MAX_FOLLOWERS || sessions.containsKey(id);
+    }
+
+    private void dropIdle(Duration limit) {
+        sessions.values().removeIf(session -> session.closeIfIdle(limit));
+    }
+
+    private void scheduleTick() {
+        if (!ticking && !sessions.isEmpty()) {
+            ticking = true;
+            thread.schedule(TICK, () -> {
+                ticking = false;
+                sessions.values().forEach(Session::answerIfDue);
+                dropIdle(FollowerStateMachine.RETENTION);
+                scheduleTick();
+            });
+        }
+    }
+
+    void close() {
+        thread.close();
+    }
+
+    /** What one follower has got, and what has changed since. */
+    private final class Session {
+
+        private final ChangedKeys changed;
+        private final Runnable unwatch;
+        private CompletableFuture<?> sending = CompletableFuture.completedFuture(true);
+        private Map<ActorId, ActorVersions> versions = Map.of();
+        private ChangedKeys.Taken keys = ChangedKeys.Taken.ALL;
+        private @Nullable Held held;
+        private long answered;
+        private long askedAt;
+
+        Session(List<String> tables) {
+            this.changed = new ChangedKeys(tables, () -> thread.execute(this::answerIfDue));
+            this.unwatch = subscriptions.watch(changed);
+        }
+
+        void hold(Held next) {
+            if (held != null) {
+                held.responder().end();
+            }
+            held = next;
+            askedAt = context.loop().now();
+            answerIfDue();
+        }
+
+        boolean closeIfIdle(Duration limit) {
+            boolean idle = held == null && sending.isDone() && context.loop().now() - askedAt >= limit.toNanos();
+            if (idle) {
+                unwatch.run();
+            }
+            return idle;
+        }
+
+        void answerIfDue() {
+            Held waiting = held;
+            if (waiting == null) {
+                return;
+            }
+            LookupMessage.Request request = waiting.request();
+            boolean expired = context.loop().now() - askedAt >= HOLD.toNanos();
+            boolean complete = request.since() == 0 || request.since() != answered;
+            boolean able = sending.isDone()
+                    && VersionSets.missing(request.wanted(), context.ledger()::of)
+                            .isEmpty();
+            List<TableSql> tables = TableSql.of(context.replica().tables(), request.tables());
+            if (!own.mayServe() || tables.size() != request.tables().size() || (expired && !able)) {
+                held = null;
+                waiting.responder().end();
+            } else if (able
+                    && (expired
+                            || complete
+                            || !changed.isEmpty()
+                            || !request.wanted().isEmpty())) {
+                held = null;
+                answered = 0;
+                try {
+                    answer(tables, complete, waiting.responder());
+                    answered = request.number();
+                } catch (CorrosionException e) {
+                    log.debug("Failed to read rows for the lookups of another member", e);
+                    context.host()
+                            .incidents()
+                            .report(
+                                    "lookup-source",
+                                    "this node failed to read rows for the lookups of another member: "
+                                            + e.getMessage());
+                    waiting.responder().end();
+                }
+            }
+        }
+
+        private void answer(List<TableSql> tables, boolean complete, ExchangeResponder responder) {
+            Map<ActorId, ActorVersions> before = complete ? Map.of() : versions;
+            Runnable betweenCommits = () -> {
+                keys = changed.take();
+                versions = context.committedVersions();
+            };
+            SourceAnswer answer = context.database().readReserved(betweenCommits, connection -> {
+                SourceAnswer rows = new SourceAnswer();
+                try (PreparedStatements statements = new PreparedStatements(connection)) {
+                    for (TableSql table : tables) {
+                        rows.read(statements, table, complete ? null : keys.of(table.name()));
+                    }
+                }
+                return rows;
+            });
+            Map<ActorId, ActorVersions> news = new TreeMap<>(versions);
+            before.forEach((actor, known) -> {
+                if (!news.remove(actor, known)) {
+                    news.putIfAbsent(actor, ActorVersions.NONE); // the cluster has forgotten the actor
+                }
+            });
+            sending = answer.send(new LookupMessage.End(complete, news), responder);
+        }
+    }
+}

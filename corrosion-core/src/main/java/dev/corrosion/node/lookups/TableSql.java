@@ -1,0 +1,50 @@
+package dev.corrosion.node.lookups;
+
+import dev.corrosion.crdt.ReplicatedTable;
+import dev.corrosion.sql.SqlNames;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The statements by which a source reads a table, and a follower keeps it in memory. */
+record TableSql(String name, List<String> key, List<String> columns) {
+
+    /** Returns those of the named tables that exist. The columns of each begin with its key. */
+    static List<TableSql> of(List<ReplicatedTable> all, List<String> names) {
+        return all.stream()
+                .filter(table -> names.contains(table.name()))
+                .map(table -> new TableSql(
+                        table.name(),
+                        table.key(),
+                        Stream.concat(table.key().stream(), table.columns().stream())
+                                .toList()))
+                .toList();
+    }
+
+    /** The columns have no types, so that they keep the values of the source as they are. */
+    String create() {
+        return "CREATE TABLE " + SqlNames.quote(name) + " (" + list(columns) + ", PRIMARY KEY (" + list(key) + "))";
+    }
+
+    String replace() {
+        return "REPLACE INTO " + SqlNames.quote(name) + " VALUES (?" + ", ?".repeat(columns.size() - 1) + ")";
+    }
+
+    String select() {
+        return "SELECT " + list(columns) + " FROM " + SqlNames.quote(name);
+    }
+
+    String delete() {
+        return "DELETE FROM " + SqlNames.quote(name);
+    }
+
+    String whereKey() {
+        return key.stream()
+                .map(column -> SqlNames.quote(column) + " IS ?")
+                .collect(Collectors.joining(" AND ", " WHERE ", ""));
+    }
+
+    private static String list(List<String> names) {
+        return names.stream().map(SqlNames::quote).collect(Collectors.joining(", "));
+    }
+}
