@@ -24,7 +24,7 @@ class RoutingOracleTest {
 
     @Test
     void missesNoChange() throws SQLException {
-        runGenerated(Seeds.range("routing", 1, 12));
+        runGenerated(Seeds.few("routing", 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 41));
     }
 
     @LongerAtNight
