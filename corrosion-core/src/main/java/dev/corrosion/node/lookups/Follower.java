@@ -9,6 +9,7 @@ import dev.corrosion.ledger.ActorVersions;
 import dev.corrosion.ledger.RangeSet;
 import dev.corrosion.node.runtime.NodeContext;
 import dev.corrosion.protocol.Wire;
+import dev.corrosion.protocol.membership.MemberRecord;
 import dev.corrosion.protocol.message.Message;
 import dev.corrosion.protocol.sync.LookupMessage;
 import dev.corrosion.subscription.Subscriptions;
@@ -122,7 +123,7 @@ final class Follower {
      */
     @SuppressWarnings("FutureReturnValueIgnored") // both outcomes are reported
     private void search(Map<ActorId, RangeSet> missing) {
-        boolean hasEvidence = !sources.witnesses(missing).isEmpty()
+        boolean hasEvidence = sources.witnesses(missing).stream().anyMatch(MemberRecord::canWrite)
                 || (!facts().behind() && (own.progress().state().isCurrent() || !ownChanges.isEmpty()));
         sources.search(hasEvidence ? missing : Map.of())
                 .exceptionally(failure -> Map.of())

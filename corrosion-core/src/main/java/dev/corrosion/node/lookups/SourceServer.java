@@ -204,7 +204,12 @@ final class SourceServer {
                     news.putIfAbsent(actor, ActorVersions.NONE); // the cluster has forgotten the actor
                 }
             });
-            sending = answer.send(new LookupMessage.End(complete, news), responder);
+            // A local write that is not on disk may never reach another node (rule V7).
+            long written =
+                    versions.getOrDefault(context.self(), ActorVersions.NONE).head();
+            sending = context.ledger()
+                    .whenHeld(context.self(), written)
+                    .thenCompose(durable -> answer.send(new LookupMessage.End(complete, news), responder));
         }
     }
 }

@@ -35,25 +35,28 @@ record Sources(NodeContext context, MemberView members, AntiEntropy antiEntropy)
     }
 
     /**
-     * Compares with the neighbours until each of these versions is found, and completes with those that none has. Fails if a neighbour
-     * does not answer.
+     * Compares with the neighbours until each of these versions is found, and completes with those that none has. A neighbour that
+     * does not answer may have them all, unless it cannot write: a damaged one never answers.
      */
     CompletableFuture<Map<ActorId, RangeSet>> search(Map<ActorId, RangeSet> missing) {
         CompletableFuture<Map<ActorId, RangeSet>> left = CompletableFuture.completedFuture(missing);
         for (MemberRecord member : witnesses(missing)) {
             left = left.thenCompose(versions -> versions.isEmpty()
                     ? CompletableFuture.completedFuture(versions)
-                    : antiEntropy.lacking(member).thenApply(offered -> VersionSets.minus(versions, offered)));
+                    : antiEntropy
+                            .lacking(member)
+                            .thenApply(offered -> VersionSets.minus(versions, offered))
+                            .exceptionally(failure -> member.canWrite() ? Map.of() : versions));
         }
         // A comparison does not name the versions that have arrived meanwhile.
         return left.thenApply(versions -> VersionSets.missing(versions, context.ledger()::of));
     }
 
-    /** Returns the neighbours and the authors of these versions. A member that cannot write may be unable to send its versions. */
+    /** Returns the neighbours and the authors of these versions. */
     List<MemberRecord> witnesses(Map<ActorId, RangeSet> missing) {
         Set<ActorId> neighbours = members.neighbourhood().members();
         return members.members().stream()
-                .filter(member -> member.isPresent() && member.canWrite())
+                .filter(MemberRecord::isPresent)
                 .filter(member -> neighbours.contains(member.id()) || missing.containsKey(member.id()))
                 .sorted(Comparator.comparing(member -> !neighbours.contains(member.id())))
                 .toList();

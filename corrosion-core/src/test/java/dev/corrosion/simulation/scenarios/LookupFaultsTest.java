@@ -43,7 +43,7 @@ class LookupFaultsTest {
     }
 
     static LongStream seeds() {
-        return Seeds.few("lookups", 1, 2);
+        return Seeds.few("lookups", 9);
     }
 
     @ParameterizedTest

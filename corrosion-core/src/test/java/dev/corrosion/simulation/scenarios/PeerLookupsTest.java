@@ -131,6 +131,37 @@ class PeerLookupsTest {
         assertThat(source()).isNotEqualTo(first);
     }
 
+    @ParameterizedTest
+    @EnumSource
+    void noticesAChangeThatIsTooLargeToBePushed(Trouble trouble) {
+        start();
+        trouble.begin(caller);
+        world.write(author, "INSERT INTO instance VALUES (2, 1, zeroblob(300000))");
+        awaitShown(2, 1L, 2L);
+    }
+
+    @Test
+    void showsNoWriteThatAPowerCutOfTheSourceWouldUndo() {
+        follow(Trouble.STALL);
+        Machine first = source();
+        first.hangDisk();
+        lookups.put(first, 3);
+        lookups.put(crowd.runningExcept(List.of(caller, first)).get(0), 4);
+        world.run(Duration.ofSeconds(4));
+        awaitShown(0, 1L, 2L, 4L);
+    }
+
+    @Test
+    void noticesAChangeWhosePushWasLost() {
+        start();
+        Trouble.LONG_STATEMENT.begin(caller);
+        world.cutOff(caller);
+        lookups.put(author, 2);
+        world.run(Duration.ofMillis(300));
+        world.links.heal();
+        awaitShown(8, 1L, 2L);
+    }
+
     @Test
     void keepsTheLastRowsWithoutASource() {
         follow(Trouble.FULL);
