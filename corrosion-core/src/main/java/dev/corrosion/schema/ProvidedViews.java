@@ -12,7 +12,7 @@ public final class ProvidedViews {
 
     /** Its columns in order. */
     public static final String MEMBER_COLUMNS =
-            "id, name, region, host, port, state, incarnation, started_at, since, software";
+            "id, name, region, host, port, state, incarnation, started_at, since, software, writable";
 
     private ProvidedViews() {}
 

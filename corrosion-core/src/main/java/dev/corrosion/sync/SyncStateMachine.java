@@ -281,7 +281,8 @@ public final class SyncStateMachine {
         return facts.unwritable();
     }
 
-    private boolean canWrite() {
+    /** Unlike the phase, this also shows the bad disk of a node that is still joining. */
+    public boolean canWrite() {
         return unwritable().isEmpty() && damage.isEmpty();
     }
 

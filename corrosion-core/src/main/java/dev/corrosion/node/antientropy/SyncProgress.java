@@ -231,6 +231,10 @@ public final class SyncProgress {
         if (marked && machine.hasFirstCopy()) {
             clearMark();
         }
+        if (announcedWritable != machine.canWrite()) {
+            announcedWritable = !announcedWritable;
+            members.announceWritable(announcedWritable);
+        }
         if (!clearing) {
             publish(machine.state());
         }
@@ -363,10 +367,6 @@ public final class SyncProgress {
 
     private void publish(SyncState next) {
         phase = machine.phase();
-        if (announcedWritable != next.may(SyncState.Permission.WRITE)) {
-            announcedWritable = !announcedWritable;
-            members.announceWritable(announcedWritable);
-        }
         if (next.equals(state)) {
             return;
         }

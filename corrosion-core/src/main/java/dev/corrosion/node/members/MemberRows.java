@@ -7,7 +7,9 @@ import dev.corrosion.protocol.membership.MemberRecord;
 import dev.corrosion.sql.MemberQueries;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Sinks;
 import reactor.core.scheduler.Scheduler;
@@ -18,9 +20,16 @@ import reactor.core.scheduler.Scheduler;
  */
 public final class MemberRows {
 
+    private record Shown(List<Row> details, List<String> unwritable) {
+        List<Row> result(Statement query) {
+            return MemberQueries.result(query, details, unwritable);
+        }
+    }
+
     private final Map<String, Row> byId = new TreeMap<>();
-    private final Sinks.Many<List<Row>> changes = Sinks.many().replay().latest();
-    private volatile List<Row> rows = List.of();
+    private final Set<String> unwritable = new TreeSet<>();
+    private final Sinks.Many<Shown> changes = Sinks.many().replay().latest();
+    private volatile Shown rows = new Shown(List.of(), List.of());
     private boolean changed = true;
 
     /** @param stored the result of {@link MemberQueries#DETAILS} in the database */
@@ -46,10 +55,12 @@ public final class MemberRows {
                 member.address().getAddress().getHostAddress(),
                 (long) member.address().getPort());
         changed |= !after.equals(byId.put(id, after));
+        changed |= MemberStore.isUnwritable(member) ? unwritable.add(id) : unwritable.remove(id);
         return since;
     }
 
     void remove(ActorId id) {
+        unwritable.remove(id.toString());
         changed |= byId.remove(id.toString()) != null;
     }
 
@@ -57,13 +68,13 @@ public final class MemberRows {
     synchronized void publish() {
         if (changed) {
             changed = false;
-            rows = List.copyOf(byId.values());
+            rows = new Shown(List.copyOf(byId.values()), List.copyOf(unwritable));
             changes.emitNext(rows, Sinks.EmitFailureHandler.FAIL_FAST);
         }
     }
 
     public List<Row> query(Statement query) {
-        return MemberQueries.result(query, rows);
+        return rows.result(query);
     }
 
     /** Emits the result of a query, now and after every change. */
@@ -71,7 +82,7 @@ public final class MemberRows {
         return changes.asFlux()
                 .onBackpressureLatest()
                 .publishOn(subscribers, 1)
-                .map(details -> MemberQueries.result(query, details))
+                .map(shown -> shown.result(query))
                 .distinctUntilChanged();
     }
 

@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The table has no column for the software version, because the first release inserts nine values without naming
  * columns, and a node may be downgraded to it. The version follows the time in {@code since}, after the start time of
  * the run that it belongs to, as in {@code 1700000000000 1699999999999 1.2.0}. A version of an earlier run is ignored.
+ * Likewise, {@code !} directly after the time marks a member that cannot write.
  */
 public final class MemberStore {
 
@@ -36,7 +37,8 @@ public final class MemberStore {
     private static final String VIEW = "CREATE VIEW " + ProvidedViews.MEMBERS + " (" + ProvidedViews.MEMBER_COLUMNS
             + ") AS SELECT id, name, region, host, port, state, incarnation, started_at, CAST(since AS INTEGER),"
             + " CASE WHEN instr(since, ' ' || started_at || ' ') > 0"
-            + " THEN substr(since, instr(since, ' ' || started_at || ' ') + length(started_at) + 2) END FROM " + TABLE;
+            + " THEN substr(since, instr(since, ' ' || started_at || ' ') + length(started_at) + 2) END,"
+            + " substr(since, length(CAST(since AS INTEGER)) + 1, 1) <> '!' FROM " + TABLE;
 
     static final String PUT = "INSERT INTO " + TABLE
             + " VALUES (?, ?, ?, ?, ?, ?, ?, ?, ? || ?) ON CONFLICT DO UPDATE SET name = excluded.name,"
@@ -76,8 +78,13 @@ public final class MemberStore {
         insert.setLong(7, member.incarnation());
         insert.setLong(8, member.startedAt());
         insert.setLong(9, since);
-        insert.setString(10, run);
+        insert.setString(10, isUnwritable(member) ? "!" + run : run);
         insert.executeUpdate();
+    }
+
+    /** What a member said before it went down or left no longer counts. */
+    static boolean isUnwritable(MemberRecord member) {
+        return member.isPresent() && !member.canWrite();
     }
 
     /** Stores the members that another database has known. */

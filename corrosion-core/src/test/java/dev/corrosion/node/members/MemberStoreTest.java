@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.corrosion.ActorId;
 import dev.corrosion.Member;
 import dev.corrosion.protocol.membership.MemberRecord;
+import dev.corrosion.sql.PlainSql;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.sql.Connection;
@@ -104,5 +105,23 @@ class MemberStoreTest {
         requireRow(Member.State.ALIVE, FIRST_START + 1, null);
         putLikeFirstRelease(Member.State.LEFT, NEXT_START, NEXT_START + 9);
         requireRow(Member.State.LEFT, NEXT_START + 9, null);
+    }
+
+    @Test
+    void marksMemberThatCannotWriteWithoutChangingOtherColumns() throws SQLException {
+        MemberStore.createTable(connection);
+        InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), 1);
+        for (boolean canWrite : new boolean[] {false, true}) {
+            try (PreparedStatement put = connection.prepareStatement(MemberStore.PUT)) {
+                MemberStore.put(
+                        put,
+                        new MemberRecord(ID, "n", "", address, FIRST_START, 1, Member.State.ALIVE, canWrite),
+                        "1!",
+                        NEXT_START);
+            }
+            requireRow(Member.State.ALIVE, NEXT_START, "1!");
+            assertThat(PlainSql.list(connection, "SELECT writable FROM corrosion_members", row -> row.getBoolean(1)))
+                    .containsExactly(canWrite);
+        }
     }
 }

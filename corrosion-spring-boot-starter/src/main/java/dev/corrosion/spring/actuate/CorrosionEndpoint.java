@@ -7,6 +7,7 @@ import dev.corrosion.internal.NodeInternals;
 import dev.corrosion.internal.QueryReport;
 import dev.corrosion.spring.backup.BackupReport;
 import dev.corrosion.spring.backup.BackupSchedule;
+import dev.corrosion.sql.MemberQueries;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -51,7 +52,7 @@ public final class CorrosionEndpoint {
     /** Returns the current state of the node. */
     @ReadOperation
     public CorrosionReport report() {
-        return CorrosionReport.of(corrosion.status());
+        return CorrosionReport.of(corrosion.status(), MemberQueries.unwritable(corrosion));
     }
 
     /**

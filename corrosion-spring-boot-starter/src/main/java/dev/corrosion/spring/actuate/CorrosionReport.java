@@ -8,6 +8,7 @@ import dev.corrosion.internal.AddressText;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -113,6 +114,7 @@ public record CorrosionReport(
      * @param certificateExpires expiry of the certificate that the member presented on its last link; null if there was
      *     no link
      * @param software version of Corrosion that it runs; null if that is not known
+     * @param writable false while it says that it cannot write its database
      */
     public record MemberView(
             String id,
@@ -125,7 +127,36 @@ public record CorrosionReport(
             @Nullable Double roundTripMillis,
             long missing,
             @Nullable Instant certificateExpires,
-            @Nullable String software) {
+            @Nullable String software,
+            boolean writable) {
+
+        /** A member that can write. */
+        public MemberView(
+                String id,
+                String name,
+                String region,
+                String address,
+                Member.State state,
+                long incarnation,
+                Instant startedAt,
+                @Nullable Double roundTripMillis,
+                long missing,
+                @Nullable Instant certificateExpires,
+                @Nullable String software) {
+            this(
+                    id,
+                    name,
+                    region,
+                    address,
+                    state,
+                    incarnation,
+                    startedAt,
+                    roundTripMillis,
+                    missing,
+                    certificateExpires,
+                    software,
+                    true);
+        }
 
         /** A member that runs an unknown version. */
         public MemberView(
@@ -161,7 +192,7 @@ public record CorrosionReport(
     public record VerificationView(
             String table, String peer, Instant at, long rows, long diverged, long repaired, String note) {}
 
-    static CorrosionReport of(NodeStatus status) {
+    static CorrosionReport of(NodeStatus status, Set<ActorId> unwritable) {
         Map<String, VersionsView> versions = new TreeMap<>();
         status.versions().forEach((ActorId actor, NodeStatus.Versions v) -> versions.put(actor.toString(), view(v)));
         return new CorrosionReport(
@@ -175,7 +206,9 @@ public record CorrosionReport(
                         status.security(),
                         expiry(status.certificates().own()),
                         status.software()),
-                status.members().stream().map(member -> view(member, status)).toList(),
+                status.members().stream()
+                        .map(member -> view(member, !unwritable.contains(member.id()), status))
+                        .toList(),
                 status.tables(),
                 versions,
                 status.subscriptions(),
@@ -219,7 +252,7 @@ public record CorrosionReport(
                 verification.note());
     }
 
-    private static MemberView view(Member member, NodeStatus status) {
+    private static MemberView view(Member member, boolean writable, NodeStatus status) {
         NodeActivity.Link link = status.activity().links().get(member.id());
         NodeStatus.Versions versions = status.versions().get(member.id());
         return new MemberView(
@@ -233,7 +266,8 @@ public record CorrosionReport(
                 link == null ? null : link.roundTrip().map(ActivityView::millis).orElse(null),
                 versions == null ? 0 : versions.missing(),
                 expiry(status.certificates().peers().get(member.id())),
-                member.software());
+                member.software(),
+                writable);
     }
 
     private static @Nullable Instant expiry(NodeStatus.@Nullable Certificate certificate) {

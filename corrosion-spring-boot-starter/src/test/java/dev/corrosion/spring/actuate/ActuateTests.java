@@ -9,6 +9,7 @@ import dev.corrosion.NodeActivity;
 import dev.corrosion.NodeMetric;
 import dev.corrosion.NodeStatus;
 import dev.corrosion.Operations;
+import dev.corrosion.Row;
 import dev.corrosion.TableStatus;
 import dev.corrosion.Timing;
 import dev.corrosion.spring.StubCorrosion;
@@ -64,6 +65,15 @@ class ActuateTests {
                 .extracting(CorrosionReport.MemberView::name)
                 .containsExactly("n3", "n4");
         assertThat(report.versions().get(node.actorId().toString()).gaps()).containsExactly("2-4");
+    }
+
+    @Test
+    void endpointShowsMembersThatCannotWrite() {
+        node.rows = List.of(Row.of(List.of("id"), node.members.get(0).id().toString()));
+
+        assertThat(new CorrosionEndpoint(node).report().members())
+                .extracting(CorrosionReport.MemberView::writable)
+                .containsExactly(false, true);
     }
 
     @Test

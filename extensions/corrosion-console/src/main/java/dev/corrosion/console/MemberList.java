@@ -1,5 +1,6 @@
 package dev.corrosion.console;
 
+import dev.corrosion.ActorId;
 import dev.corrosion.Corrosion;
 import dev.corrosion.Member;
 import dev.corrosion.NodeActivity;
@@ -13,6 +14,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -28,6 +30,7 @@ record MemberList(Corrosion corrosion, Supplier<NodeStatus> source) {
     /** Parameters: {@code from} a position, {@code id} of a single member, {@code text}. */
     Fields answer(Call call) {
         NodeStatus status = source.get();
+        Set<ActorId> unwritable = MemberQueries.unwritable(corrosion);
         String id = Page.text(call, "id");
         List<Member> members = Stream.concat(Stream.of(self(status)), status.members().stream())
                 .filter(member -> id.isEmpty() || member.id().toString().equals(id))
@@ -37,12 +40,14 @@ record MemberList(Corrosion corrosion, Supplier<NodeStatus> source) {
                         member.region(),
                         member.software(),
                         AddressText.numeric(member.address()),
-                        state(member)))
+                        state(member),
+                        unwritable.contains(member.id()) ? "cannot write" : null))
                 .sorted(Comparator.comparing((Member member) -> ORDER.indexOf(member.state()))
+                        .thenComparing(member -> !unwritable.contains(member.id()))
                         .thenComparing(Member::name)
                         .thenComparing(Member::id))
                 .toList();
-        return Page.of(members, call, member -> view(member, status));
+        return Page.of(members, call, member -> view(member, !unwritable.contains(member.id()), status));
     }
 
     private Member self(NodeStatus status) {
@@ -67,7 +72,7 @@ record MemberList(Corrosion corrosion, Supplier<NodeStatus> source) {
         return member.state().name().toLowerCase(Locale.ROOT);
     }
 
-    private static Map<String, @Nullable Object> view(Member member, NodeStatus status) {
+    private static Map<String, @Nullable Object> view(Member member, boolean writable, NodeStatus status) {
         NodeActivity.Link link = status.activity().links().get(member.id());
         Duration roundTrip = link == null ? null : link.roundTrip().orElse(null);
         NodeStatus.Versions versions = status.versions().get(member.id());
@@ -78,6 +83,7 @@ record MemberList(Corrosion corrosion, Supplier<NodeStatus> source) {
                 .with("region", member.region())
                 .with("address", AddressText.numeric(member.address()))
                 .with("state", state(member))
+                .with("writable", writable)
                 .with("software", member.software())
                 .with("startedAt", member.startedAt().toString())
                 .with("roundTripMillis", roundTrip == null ? null : roundTrip.toNanos() / MILLIS)

@@ -1,17 +1,20 @@
 package dev.corrosion.cli;
 
+import dev.corrosion.ActorId;
 import dev.corrosion.Member;
 import dev.corrosion.NodeStatus;
 import dev.corrosion.Row;
 import dev.corrosion.cli.support.ListCommand;
 import dev.corrosion.client.CorrosionClient;
 import dev.corrosion.internal.AddressText;
+import dev.corrosion.sql.MemberQueries;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.Set;
 import picocli.CommandLine.Command;
 
 /** {@code corrosion members}. */
@@ -19,7 +22,7 @@ import picocli.CommandLine.Command;
 final class MembersCommand extends ListCommand {
 
     private static final List<String> COLUMNS =
-            List.of("name", "state", "address", "region", "software", "running", "round_trip", "id");
+            List.of("name", "state", "address", "region", "software", "running", "round_trip", "id", "writable");
 
     MembersCommand() {
         agent.forDiagnostics();
@@ -33,6 +36,7 @@ final class MembersCommand extends ListCommand {
     @Override
     protected List<Row> rows(CorrosionClient client) {
         NodeStatus status = client.status();
+        Set<ActorId> unwritable = MemberQueries.unwritable(client);
         List<Row> rows = new ArrayList<>();
         rows.add(Row.of(
                 COLUMNS,
@@ -43,14 +47,15 @@ final class MembersCommand extends ListCommand {
                 status.software(),
                 Durations.since(status.startedAt()),
                 "",
-                status.actorId().toString()));
+                status.actorId().toString(),
+                writable(status.actorId(), unwritable)));
         status.members().stream()
                 .sorted(Comparator.comparing(Member::state).thenComparing(Member::name))
-                .forEach(member -> rows.add(row(status, member)));
+                .forEach(member -> rows.add(row(status, member, unwritable)));
         return rows;
     }
 
-    private static Row row(NodeStatus status, Member member) {
+    private static Row row(NodeStatus status, Member member, Set<ActorId> unwritable) {
         InetSocketAddress address = member.address();
         String roundTrip = status.activity().links().containsKey(member.id())
                 ? status.activity()
@@ -69,6 +74,11 @@ final class MembersCommand extends ListCommand {
                 Objects.requireNonNullElse(member.software(), ""),
                 member.isPresent() ? Durations.since(member.startedAt()) : "",
                 roundTrip,
-                member.id().toString());
+                member.id().toString(),
+                member.isPresent() ? writable(member.id(), unwritable) : "");
+    }
+
+    private static String writable(ActorId id, Set<ActorId> unwritable) {
+        return unwritable.contains(id) ? "no" : "yes";
     }
 }

@@ -6,7 +6,7 @@ import { instanceList } from './services.js';
 
 const NAME = { title: 'Node', cell: member => [link(member.name, 'member', member.id), member.self && ' (this node)'] };
 const FACTS = [
-  { title: 'State', cell: member => state(member.state) },
+  { title: 'State', cell: member => (member.writable ? state(member.state) : state('unwritable', `${member.state}, cannot write`)) },
   { title: 'Region', cell: member => member.region || '–' },
   { title: 'Address', className: 'mono', cell: member => member.address },
   { title: 'Round-trip time', className: 'number', cell: member => millis(member.roundTripMillis) },
@@ -23,7 +23,7 @@ export function showMembers() {
   });
   return {
     element: h('section', { 'aria-labelledby': 'title' }, h('h1', { id: 'title' }, 'Members'),
-      h('p', { className: 'note' }, 'All nodes, as seen from this node. Nodes that are down or suspect are listed first. ',
+      h('p', { className: 'note' }, 'All nodes, as seen from this node. Nodes that are down, suspect or cannot write are listed first. ',
         'Missing versions are transactions of a node that have not been replicated here yet.'), list.element),
     refresh: () => list.refresh()
   };
