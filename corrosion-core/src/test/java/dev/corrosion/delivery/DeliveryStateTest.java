@@ -528,4 +528,59 @@ class DeliveryStateTest {
                         new DeliveryEffect.Hang(work, Duration.ofMinutes(5)),
                         new DeliveryEffect.Returned(work, Duration.ofMinutes(15)));
     }
+
+    /** Starts beside another instance, and returns a row that belongs to this one. */
+    private String startBesideOther() {
+        start(Map.of(), Map.of(), List.of(member(OTHER, Member.State.ALIVE)));
+        other(instance("other", QUERY, 500, Set.of("me"), Set.of(), false));
+        for (int i = 0; calls.isEmpty(); i++) {
+            put("row" + i, 1);
+        }
+        String own = calls.remove(0).key();
+        succeed(own);
+        passes(Duration.ofSeconds(1));
+        passes(Duration.ofSeconds(1));
+        return own;
+    }
+
+    @Test
+    void beginsNothingWhileOnlyOthersCanWriteAndCatchesUpFirst() {
+        String own = startBesideOther();
+        send(new DeliveryEvent.Unwritable(Set.of(SELF)));
+        put(own, 2);
+        send(new DeliveryEvent.Unwritable(Set.of()));
+        assertThat(calls).isEmpty();
+        assertThat(others).contains(new DeliveryEffect.AwaitSync());
+
+        send(new DeliveryEvent.Synced());
+        assertThat(calls).extracting(Work::key).containsExactly(own);
+    }
+
+    @Test
+    void staysRelievedWhenTheOtherInstanceIsReplaced() {
+        String own = startBesideOther();
+        send(new DeliveryEvent.Unwritable(Set.of(SELF)));
+        put(own, 2);
+        send(new DeliveryEvent.Members(List.of(member(OTHER, Member.State.LEFT))));
+        assertThat(calls).isEmpty();
+    }
+
+    @Test
+    void keepsItsShareIfNoInstanceCanWrite() {
+        String own = startBesideOther();
+        send(new DeliveryEvent.Unwritable(Set.of(SELF)));
+        put(own, 2);
+        send(new DeliveryEvent.Unwritable(Set.of(SELF, OTHER)));
+        assertThat(calls).extracting(Work::key).containsExactly(own);
+    }
+
+    @Test
+    void singleNodeNeitherStopsNorWaitsForItsDisk() {
+        start(Map.of(), Map.of(), List.of());
+        send(new DeliveryEvent.Unwritable(Set.of(SELF)));
+        put("a", 1);
+        assertThat(calls).hasSize(1);
+        send(new DeliveryEvent.Unwritable(Set.of()));
+        assertThat(others).doesNotContain(new DeliveryEffect.AwaitSync());
+    }
 }

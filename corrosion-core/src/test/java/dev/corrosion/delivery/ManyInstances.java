@@ -14,6 +14,7 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -142,6 +143,11 @@ final class ManyInstances implements AutoCloseable {
             return changes.asFlux().map(all -> all.stream()
                     .filter(member -> !member.id().equals(id))
                     .toList());
+        }
+
+        @Override
+        public Flux<Set<ActorId>> unwritable() {
+            return Flux.just(Set.of());
         }
 
         @Override

@@ -209,7 +209,32 @@ class SharedWorkTest {
         return LongStream.rangeClosed(1, Long.getLong("passing.seeds", 1));
     }
 
-    /** Its rows wait, but not those of instances that it cannot accept. */
+    @LongerAtNight
+    @ParameterizedTest
+    @MethodSource("partitionSeeds")
+    void disksThatFailInTurnLoseNothing(long seed) {
+        start(seed, Bug.NONE);
+        work.passing = seed % 2 == 0 ? 0.5 : 0;
+        for (int fault = 0; fault < 3; fault++) {
+            Machine bad = world.machines.get(world.random.nextInt(MACHINES));
+            switch (fault) {
+                case 0 -> bad.stallDisk();
+                case 1 -> bad.hangDisk();
+                default -> bad.diskFull = true;
+            }
+            world.run(Duration.ofSeconds(30));
+            bad.diskFull = false;
+            bad.resumeDisk();
+            world.run(Duration.ofSeconds(world.random.nextInt(15)));
+        }
+        finish();
+
+        System.out.println("3 bad disks: " + work);
+        assertThat(work.lost()).isEmpty();
+        assertThat(work.repeated()).isLessThan(256);
+    }
+
+    /** Instances that it cannot accept take its rows too. */
     @LongerAtNight
     @ParameterizedTest
     @MethodSource("fullDiskSeeds")
@@ -223,7 +248,7 @@ class SharedWorkTest {
             machine.start();
         }
         world.run(Duration.ofMinutes(3));
-        assertThat(work.lost()).hasSizeLessThan(work.orders() / 3);
+        assertThat(work.lost()).hasSizeLessThan(work.orders() / 30);
 
         full.diskFull = false;
         finish();

@@ -10,8 +10,10 @@ import dev.corrosion.SubscriptionOptions;
 import dev.corrosion.SyncState;
 import dev.corrosion.WriteResult;
 import dev.corrosion.delivery.DeliveryNode;
+import dev.corrosion.sql.MemberQueries;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -76,6 +78,11 @@ public class SimulatedDeliveryNode implements DeliveryNode {
     @Override
     public Flux<List<Member>> members() {
         return process.node().memberChanges();
+    }
+
+    @Override
+    public Flux<Set<ActorId>> unwritable() {
+        return MemberQueries.liveUnwritable(process.node().corrosion());
     }
 
     @Override

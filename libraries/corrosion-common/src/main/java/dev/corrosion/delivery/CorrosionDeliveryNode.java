@@ -10,8 +10,10 @@ import dev.corrosion.SubscriptionEvent;
 import dev.corrosion.SubscriptionOptions;
 import dev.corrosion.SyncState;
 import dev.corrosion.WriteResult;
+import dev.corrosion.sql.MemberQueries;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.RejectedExecutionException;
@@ -83,6 +85,11 @@ public final class CorrosionDeliveryNode implements DeliveryNode {
     @Override
     public Flux<List<Member>> members() {
         return corrosion.members();
+    }
+
+    @Override
+    public Flux<Set<ActorId>> unwritable() {
+        return MemberQueries.liveUnwritable(corrosion);
     }
 
     @Override

@@ -4,6 +4,7 @@ import dev.corrosion.ActorId;
 import dev.corrosion.Member;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Event for {@link DeliveryState}. */
@@ -43,6 +44,9 @@ sealed interface DeliveryEvent {
      * @param members all members except this node
      */
     record Members(List<Member> members) implements DeliveryEvent {}
+
+    /** The members that cannot write, which may include this node. */
+    record Unwritable(Set<ActorId> nodes) implements DeliveryEvent {}
 
     /** The transactions of another instance have arrived, or will not. */
     record Arrived(Instances.Awaited awaited) implements DeliveryEvent {}

@@ -10,6 +10,7 @@ import dev.corrosion.SyncState;
 import dev.corrosion.WriteResult;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import reactor.core.publisher.Flux;
 
@@ -33,6 +34,9 @@ public interface DeliveryNode {
 
     /** Emits all members except this node, now and after every change. */
     Flux<List<Member>> members();
+
+    /** Emits the members that cannot write, which may include this node, now and after every change. */
+    Flux<Set<ActorId>> unwritable();
 
     /** Emits whether the node has the data of its cluster, now and after every change. */
     Flux<SyncState> syncStates();

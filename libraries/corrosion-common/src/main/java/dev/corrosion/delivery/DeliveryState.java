@@ -34,7 +34,7 @@ final class DeliveryState {
     private boolean isOverflowing;
     private Assignment assignment = Assignment.NOTHING;
 
-    /** Whether a partition has just ended, and this node does not know yet which rows the other side has handled. */
+    /** Whether a partition or a fault of the disk has just ended, and this node does not know yet which rows others have handled. */
     private boolean isBehind;
 
     private boolean isStopping;
@@ -70,9 +70,13 @@ final class DeliveryState {
             if (instances.bringsHistory(members.members())) {
                 lateUntil = now + CATCH_UP_NANOS;
             }
-            if (instances.members(members.members()) && !isBehind) {
-                isBehind = true;
-                effects.add(new DeliveryEffect.AwaitSync());
+            if (instances.members(members.members())) {
+                awaitSync(effects);
+            }
+        } else if (event instanceof DeliveryEvent.Unwritable unwritable) {
+            if (instances.unwritable(unwritable.nodes())) {
+                lateUntil = now + CATCH_UP_NANOS;
+                awaitSync(effects);
             }
         } else if (event instanceof DeliveryEvent.Arrived arrived) {
             instances.arrived(arrived.awaited());
@@ -93,6 +97,13 @@ final class DeliveryState {
         return effects;
     }
 
+    private void awaitSync(List<DeliveryEffect> effects) {
+        if (!isBehind) {
+            isBehind = true;
+            effects.add(new DeliveryEffect.AwaitSync());
+        }
+    }
+
     private Backlog.Sight sight(long now, List<DeliveryEffect> effects) {
         boolean isFull = cannotWrite && backlog.departures().size() >= Departures.MAX_UNSTORED;
         if (isFull && !isOverflowing) {
@@ -100,7 +111,8 @@ final class DeliveryState {
         }
         isOverflowing = isFull;
         boolean keeps = !isFull && instances.keeps(now) && !(isStopping && instances.isReleased(now));
-        return new Backlog.Sight(now, keeps, row -> now < lateUntil && !self.equals(row.author()));
+        boolean isLate = now < lateUntil || instances.isRelieved();
+        return new Backlog.Sight(now, keeps, row -> isLate && !self.equals(row.author()));
     }
 
     private void called(DeliveryEvent.Called called, long now, List<DeliveryEffect> effects) {

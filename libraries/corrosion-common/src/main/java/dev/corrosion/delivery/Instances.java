@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Of two instances that begin a row, each would have to have the higher weight. Rows that an instance was already handling
  * when it accepted another one are named in its row and wait until they are done. Members that are down do not count, so in a
- * partition each side handles all rows.
+ * partition each side handles all rows. Nor do members that cannot write count, as long as another instance can.
  */
 final class Instances {
 
@@ -53,6 +53,8 @@ final class Instances {
 
     private final Waiting waiting = new Waiting();
     private Map<ActorId, Member> members = Map.of();
+    private Set<ActorId> unwritable = Set.of();
+    private boolean isRelieved;
     private boolean membersRead;
     private boolean othersRead;
     private long numbers;
@@ -146,7 +148,35 @@ final class Instances {
         });
     }
 
+    /** Returns whether this node can write again, and may have missed that others have handled its rows. */
+    boolean unwritable(Set<ActorId> now) {
+        invalidate();
+        boolean hasRecovered = unwritable.contains(self) && !now.contains(self);
+        unwritable = now;
+        isRelieved &= !hasRecovered;
+        return hasRecovered && !isAlone();
+    }
+
+    /** Returns whether this instance leaves its rows to others, because it cannot write. */
+    boolean isRelieved() {
+        return isRelieved;
+    }
+
+    /** It stays relieved when the last other instance stops: it cannot see what that one has handled, nor its successor. */
+    private void updateRelief(Map<ActorId, Instance> live) {
+        List<ActorId> staying = live.entrySet().stream()
+                .filter(other -> !other.getValue().leaving())
+                .map(Map.Entry::getKey)
+                .toList();
+        if (unwritable.contains(self) && !staying.isEmpty()) {
+            isRelieved = !unwritable.containsAll(staying);
+        }
+    }
+
     private boolean isLive(ActorId node, Instance instance, long now) {
+        if (unwritable.contains(node) && !unwritable.contains(self)) {
+            return false;
+        }
         Member member = members.get(node);
         return member == null
                 ? now < startedAt + DISCOVERY_NANOS
@@ -200,6 +230,11 @@ final class Instances {
             return Assignment.NOTHING;
         }
         Map<ActorId, Instance> live = live(now);
+        updateRelief(live);
+        if (isRelieved) {
+            waiting.update(Set.of(), null, now);
+            return Assignment.NOTHING;
+        }
         if (arriving.entrySet().stream()
                 .anyMatch(next -> !others.containsKey(next.getKey())
                         && isLive(next.getKey(), next.getValue().instance(), now))) {
@@ -304,9 +339,12 @@ final class Instances {
         return 31 * node.value().getMostSignificantBits() + node.value().getLeastSignificantBits();
     }
 
+    private boolean isAlone() {
+        return members.values().stream().noneMatch(Member::isPresent);
+    }
+
     private long settledAt() {
-        boolean alone = members.values().stream().noneMatch(Member::isPresent);
-        return alone ? publishedAt : publishedAt + SETTLING_NANOS;
+        return isAlone() ? publishedAt : publishedAt + SETTLING_NANOS;
     }
 
     /** Returns the time from which {@link #assignment} may differ without an event. */

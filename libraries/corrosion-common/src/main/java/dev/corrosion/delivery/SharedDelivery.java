@@ -133,6 +133,8 @@ public final class SharedDelivery {
         int served = options.kind() == DeliveryOptions.Kind.RUNS ? query : query | Instance.KEEPS;
         state = new DeliveryState(
                 options, node.id(), new Instance(run, started, served, Set.of(), Set.of(), false, List.of()));
+        subscriptions.add(
+                node.unwritable().subscribe(nodes -> node.execute(() -> handle(new DeliveryEvent.Unwritable(nodes)))));
         subscriptions.add(node.members().subscribe(this::changed));
         follow(tables.instances(), row -> row(row, "node"), this::instances);
         follow(tables.marks(), row -> row(row, "row_key"), this::marks);
