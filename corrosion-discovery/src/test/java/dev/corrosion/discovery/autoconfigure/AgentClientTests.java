@@ -8,6 +8,7 @@ import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.Statement;
 import dev.corrosion.build.Capability;
+import dev.corrosion.build.FailingDisk;
 import dev.corrosion.build.Needs;
 import dev.corrosion.client.CorrosionClient;
 import dev.corrosion.discovery.registration.CorrosionRegistration;
@@ -17,6 +18,7 @@ import dev.corrosion.spring.CorrosionTemplate;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.NullUnmarked;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -138,6 +140,40 @@ class AgentClientTests {
                 .extracting(row -> row.getString("node_started"))
                 .containsExactly(started));
         assertThat(discovery(orders).getInstances("orders")).hasSize(1);
+    }
+
+    @Test
+    @Tag("long")
+    void staysRegisteredWhenItLeavesAgentThatCannotWrite(@TempDir Path other) {
+        ConfigurableApplicationContext first = agent(0);
+        Corrosion bad = first.getBean(Corrosion.class);
+        ConfigurableApplicationContext second = run(
+                WebApplicationType.NONE,
+                "corrosion.discovery.register=false",
+                "corrosion.http.port=0",
+                "corrosion.cluster.bootstrap=127.0.0.1:"
+                        + bad.status().address().getPort(),
+                "corrosion.node.data-directory=" + other);
+        Corrosion healthy = second.getBean(Corrosion.class);
+        run(
+                WebApplicationType.NONE,
+                "spring.application.name=orders",
+                "corrosion.discovery.port=8080",
+                "corrosion.agent=http://127.0.0.1:" + port(first) + ",http://127.0.0.1:" + port(second));
+        Statement nodes = Statement.of("SELECT node_id FROM services");
+        await().until(() -> healthy.query(nodes).size() == 1);
+        CompletableFuture<?> gap =
+                healthy.live(nodes).filter(List::isEmpty).next().toFuture();
+
+        FailingDisk.fail(bad);
+        healthy.write(Statement.of("UPDATE services SET updated_at = 1"));
+        await().untilAsserted(() -> assertThat(healthy.query(nodes))
+                .extracting(row -> row.get(0))
+                .containsExactly(healthy.actorId().toString()));
+        FailingDisk.repair(bad);
+
+        await().until(() -> bad.syncState().isCurrent() && bad.query(nodes).equals(healthy.query(nodes)));
+        assertThat(gap).isNotDone();
     }
 
     @Test

@@ -1,6 +1,7 @@
 package dev.corrosion.client;
 
 import dev.corrosion.CorrosionException;
+import dev.corrosion.SyncState;
 import dev.corrosion.client.protocol.AgentMessage;
 import dev.corrosion.client.protocol.ClientMessage;
 import dev.corrosion.client.protocol.Operation;
@@ -14,14 +15,18 @@ import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.security.NoSuchAlgorithmException;
 import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import org.jspecify.annotations.Nullable;
+import reactor.core.publisher.Flux;
 
 /** Established session with an agent. Any thread may send; one thread runs {@link #receive}. */
 final class AgentConnection implements AutoCloseable {
@@ -41,7 +46,7 @@ final class AgentConnection implements AutoCloseable {
     private volatile long lastSentNanos;
     private volatile boolean closed;
 
-    /** Whether the agent has announced that it stops. */
+    /** Whether the agent has announced that it stops, or this client leaves it. */
     private volatile boolean stopping;
 
     private AgentConnection(URI agent, Socket plain, Socket socket, UUID client, String name) throws IOException {
@@ -195,9 +200,34 @@ final class AgentConnection implements AutoCloseable {
 
     /** Receives messages until the connection ends. */
     void receive() {
+        receiveUntil(() -> false);
+    }
+
+    /** Asks for the state of the agent's node, before {@link #receive} runs. Empty if the agent does not tell it in time. */
+    Optional<SyncState> readState() {
+        CompletableFuture<Optional<SyncState>> answer =
+                states().next().singleOptional().toFuture();
+        long asked = System.nanoTime();
+        receiveUntil(
+                () -> answer.isDone() || System.nanoTime() - asked >= TimeUnit.MILLISECONDS.toNanos(SILENCE_MILLIS));
+        return answer.cancel(false) ? Optional.empty() : answer.join();
+    }
+
+    /** Emits the states of the agent's node. Completes with the connection, or at once if the agent does not tell them. */
+    Flux<SyncState> states() {
+        return ResultStream.of(this, new Operation.States(), SyncState.class).onErrorComplete();
+    }
+
+    /** Begins no further operations, and ends when the running ones have. */
+    void retire() {
+        stopping = true;
+        send(new ClientMessage.Ping()); // the answer wakes the receiving thread
+    }
+
+    private void receiveUntil(BooleanSupplier done) {
         Dispatcher dispatcher = new Dispatcher();
         boolean silent = false;
-        while (!closed) {
+        while (!closed && !done.getAsBoolean()) {
             try {
                 in.next((bytes, offset, length) -> SessionCodec.decode(bytes, offset, length, dispatcher));
                 silent = false;

@@ -25,6 +25,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
@@ -45,6 +46,7 @@ final class AgentLink implements AutoCloseable {
 
     private final ClientOptions options;
     private final boolean diagnostics;
+    private final AgentChoice choice;
     private final KnownVersions written;
     private final KnownVersions seen;
     private final UUID client = UUID.randomUUID();
@@ -69,6 +71,7 @@ final class AgentLink implements AutoCloseable {
     AgentLink(ClientOptions options, boolean diagnostics) {
         this.diagnostics = diagnostics;
         this.options = options;
+        this.choice = new AgentChoice(options, diagnostics);
         this.written = new KnownVersions("what this client wrote or awaited", options.requestTimeout());
         this.seen = new KnownVersions("what subscribers have received", options.requestTimeout());
     }
@@ -119,18 +122,16 @@ final class AgentLink implements AutoCloseable {
     }
 
     private void connectInTurn() {
-        int next = 0;
         long failedRounds = 0;
         int failures = 0;
         while (!isClosed()) {
-            URI agent = options.agents().get(next);
-            next = (next + 1) % options.agents().size();
+            URI agent = choice.next();
             try (AgentConnection connection = AgentConnection.open(agent, options, client, diagnostics)) {
                 failures = 0;
                 failedRounds = 0;
                 try {
-                    if (connected(connection)) {
-                        connection.receive();
+                    if (choice.accepts(connection) && connected(connection)) {
+                        receive(connection);
                     }
                 } finally {
                     Errors.insist(ending, connection);
@@ -143,6 +144,15 @@ final class AgentLink implements AutoCloseable {
                 pause(RETRY.after(failedRounds++).toMillis());
                 failures = 0;
             }
+        }
+    }
+
+    private void receive(AgentConnection connection) {
+        Disposable watch = choice.watch(connection);
+        try {
+            connection.receive();
+        } finally {
+            watch.dispose();
         }
     }
 
@@ -178,7 +188,7 @@ final class AgentLink implements AutoCloseable {
             lostNanos = System.nanoTime();
             expected = closed;
         }
-        if (!expected) {
+        if (!expected && !choice.isMoving()) {
             log.warn("Lost the connection to agent {}; connecting again", connection.agent());
         }
         connection.failCalls(); // last, since they may be repeated at once

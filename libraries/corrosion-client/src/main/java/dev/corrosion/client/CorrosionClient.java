@@ -58,6 +58,8 @@ import reactor.core.scheduler.Schedulers;
  * between arrives as one step. If an agent cannot continue a subscription, the client receives the result again and emits the
  * difference, after another {@link SubscriptionEvent.Columns} with the new ID.
  *
+ * <p>The client also leaves an agent that cannot write, if another one can.
+ *
  * <p>{@link #dataSource} and {@link #revoke} are not available.
  */
 public final class CorrosionClient implements Corrosion {
@@ -163,7 +165,8 @@ public final class CorrosionClient implements Corrosion {
 
     /**
      * Sets statements that the agent executes as a transaction when this process is gone without having reset them, for example
-     * because it was killed. They are not executed when the agent itself stops.
+     * because it was killed. They are not executed when the agent itself stops. An agent that this client has left for another
+     * one executes them too, as soon as it can write.
      *
      * @param key identifies the statements, to replace or reset them
      * @param statements empty to reset them

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import dev.corrosion.ActorId;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.Row;
 import dev.corrosion.Statement;
@@ -11,6 +12,7 @@ import dev.corrosion.SubscriptionEvent;
 import dev.corrosion.SubscriptionEvent.Columns;
 import dev.corrosion.SubscriptionEvent.RowChange;
 import dev.corrosion.SubscriptionEvent.RowSnapshot;
+import dev.corrosion.SyncState;
 import dev.corrosion.TableUpdate;
 import dev.corrosion.WriteException;
 import dev.corrosion.build.FailingDisk;
@@ -27,6 +29,7 @@ import java.time.LocalDate;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.NullUnmarked;
@@ -303,5 +306,52 @@ class ClientSessionTests {
                 .isInstanceOf(CorrosionException.class)
                 .hasMessageContaining("no agent answers at [http://127.0.0.1:" + port + "]")
                 .hasMessageContaining("corrosion agent");
+    }
+
+    private static void failDisk(TestServer server) {
+        FailingDisk.fail(server.corrosion);
+        assertThatThrownBy(() -> server.corrosion.write(insert(99, "refused"))).isInstanceOf(CorrosionException.class);
+        await().until(() -> !server.corrosion.syncState().may(SyncState.Permission.WRITE));
+    }
+
+    @Test
+    void movesFromAgentThatCannotWrite(@TempDir Path second) {
+        try (TestServer peer = agent.startPeer(second);
+                CorrosionClient running = CorrosionClient.connect(options(agent.port(), peer.port()))) {
+            await().until(() -> peer.corrosion.syncState().isReady());
+            CompletableFuture<List<Row>> seen = running.live(Statement.of(TITLES))
+                    .filter(rows -> !rows.isEmpty())
+                    .next()
+                    .toFuture();
+            failDisk(agent);
+
+            try (CorrosionClient starting = CorrosionClient.connect(options(agent.port(), peer.port()))) {
+                assertThat(starting.write(insert(1, "a")).actorId()).isEqualTo(peer.corrosion.actorId());
+            }
+            await().until(seen::isDone);
+            assertThat(seen.join()).hasSize(1);
+            assertThat(running.actorId()).isEqualTo(peer.corrosion.actorId());
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void staysUntilAnotherAgentCanWrite(@TempDir Path second) {
+        try (TestServer peer = agent.startPeer(second)) {
+            await().until(() -> peer.corrosion.syncState().isReady());
+            failDisk(agent);
+            failDisk(peer);
+            try (CorrosionClient waiting = CorrosionClient.connect(options(agent.port(), peer.port()))) {
+                assertThat(waiting.actorId()).isEqualTo(agent.corrosion.actorId());
+                CompletableFuture<ActorId> next =
+                        waiting.connections().skip(1).next().toFuture();
+                assertThat(waiting.query(Statement.of(TITLES))).isEmpty();
+
+                FailingDisk.repair(peer.corrosion);
+                await().until(next::isDone);
+                assertThat(next.join()).isEqualTo(peer.corrosion.actorId());
+                assertThat(peer.corrosion.syncState().isReady()).isTrue();
+            }
+        }
     }
 }
