@@ -257,11 +257,16 @@ final class HandOver {
             }
         }
 
-        /** Neighbours come first, since links to them are open. Each node has its own order, which spreads the load. */
+        /**
+         * Neighbours come first, since links to them are open. Each node has its own order, which spreads the load. Members that cannot
+         * write are asked only if no other stays: they may have all versions already.
+         */
         private List<ActorId> present() {
             Set<ActorId> neighbours = membership.neighbourhood().members();
+            boolean writableStays = membership.members().stream()
+                    .anyMatch(member -> member.isPresentInThisRun() && member.canWrite() && !isStopping(member));
             return membership.members().stream()
-                    .filter(MemberRecord::isPresentInThisRun)
+                    .filter(member -> member.isPresentInThisRun() && (member.canWrite() || !writableStays))
                     .sorted(Comparator.comparing(MemberRecord::state)
                             .thenComparing(member -> !neighbours.contains(member.id()))
                             .thenComparingInt(member -> member.id().hashCode() ^ shuffle))
@@ -327,7 +332,10 @@ final class HandOver {
 
         /** Completes with whether the member stays, and has all versions on its disk. */
         private CompletableFuture<Boolean> confirm(MemberRecord member, PeerVersions theirs, HandOverReply reply) {
-            schedule.answered(member.id(), missing(theirs), reply);
+            schedule.answered(
+                    member.id(),
+                    missing(theirs),
+                    new HandOverReply(reply.stopping(), reply.fetching() && member.canWrite()));
             if (reply.stopping()) {
                 stoppingMembers.add(member.id());
             }

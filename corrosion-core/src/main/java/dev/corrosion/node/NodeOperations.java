@@ -8,6 +8,7 @@ import dev.corrosion.Operations;
 import dev.corrosion.TableStatus;
 import dev.corrosion.node.members.SeedResolver;
 import dev.corrosion.protocol.membership.MemberRecord;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -85,7 +86,7 @@ final class NodeOperations implements Operations {
         return parts.membership().members().stream()
                 .filter(MemberRecord::isPresent)
                 .filter(member -> wanted.isEmpty() || member.id().equals(wanted.get()))
-                .findFirst();
+                .min(Comparator.comparing(member -> !member.canWrite()));
     }
 
     private static Started noMember(Optional<ActorId> wanted) {

@@ -131,6 +131,7 @@ public final class HandOverSchedule {
         attempt.fetching = reply.fetching() && attempt.failedFetches < MAX_FAILED_FETCHES;
         if (attempt.fetching) {
             attempt.progressAt = now;
+            foundAt = now; // no further member is asked meanwhile, so their time begins if this one fails
         }
     }
 

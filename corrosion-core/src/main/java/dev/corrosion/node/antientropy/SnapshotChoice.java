@@ -88,7 +88,9 @@ public final class SnapshotChoice {
     /** Returns how to get the versions of a peer that this node lacks. The caller fetches them. On the event loop. */
     Source choose(ActorId peer, Collection<RangeSet> missing, DatabaseSize here, long peerBytes) {
         Gain gain = Gain.NO;
-        if (policy.wants(missing, here, peerBytes, true)) {
+        // A member needs its disk to create a snapshot, but only reads to send versions.
+        boolean canWrite = members.find(peer).map(MemberRecord::canWrite).orElse(true);
+        if (canWrite && policy.wants(missing, here, peerBytes, true)) {
             gain = policy.wants(missing, here, peerBytes, false) ? Gain.YES : Gain.IF_JOINING;
         }
         boolean joining = SnapshotPolicy.isStillJoining(isEmpty(), here.bytes(), peerBytes);

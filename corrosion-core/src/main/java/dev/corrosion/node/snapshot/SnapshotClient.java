@@ -2,6 +2,7 @@ package dev.corrosion.node.snapshot;
 
 import dev.corrosion.ActorId;
 import dev.corrosion.CorrosionException;
+import dev.corrosion.feature.Feature;
 import dev.corrosion.node.runtime.EventLoop;
 import dev.corrosion.node.runtime.NodeCounters;
 import dev.corrosion.protocol.Wire;
@@ -16,6 +17,8 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -32,7 +35,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Fetches a snapshot of a peer's database and installs it. After a broken link the transfer resumes with the same peer,
- * and after several attempts without progress with another one. One transfer at a time. On the event loop.
+ * and after several attempts without progress with another one. A peer whose disk has failed is replaced at once.
+ * One transfer at a time. On the event loop.
  */
 public final class SnapshotClient {
 
@@ -48,6 +52,12 @@ public final class SnapshotClient {
 
     /** How long peers may reply that the snapshot is still being created. */
     static final Duration LONGEST_PENDING = Duration.ofMinutes(10);
+
+    /** A peer that has sent nothing for so long does not get a second attempt if another one can be asked. */
+    private static final Duration SILENCE = Duration.ofSeconds(20);
+
+    /** The least speed at which a healthy peer is expected to create a snapshot. */
+    private static final long SLOWEST_BYTES_PER_SECOND = 4 << 20;
 
     private final EventLoop loop;
     private final Executor executor;
@@ -183,13 +193,41 @@ public final class SnapshotClient {
     }
 
     private void ended(Attempt attempt, boolean pending, @Nullable Throwable failure) {
-        if (failure == null && pending && loop.now() - attempt.pendingSince() < LONGEST_PENDING.toNanos()) {
+        if (failure == null && pending && canWrite(attempt.peer()) && !hasLasted(attempt, patience(attempt))) {
             loop.schedule(PAUSE, () -> attempt(attempt));
         } else if (failure == null && incoming.isComplete()) {
             install(attempt);
         } else {
             retry(attempt, failure == null ? new IOException("the response ended too early") : failure);
         }
+    }
+
+    private boolean hasLasted(Attempt attempt, Duration time) {
+        return Duration.ofNanos(loop.now() - attempt.pendingSince()).compareTo(time) >= 0;
+    }
+
+    /** An earlier version does not say that its disk has stalled. Only the first peer is suspected of that, since all may just be slow. */
+    private Duration patience(Attempt attempt) {
+        return attempt.fruitless() == 0
+                        && !transport.understands(attempt.address(), Feature.UNWRITABLE_MEMBERS)
+                        && !others(attempt).isEmpty()
+                ? Collections.min(
+                        List.of(LONGEST_PENDING, SILENCE.plusSeconds(attempt.peerBytes() / SLOWEST_BYTES_PER_SECOND)))
+                : LONGEST_PENDING;
+    }
+
+    private boolean canWrite(ActorId peer) {
+        return members.get().stream()
+                .allMatch(member -> member.canWrite() || !member.id().equals(peer));
+    }
+
+    /** Returns the members that may replace the peer. Those that have just started come last, since they may still be empty. */
+    private List<MemberRecord> others(Attempt attempt) {
+        return members.get().stream()
+                .filter(member ->
+                        member.isPresent() && member.canWrite() && !member.id().equals(attempt.peer()))
+                .sorted(Comparator.comparingLong(MemberRecord::startedAt))
+                .toList();
     }
 
     private void retry(Attempt attempt, Throwable failure) {
@@ -203,10 +241,10 @@ public final class SnapshotClient {
         ActorId peer = attempt.peer();
         InetSocketAddress address = attempt.address();
         long peerBytes = attempt.peerBytes();
-        if (fruitless > 0 && (untrusted || fruitless % ATTEMPTS_PER_PEER == 0)) {
-            List<MemberRecord> others = members.get().stream()
-                    .filter(member -> member.isPresent() && !member.id().equals(attempt.peer()))
-                    .toList();
+        boolean isSpent =
+                fruitless > 0 && (untrusted || fruitless % ATTEMPTS_PER_PEER == 0 || hasLasted(attempt, SILENCE));
+        if (isSpent || !canWrite(peer)) {
+            List<MemberRecord> others = others(attempt);
             if (!others.isEmpty()) {
                 MemberRecord other =
                         others.get((untrusted ? fruitless : fruitless / ATTEMPTS_PER_PEER) % others.size());

@@ -234,4 +234,20 @@ class HandOverTest {
         assertThat(stop(job)).containsOnly("UNREACHABLE 1");
         assertThat(took).isLessThan(Duration.ofMillis(600));
     }
+
+    @Tag("long")
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void passesOverMembersWithStalledDisks(boolean known) {
+        Machine[] stalled = Stream.generate(world::add).limit(6).toArray(Machine[]::new);
+        cluster.start(SCHEMA, a, job);
+        cluster.start(SCHEMA, stalled);
+        Stream.of(stalled).forEach(Machine::stallDisk);
+        world.write(job, LARGE);
+        world.run(Duration.ofSeconds(known ? 25 : 1));
+        world.write(job, "UPDATE t SET v = zeroblob(201)");
+
+        assertThat(stop(job)).containsOnly(HANDED_OVER);
+        assertThat(took).isLessThan(Duration.ofMillis(known ? 150 : 25_000));
+    }
 }

@@ -50,6 +50,7 @@ class SameHistoryTest {
             selectMethod(WorkTest.class, "writeReachesADurableSubscriberInFewSteps"),
             selectClass(LoneNodeTest.class),
             selectIteration(selectMethod(LookupFaultsTest.class, "neverGoBack", "long"), 0),
+            selectClass(UnwritablePeerTest.class),
             selectClass(LostVersionTest.class),
             selectMethod(SitesTest.class, "twelveNodesAreCalmAfterAnOutage"),
             selectIteration(selectMethod(SteadyLoadTest.class, "aFarNodeKeepsUp", SteadyLoad.Kind.class, int.class), 1),
