@@ -6,11 +6,12 @@ import dev.corrosion.NodeActivity.Part;
 import dev.corrosion.NodeActivity.Queue;
 import dev.corrosion.SyncState;
 import dev.corrosion.protocol.membership.MemberRecord;
+import dev.corrosion.store.Database;
 import dev.corrosion.store.DatabaseLoad;
+import dev.corrosion.store.DiskWait;
 import dev.corrosion.subscription.SubscriptionLoad;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
@@ -36,7 +37,7 @@ final class ActivityReport {
                         load.fileBytes(),
                         load.walBytes(),
                         subscriptions.journalBytes(),
-                        free(parts.context().database().file())),
+                        free(parts.context().database())),
                 queues(parts, load, subscriptions),
                 parts.context().counters().timings.latencies(),
                 links(parts),
@@ -69,11 +70,14 @@ final class ActivityReport {
         return links;
     }
 
-    private static Optional<Long> free(Path database) {
+    private static Optional<Long> free(Database database) {
+        if (database.isSilent(DiskWait.REPORT)) {
+            return Optional.empty();
+        }
         try {
-            return Optional.of(Files.getFileStore(database).getUsableSpace());
+            return Optional.of(Files.getFileStore(database.file()).getUsableSpace());
         } catch (IOException e) {
-            log.debug("Failed to read the free disk space next to {}: {}", database, e.toString());
+            log.debug("Failed to read the free disk space next to {}: {}", database.file(), e.toString());
             return Optional.empty();
         }
     }

@@ -60,6 +60,7 @@ import dev.corrosion.node.verify.Verifier;
 import dev.corrosion.sql.MemberQueries;
 import dev.corrosion.store.Database;
 import dev.corrosion.store.DatabaseOptions;
+import dev.corrosion.store.DiskWait;
 import dev.corrosion.store.sqlite.Statements;
 import dev.corrosion.subscription.Subscriptions;
 import java.nio.file.Path;
@@ -73,11 +74,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -92,8 +90,6 @@ import reactor.core.publisher.Flux;
 final class CorrosionNode implements Corrosion, NodeInternals, SpooledRows.Source {
 
     private static final Logger log = LoggerFactory.getLogger(CorrosionNode.class);
-
-    private static final int LEAVE_TIMEOUT_SECONDS = 2;
 
     private final CorrosionOptions options;
     private final NodeContext context;
@@ -480,24 +476,24 @@ final class CorrosionNode implements Corrosion, NodeInternals, SpooledRows.Sourc
         if (!closed.compareAndSet(false, true)) {
             return;
         }
-        dataSources.close();
+        NodeStop.close(context.database(), dataSources::close);
         TransactionHook.release(this);
-        leaveCluster();
-        release();
+        handOver().await();
+        NodeStop.awaitLeave(leave());
+        NodeStop.close(context.database(), this::release);
     }
 
     @Override
     public boolean leaveCluster() {
-        handOver().await();
-        try {
-            leave().get(LEAVE_TIMEOUT_SECONDS, TimeUnit.SECONDS);
-            return true;
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        } catch (ExecutionException | TimeoutException e) {
-            log.warn("Failed to tell the other members that this node leaves: {}", e.toString());
+        if (!context.database().isSilent(DiskWait.STOP)) {
+            handOver().await();
         }
-        return false;
+        return NodeStop.awaitLeave(leave());
+    }
+
+    @Override
+    public <T> T unlessDiskStalls(boolean lastWrite, Supplier<T> work) {
+        return context.database().unlessStalled(lastWrite ? DiskWait.STOP_WITH_FLUSH : DiskWait.STOP, work);
     }
 
     @Override

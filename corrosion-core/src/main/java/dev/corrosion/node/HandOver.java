@@ -176,6 +176,15 @@ final class HandOver {
         return context.replica().own().version();
     }
 
+    /** Writes that a stalled disk holds up have not been confirmed to their callers. */
+    private boolean isWriting() {
+        return writer.isWriting() && !context.database().isStalled();
+    }
+
+    private boolean isFlushing() {
+        return context.ledger().of(context.self()).head() < ownVersion();
+    }
+
     private long newWrites() {
         return Math.max(0, ownVersion() - sync.ledgers().replicatedVersion());
     }
@@ -203,7 +212,7 @@ final class HandOver {
                 held = context.ledger().snapshot();
                 // A damaged node passes its writes on when it heals.
                 if (context.database().isDamaged()
-                        || (!writer.isWriting() && context.committedVersions().isEmpty())) {
+                        || (!isWriting() && context.committedVersions().isEmpty())) {
                     result.complete(Optional.empty());
                 }
                 tick();
@@ -223,7 +232,7 @@ final class HandOver {
                 return;
             }
             tickedAt = loop.now();
-            if (writer.isWriting() || sync.isCopying()) {
+            if (isWriting() || isFlushing() || sync.isCopying()) {
                 schedule.busy();
             }
             if (seeds.isFirstLookupPending()) {
@@ -239,6 +248,8 @@ final class HandOver {
             Optional<Failure> failure = schedule.failure(present, mayFindOthers, newWrites() > 0);
             if (context.replica().own().isGivenUp()) {
                 giveUp(Failure.COPIED, ownVersion() - context.replica().own().fork());
+            } else if (isFlushing() && context.database().isStalled()) {
+                giveUp(Failure.DISK_STALLED, schedule.missing().orElseGet(HandOver.this::newWrites));
             } else if (failure.isPresent() || Duration.ofNanos(tickedAt - begun).compareTo(limit) >= 0) {
                 giveUp(failure.orElse(Failure.TIMED_OUT), schedule.missing().orElseGet(HandOver.this::newWrites));
             } else {
@@ -352,7 +363,7 @@ final class HandOver {
         }
 
         private boolean hasAll(PeerVersions theirs) {
-            return !writer.isWriting() && missing(theirs).orElse(1) == 0;
+            return !isWriting() && missing(theirs).orElse(1) == 0;
         }
 
         private OptionalLong missing(PeerVersions theirs) {

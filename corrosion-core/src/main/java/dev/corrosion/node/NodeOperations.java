@@ -48,7 +48,7 @@ final class NodeOperations implements Operations {
 
     @Override
     public List<NodeMetric> metrics() {
-        return gauges.read();
+        return parts.context().database().report(gauges::read);
     }
 
     @Override

@@ -13,6 +13,7 @@ import dev.corrosion.ledger.Ledger;
 import dev.corrosion.ledger.PartialVersions;
 import dev.corrosion.protocol.membership.MemberRecord;
 import dev.corrosion.store.Database;
+import dev.corrosion.store.DiskWait;
 import dev.corrosion.store.ReadTask;
 import dev.corrosion.store.sqlite.SqlErrors;
 import dev.corrosion.store.sqlite.SqliteVersion;
@@ -42,6 +43,10 @@ final class StatusReport {
     private StatusReport() {}
 
     static NodeStatus of(NodeParts parts) {
+        return parts.context().database().report(() -> collect(parts));
+    }
+
+    private static NodeStatus collect(NodeParts parts) {
         Database database = parts.context().database();
         Map<ActorId, NodeStatus.Versions> versions = versions(
                 read(database, PartialVersions::list, Map.of()), parts.context().ledger());
@@ -71,13 +76,13 @@ final class StatusReport {
                 Objects.requireNonNull(Software.current().version()));
     }
 
-    /** The status must be there to tell of damage, which such a failure makes known. */
-    private static <T> T read(Database database, ReadTask<T> task, T ifDamaged) {
+    /** The status must be there to tell of damage, which such a failure makes known, and of a stalled disk. */
+    private static <T> T read(Database database, ReadTask<T> task, T fallback) {
         try {
-            return database.read(task);
+            return database.isSilent(DiskWait.REPORT) ? fallback : database.read(task);
         } catch (CorrosionException e) {
             if (SqlErrors.isBadRead(e)) {
-                return ifDamaged;
+                return fallback;
             }
             throw e;
         }
@@ -143,8 +148,10 @@ final class StatusReport {
         warnings.addAll(parts.clocks().warnings());
         warnings.addAll(parts.expiry().warnings());
         warnings.addAll(parts.backups().warnings());
-        warnings.addAll(parts.antiEntropy().leftOut().warnings());
-        warnings.addAll(parts.healing().warnings());
+        if (!parts.context().database().isSilent(DiskWait.REPORT)) { // these look for their files
+            warnings.addAll(parts.antiEntropy().leftOut().warnings());
+            warnings.addAll(parts.healing().warnings());
+        }
         List<String> tables = parts.context().replica().tables().stream()
                 .map(ReplicatedTable::name)
                 .toList();

@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** SQLite database with one writer and any number of readers. Thread-safe, unless stated otherwise. */
@@ -107,6 +108,7 @@ public interface Database extends AutoCloseable {
      * writer thread has reported by then.
      *
      * @param between must not block, since no write can finish meanwhile
+     * @throws DiskStalledException if a commit is in progress on a disk that has stalled
      */
     <T> T readBetweenCommits(Runnable between, ReadTask<T> task);
 
@@ -197,6 +199,29 @@ public interface Database extends AutoCloseable {
 
     /** Returns whether the {@link #diskError} is that the disk does not answer. {@link #write} then fails at once. */
     boolean isStalled();
+
+    /**
+     * Runs work that uses the disk, and waits for it as long as the disk answers. The work may run on another thread.
+     *
+     * @throws DiskStalledException if the disk does not answer in time
+     */
+    default <T> T unlessStalled(DiskWait wait, Supplier<T> work) {
+        return work.get();
+    }
+
+    /** Returns whether {@link #unlessStalled} would give up at once. */
+    default boolean isSilent(DiskWait wait) {
+        return isStalled();
+    }
+
+    /** Collects a report, and does so again if the disk stalls. The report must leave out the disk while that {@link #isSilent}. */
+    default <T> T report(Supplier<T> report) {
+        try {
+            return unlessStalled(DiskWait.REPORT, report);
+        } catch (DiskStalledException e) {
+            return report.get();
+        }
+    }
 
     /** Returns sizes and queue lengths. Does not block. */
     DatabaseLoad load();

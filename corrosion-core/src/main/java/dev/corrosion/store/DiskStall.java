@@ -56,7 +56,7 @@ final class DiskStall {
                 probe = prober.get();
             }
         } else if (++unanswered >= PROBE_CHECKS && busy >= PROBE_CHECKS && error.isEmpty()) {
-            String reason = "the disk of " + file + " does not answer; check its volume";
+            String reason = DiskStalledException.describe(file);
             error = Optional.of(reason); // first, since the log may be on that disk
             log.error("Writes are refused until the disk recovers: {}", reason);
         }

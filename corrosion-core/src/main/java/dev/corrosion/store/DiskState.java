@@ -1,6 +1,5 @@
 package dev.corrosion.store;
 
-import dev.corrosion.internal.Threads;
 import dev.corrosion.store.sqlite.SqlErrors;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -9,8 +8,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.sql.SQLException;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -73,15 +70,13 @@ final class DiskState {
         }
     }
 
-    /** Writes and flushes a page on a thread of its own, and completes when the disk has answered. Any thread. */
-    Future<?> probe() {
-        return CompletableFuture.supplyAsync(
-                () -> write(PAGE_BYTES, true),
-                task -> Threads.daemon("corrosion-disk-probe", task).start());
+    /** Writes and flushes a page, and returns when the disk has answered. Any thread. */
+    void probe() {
+        write(PAGE_BYTES, true);
     }
 
     /** Writes a file, since the reported free space tells neither quotas nor the blocks that are reserved for root. */
-    private boolean write(int bytes, boolean flush) {
+    private synchronized boolean write(int bytes, boolean flush) {
         try (FileChannel file = FileChannel.open(
                 probe, StandardOpenOption.CREATE, StandardOpenOption.WRITE, StandardOpenOption.DELETE_ON_CLOSE)) {
             ByteBuffer zeros = ByteBuffer.allocate(bytes);

@@ -17,6 +17,7 @@ import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -49,6 +50,7 @@ final class ReaderPool implements AutoCloseable {
     private final Path file;
     private final FileGuard files;
     private final Watchdog watchdog;
+    private final BooleanSupplier stalled;
 
     /** Held during a commit and the update of state in memory. */
     private final Lock commits;
@@ -64,7 +66,8 @@ final class ReaderPool implements AutoCloseable {
     private volatile @Nullable PausableReaders others;
     private volatile boolean closed;
 
-    ReaderPool(Path file, FileGuard files, Watchdog watchdog, Lock commits) {
+    ReaderPool(Path file, FileGuard files, Watchdog watchdog, Lock commits, BooleanSupplier stalled) {
+        this.stalled = stalled;
         this.file = file;
         this.files = files;
         this.watchdog = watchdog;
@@ -91,17 +94,19 @@ final class ReaderPool implements AutoCloseable {
     <T> T read(ReadTask<T> task, Duration timeout, @Nullable Runnable between, boolean reserved) {
         RunningRead read = new RunningRead(System.nanoTime(), timeout, task instanceof ReadTask.Background);
         if (reserved) {
-            return read(task, timeout, between, read);
+            return read(task, timeout, between, read, commits::lock);
         }
+
         acquire(unreserved, timeout);
         try {
-            return read(task, timeout, between, read);
+            return read(task, timeout, between, read, this::lockUnlessStalled);
         } finally {
             unreserved.release();
         }
     }
 
-    private <T> T read(ReadTask<T> task, Duration timeout, @Nullable Runnable between, RunningRead read) {
+    private <T> T read(
+            ReadTask<T> task, Duration timeout, @Nullable Runnable between, RunningRead read, Runnable lock) {
         acquire(permits, timeout);
         try {
             Reader reader = idle.pollFirst();
@@ -111,7 +116,7 @@ final class ReaderPool implements AutoCloseable {
             begin(read);
             boolean reusable = false;
             try {
-                T result = snapshot(reader, task, read, between);
+                T result = snapshot(reader, task, read, between, lock);
                 reusable = true;
                 return result;
             } catch (SQLException e) {
@@ -123,6 +128,20 @@ final class ReaderPool implements AutoCloseable {
             }
         } finally {
             permits.release();
+        }
+    }
+
+    /** Frees the caller's thread if the commit in progress has stalled. */
+    private void lockUnlessStalled() {
+        try {
+            while (!commits.tryLock(STOP_WAIT.toNanos(), TimeUnit.NANOSECONDS)) {
+                if (stalled.getAsBoolean()) {
+                    throw new DiskStalledException(file);
+                }
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new CorrosionException("interrupted while waiting to read " + file, e);
         }
     }
 
@@ -158,21 +177,21 @@ final class ReaderPool implements AutoCloseable {
         watchdog.watch(read);
     }
 
-    private <T> T snapshot(Reader reader, ReadTask<T> task, RunningRead read, @Nullable Runnable between)
+    private <T> T snapshot(Reader reader, ReadTask<T> task, RunningRead read, @Nullable Runnable between, Runnable lock)
             throws SQLException {
         PreparedStatements statements = reader.statements();
         if (between == null) {
             statements.get("BEGIN").execute();
         } else {
-            beginBetween(statements, between);
+            beginBetween(statements, between, lock);
         }
         T result = read.run(task, reader.connection());
         statements.get("ROLLBACK").execute();
         return result;
     }
 
-    private void beginBetween(PreparedStatements statements, Runnable between) throws SQLException {
-        commits.lock();
+    private void beginBetween(PreparedStatements statements, Runnable between, Runnable lock) throws SQLException {
+        lock.run();
         try {
             statements.get("BEGIN").execute();
             // BEGIN alone does not start a snapshot

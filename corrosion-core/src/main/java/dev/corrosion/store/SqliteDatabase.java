@@ -25,10 +25,13 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import reactor.core.scheduler.Schedulers;
 
 /**
  * Database in WAL mode, with one writer connection that belongs to one thread, and a bounded pool of read-only
@@ -46,6 +49,7 @@ final class SqliteDatabase implements Database {
     private final WriterThread writer;
     private final ReaderPool readers;
     private final DiskStall stall;
+    private final DiskCalls calls;
     private final DamageSigns damageSigns = new DamageSigns();
     private final RunningCopies copies = new RunningCopies(this::checkpoint);
 
@@ -56,6 +60,10 @@ final class SqliteDatabase implements Database {
     private long checks;
 
     private long flushedTransactions;
+
+    private record Sizes(long file, long wal) {}
+
+    private volatile Sizes lastSizes = new Sizes(0, 0);
 
     private SqliteDatabase(
             Path file,
@@ -72,11 +80,12 @@ final class SqliteDatabase implements Database {
         this.options = options;
         this.watchdog = new Watchdog();
         Lock commits = new ReentrantLock();
-        this.readers = new ReaderPool(file, files, watchdog, commits);
+        this.readers = new ReaderPool(file, files, watchdog, commits, this::isStalled);
         Checkpointer checkpoints =
                 new Checkpointer(connection, setup, file, readers, files, copies, () -> whenDurable(() -> {}));
         DiskState disk = new DiskState(file);
-        this.stall = new DiskStall(file, disk::probe);
+        this.calls = new DiskCalls(file, disk::probe, this::isStalled);
+        this.stall = new DiskStall(file, calls::probe);
         this.writer =
                 new WriterThread(connection, setup, watchdog, checkpoints, files, commits, disk, limits, damageSigns);
         this.flusher = wal == null ? null : new WalFlusher(wal, writer::end);
@@ -158,7 +167,15 @@ final class SqliteDatabase implements Database {
 
     @Override
     public long bytes() {
-        return size(file) + size(wal(file));
+        Sizes sizes = sizes();
+        return sizes.file() + sizes.wal();
+    }
+
+    private Sizes sizes() {
+        if (!isSilent(DiskWait.REPORT)) {
+            lastSizes = new Sizes(size(file), size(wal(file)));
+        }
+        return lastSizes;
     }
 
     static Path wal(Path file) {
@@ -329,11 +346,23 @@ final class SqliteDatabase implements Database {
             flushedTransactions = transactions;
             flusher.flushSoon();
         }
-        stall.check(Stream.concat(
+        LongStream busySince = Stream.concat(
                         Stream.of(writer.activity()), Stream.ofNullable(flusher).map(WalFlusher::activity))
                 .flatMap(activity -> activity.current().stream())
-                .mapToLong(ThreadActivity.Span::since)
-                .min());
+                .mapToLong(ThreadActivity.Span::since);
+        stall.check(LongStream.concat(busySince, calls.runningSince()).min());
+        stall.refusal().ifPresent(refusal -> queuedWrites().forEach(write -> write.refuse(refusal)));
+    }
+
+    @Override
+    public <T> T unlessStalled(DiskWait wait, Supplier<T> work) {
+        // The work might wait for the writer, and an event loop must not wait for another thread.
+        return writer.isCurrentThread() || Schedulers.isInNonBlockingThread() ? work.get() : calls.call(wait, work);
+    }
+
+    @Override
+    public boolean isSilent(DiskWait wait) {
+        return calls.isSilent(wait);
     }
 
     @Override
@@ -343,7 +372,8 @@ final class SqliteDatabase implements Database {
 
     @Override
     public DatabaseLoad load() {
-        return writer.load(size(file), size(wal(file)), flusher == null ? 0 : flusher.flushes(), diskError());
+        Sizes sizes = sizes();
+        return writer.load(sizes.file(), sizes.wal(), flusher == null ? 0 : flusher.flushes(), diskError());
     }
 
     @Override

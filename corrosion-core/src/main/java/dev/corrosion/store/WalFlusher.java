@@ -104,10 +104,10 @@ final class WalFlusher implements AutoCloseable {
                 long next = System.nanoTime() + BUSY_INTERVAL_NANOS;
                 activity.begin();
                 wal.force(false);
-                activity.end();
                 flushes.increment();
                 boolean busy = batch.size() > 1 || isAnyWaiting();
-                batch.forEach(WalFlusher::run);
+                batch.forEach(WalFlusher::run); // these write beside the database
+                activity.end();
                 while (busy && next - System.nanoTime() > 0) {
                     LockSupport.parkNanos(next - System.nanoTime());
                 }

@@ -82,6 +82,10 @@ final class WriterThread implements AutoCloseable {
         return new PendingWrite<>(task, lane, timeout, queue, watchdog).submit();
     }
 
+    boolean isCurrentThread() {
+        return Thread.currentThread() == thread;
+    }
+
     WriteQueue queue() {
         return queue;
     }
@@ -215,7 +219,7 @@ final class WriterThread implements AutoCloseable {
     @Override
     public void close() {
         queue.close();
-        if (Thread.currentThread() == thread) {
+        if (isCurrentThread()) {
             throw new IllegalStateException(
                     "close() was called on the writer thread of the database; call it on" + " another thread");
         }

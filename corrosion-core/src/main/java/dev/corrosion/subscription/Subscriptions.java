@@ -25,6 +25,7 @@ import dev.corrosion.query.plan.ReadSet;
 import dev.corrosion.sql.FixedQuery;
 import dev.corrosion.sql.SqlNames;
 import dev.corrosion.store.Database;
+import dev.corrosion.store.DiskWait;
 import dev.corrosion.store.sqlite.Statements;
 import dev.corrosion.subscription.journal.Journal;
 import dev.corrosion.subscription.journal.JournalHolder;
@@ -348,7 +349,7 @@ public final class Subscriptions implements AutoCloseable {
                 (int) Math.min(ChangeFeed.MAX_WAITING, backlog.commits()),
                 ChangeFeed.MAX_WAITING,
                 backlog.age(engine.now()),
-                journal == null ? 0 : journal.fileBytes(),
+                journal == null || engine.database().isSilent(DiskWait.REPORT) ? 0 : journal.fileBytes(),
                 journal == null ? 0 : journal.waitingBytes(),
                 JournalQueue.FULL_BYTES);
     }

@@ -45,6 +45,7 @@ public final class HandOverSchedule {
         UNREACHABLE("no other node answers or accepts this one (see earlier warnings)"),
         NOT_STORED("the members that answer do not store them (see their logs)"),
         TIMED_OUT("the time for the shutdown is over (raise spring.lifecycle.timeout-per-shutdown-phase)"),
+        DISK_STALLED("the disk does not answer, and a transaction is sent only after its flush"),
         COPIED("a copy of the database has the same actor ID");
 
         private final String reason;

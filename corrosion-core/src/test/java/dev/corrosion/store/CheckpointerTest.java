@@ -192,7 +192,8 @@ class CheckpointerTest {
             return Statements.query(c, Statement.of(DeadlineTest.ENDLESS_READ)).size();
         };
         try (Watchdog watchdog = new Watchdog();
-                ReaderPool pool = new ReaderPool(test.database.file(), FileGuard.NONE, watchdog, new ReentrantLock())) {
+                ReaderPool pool = new ReaderPool(
+                        test.database.file(), FileGuard.NONE, watchdog, new ReentrantLock(), () -> false)) {
             CompletableFuture<Integer> read = CompletableFuture.supplyAsync(
                     () -> pool.read(check, hour, null, false), task -> new Thread(task).start());
             TestDatabase.await(begun);

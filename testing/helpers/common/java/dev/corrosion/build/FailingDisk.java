@@ -5,6 +5,10 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.Lock;
 
 /**
  * Makes SQLite refuse all writes of a running node, which the node treats like a full disk. Unlike a small file system, this needs
@@ -24,9 +28,45 @@ public final class FailingDisk {
         execute(node, "PRAGMA query_only = OFF");
     }
 
-    private static void execute(Object node, String sql) {
+    /** Runs a task while commits and probes of the disk block, as on a frozen file system. */
+    public static void whileStalled(Object node, Runnable task) {
+        Lock commits = (Lock) field(field(database(node), "readers"), "commits");
+        commits.lock();
+        try {
+            whileProbesBlock(node, task);
+        } finally {
+            commits.unlock();
+        }
+    }
+
+    /** Runs a task while reads and probes of the disk block. */
+    public static void whileReadsBlock(Object node, Runnable task) {
+        Semaphore readers = (Semaphore) field(field(database(node), "readers"), "unreserved");
+        int all = (int) field(field(database(node), "readers"), "MAX_READERS");
+        readers.acquireUninterruptibly(all);
+        try {
+            whileProbesBlock(node, task);
+        } finally {
+            readers.release(all);
+        }
+    }
+
+    /** The task gets another thread, since the locks are reentrant. */
+    private static void whileProbesBlock(Object node, Runnable task) {
+        synchronized (field(field(database(node), "writer"), "disk")) {
+            CompletableFuture.runAsync(task, run -> new Thread(run).start())
+                    .orTimeout(150, TimeUnit.SECONDS)
+                    .join();
+        }
+    }
+
+    private static Object database(Object node) {
         Object open = node.getClass().getSimpleName().equals("CorrosionNode") ? node : field(node, "node");
-        Object writer = field(field(field(open, "context"), "database"), "writer");
+        return field(field(open, "context"), "database");
+    }
+
+    private static void execute(Object node, String sql) {
+        Object writer = field(database(node), "writer");
         try (Statement statement = ((Connection) field(writer, "connection")).createStatement()) {
             statement.execute(sql);
         } catch (SQLException e) {

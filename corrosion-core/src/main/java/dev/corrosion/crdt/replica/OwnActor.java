@@ -219,6 +219,11 @@ public final class OwnActor {
         return Math.max(fork(), uncompared.after()); // runs of earlier versions only move the fork
     }
 
+    /** Returns the last version of this actor that a snapshot shows. Any thread. */
+    public static long versionIn(Connection snapshot) throws SQLException {
+        return Identity.lastVersion(snapshot);
+    }
+
     /** Notes that this run has compared its versions with a peer, inside the caller's transaction. */
     public void compared(Connection connection) throws SQLException {
         UncomparedRuns.forget(connection);

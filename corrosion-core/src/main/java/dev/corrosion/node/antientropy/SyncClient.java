@@ -85,6 +85,9 @@ public final class SyncClient {
     /** Members that are alive or suspect. On the event loop. */
     private final Set<ActorId> present = new HashSet<>();
 
+    /** Members that have left, and have asked for a fetch since. */
+    private final Set<ActorId> handingOver = new HashSet<>();
+
     /** Former members whose guarded versions this node has asked all members for. On the event loop. */
     private final Set<ActorId> searched = new HashSet<>();
 
@@ -193,8 +196,27 @@ public final class SyncClient {
 
     /** Fetches from a peer, even if the last attempt has failed a moment ago. Any thread. */
     public void fetchNow(ActorId peer) {
+        members.find(peer).filter(member -> member.state() == Member.State.LEFT).ifPresent(this::fetchAfterLeave);
         linked(peer);
         lacking(peer);
+    }
+
+    /** A node whose disk stalls leaves before its web server drains, and hands over afterwards. */
+    private void fetchAfterLeave(MemberRecord member) {
+        if (handingOver.add(member.id())) {
+            handle(new SyncEvent.PeerUp(member.id(), member.address()));
+            forgetWhenFetched(member.id());
+        }
+    }
+
+    private void forgetWhenFetched(ActorId peer) {
+        loop.schedule(Duration.ofSeconds(1), () -> {
+            if (isFetchingFrom(peer)) {
+                forgetWhenFetched(peer);
+            } else if (handingOver.remove(peer) && !present.contains(peer)) {
+                handle(new SyncEvent.PeerGone(peer));
+            }
+        });
     }
 
     /** Returns whether this node is getting versions of a peer, or a snapshot. On the event loop. */

@@ -1,6 +1,7 @@
 package dev.corrosion.node.antientropy;
 
 import dev.corrosion.ActorId;
+import dev.corrosion.crdt.replica.OwnActor;
 import dev.corrosion.feature.Feature;
 import dev.corrosion.feature.Software;
 import dev.corrosion.ledger.ActorVersions;
@@ -17,12 +18,14 @@ import dev.corrosion.protocol.sync.SyncBuckets;
 import dev.corrosion.protocol.sync.SyncFetch;
 import dev.corrosion.protocol.sync.SyncHolds;
 import dev.corrosion.protocol.sync.SyncPhase;
+import dev.corrosion.store.ReadTask;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CancellationException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -87,7 +90,7 @@ final class VersionSource implements StreamedResponse.Source {
     private void read() {
         boolean first = ledger == null;
         long maxBytes = first && request.asksForLatest() ? MAX_READ_BYTES : 0;
-        frames.addAll(context.database().readBetweenCommits(this::noteLedger, connection -> {
+        frames.addAll(readWithLedger(connection -> {
             reader.include(this::versionsOf);
             return reader.read(connection, maxBytes);
         }));
@@ -100,6 +103,21 @@ final class VersionSource implements StreamedResponse.Source {
             messages.addAll(frames.removeFirst());
             frames.addFirst(messages);
         }
+    }
+
+    /** A stalled disk may hold a commit for good, and this node may have the only copy of earlier versions. */
+    private <T> T readWithLedger(ReadTask<T> task) {
+        if (!context.database().isStalled()) {
+            return context.database().readBetweenCommits(this::noteLedger, task);
+        }
+        noteLedger();
+        return context.database().read(connection -> {
+            Ledger stored = Ledger.load(connection, context.self(), OwnActor.versionIn(connection));
+            if (!stored.snapshot().equals(Objects.requireNonNull(ledger).holds())) {
+                throw new CancellationException("the snapshot has versions that the ledger lacks");
+            }
+            return task.run(connection);
+        });
     }
 
     private void noteLedger() {

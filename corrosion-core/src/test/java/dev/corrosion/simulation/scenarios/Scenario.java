@@ -87,6 +87,9 @@ final class Scenario {
         this.seed = seed;
         this.settings = settings(seed, random);
         this.mix = Fault.mix(random);
+        if (seed % 3 == 0) {
+            mix.add(Fault.STALLED_DISK);
+        }
     }
 
     /** Returns the world of this seed without its faults. */
@@ -168,7 +171,7 @@ final class Scenario {
         world.run(FORMING);
         workload.start();
         faults.start();
-        world.run(settings.active());
+        world.run(settings.active().multipliedBy(mix.contains(Fault.STALLED_DISK) ? 2 : 1));
         workload.stop();
         faults.heal();
         new Operator(world).start();

@@ -22,7 +22,10 @@ public enum Fault {
     PAUSE,
     JOIN,
     OLD_COPY,
-    EMPTY_DISK;
+    EMPTY_DISK,
+
+    /** Not in a {@link #mix}, since it needs a longer history: a scenario adds it. */
+    STALLED_DISK;
 
     /**
      * Selects the faults of one world: one kind, few or many, since some bugs show only with one kind alone and others
@@ -30,7 +33,7 @@ public enum Fault {
      */
     public static Set<Fault> mix(Random random) {
         Set<Fault> mix = EnumSet.noneOf(Fault.class);
-        Fault[] all = values();
+        Fault[] all = EnumSet.complementOf(EnumSet.of(STALLED_DISK)).toArray(Fault[]::new);
         int wanted = random.nextInt(4) == 0 ? 1 : 1 + random.nextInt(all.length);
         while (mix.size() < wanted) {
             mix.add(all[random.nextInt(all.length)]);

@@ -3,6 +3,7 @@ package dev.corrosion.simulation.simulator;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -18,6 +19,7 @@ public final class Faults {
     private final Random random;
     private final List<Fault> mix;
     private final Map<Machine, List<Machine.Backup>> backups = new HashMap<>();
+    private final Set<Machine> stalled = new HashSet<>();
     private boolean stopped;
     private int happened;
 
@@ -59,6 +61,7 @@ public final class Faults {
             machine.diskFull = false;
             machine.flushTime = Duration.ofMillis(2);
             machine.pausedUntil = 0;
+            machine.resumeDisk();
             if (machine.isLeaving()) {
                 machine.crash(1);
             }
@@ -100,6 +103,7 @@ public final class Faults {
                 machine.diskFull = true;
                 later(upTo(Duration.ofSeconds(4)), () -> machine.diskFull = false);
             }
+            case STALLED_DISK -> stall(machine, 1 + random.nextInt(6));
             case PAUSE ->
                 machine.pausedUntil =
                         world.time.now() + upTo(Duration.ofSeconds(10)).toNanos();
@@ -116,6 +120,23 @@ public final class Faults {
                 later(upTo(Duration.ofSeconds(8)), machine::start);
             }
         }
+    }
+
+    /** Stalls a disk several times in a row, some of them for long enough to be noticed. */
+    private void stall(Machine machine, int times) {
+        if (times == 0 || !stalled.add(machine)) {
+            return;
+        }
+        if (random.nextBoolean()) {
+            machine.stallDisk();
+        } else {
+            machine.hangDisk();
+        }
+        later(upTo(Duration.ofSeconds(8)).plusSeconds(random.nextBoolean() ? 20 : 0), () -> {
+            machine.resumeDisk();
+            stalled.remove(machine);
+            later(upTo(Duration.ofSeconds(2)), () -> stall(machine, times - 1));
+        });
     }
 
     private void oldCopy(Machine machine) {

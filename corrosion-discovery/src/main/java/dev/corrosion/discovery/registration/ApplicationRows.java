@@ -151,7 +151,10 @@ final class ApplicationRows {
         });
     }
 
-    /** Returns the status that callers see, without waiting for a write. */
+    /** Publishes for a caller that may hold a monitor which a stop needs. */
+void publishUnlessDiskStalls(String id) { NodeInternals.of(corrosion).unlessDiskStalls(false, () -> publish(id)); }
+
+/** Returns the status that callers see, without waiting for a write. */
     @Nullable HealthReport published(String id) {
         Stored stored = rows.get(id);
         return stored == null ? null : stored.report;
@@ -247,8 +250,8 @@ final class ApplicationRows {
     DeregistrationResult remove(List<String> ids, boolean keepRows, Duration timeout, Consumer<WriteResult> written) {
         try {
             if (isConnected()) {
-                DeregistrationResult result = commit(removal(ids, keepRows), timeout, written);
-                release(keepRows ? List.of() : ids);
+                DeregistrationResult result = NodeInternals.of(corrosion).unlessDiskStalls(true, () -> {
+DeregistrationResult committed = commit(removal(ids, keepRows), timeout, written); release(keepRows ? List.of() : ids); return committed; });
                 log.info("Deregistered {}", ids);
                 return result;
             }
@@ -261,8 +264,7 @@ final class ApplicationRows {
                 log.warn(
                         "Failed to deregister {}, so the node has left the cluster, which takes them out as well: {}",
                         ids,
-                        e.getMessage());
-                return DeregistrationResult.NOT_REQUESTED;
+                        e.getMessage()); return DeregistrationResult.LEFT;
             }
         }
         abandon(ids);
@@ -327,7 +329,10 @@ final class ApplicationRows {
         ACKNOWLEDGED,
         /** At least one member did not acknowledge it in time. */
         NOT_ACKNOWLEDGED,
-        /** No acknowledgements were requested. */
+        /** The node has just left the cluster instead. */
+LEFT,
+
+/** No acknowledgements were requested. */
         NOT_REQUESTED
     }
 

@@ -1,5 +1,6 @@
 package dev.corrosion.discovery.registration;
 
+import java.util.concurrent.CopyOnWriteArrayList;
 import dev.corrosion.ActorId;
 import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionException;
@@ -221,7 +222,7 @@ public final class CorrosionServiceRegistry implements ServiceRegistry<Corrosion
     private void publishEventually(String id) {
         try {
             if (rows.isConnected()) { // else the row is written after the next connection
-                rows.publish(id);
+rows.publishUnlessDiskStalls(id);
             }
         } catch (RuntimeException e) {
             log.debug("Failed to write the row of {}", id, e);
@@ -233,7 +234,7 @@ public final class CorrosionServiceRegistry implements ServiceRegistry<Corrosion
     @Override
     public void deregister(@Nullable CorrosionRegistration registration) {
         CorrosionRegistration given = Objects.requireNonNull(registration, "registration");
-        List<WriteResult> written = new ArrayList<>();
+        List<WriteResult> written = new CopyOnWriteArrayList<>();
         deregisterAll(List.of(given), false, Duration.ZERO, written::add);
         forget(given.getInstanceId());
         written.forEach(write -> awaitLookups(given, write, LOOKUP_PATIENCE));

@@ -31,7 +31,7 @@ public record RegistrationRules(boolean automatic, boolean deregister, boolean f
      * @param elapsed duration of the deregistration
      */
     Duration remainingDelay(DeregistrationResult result, Duration elapsed) {
-        Duration remaining = deregisterDelay.minus(elapsed);
+        Duration remaining = result == DeregistrationResult.LEFT ? deregisterDelay : deregisterDelay.minus(elapsed);
         if (result == DeregistrationResult.NO_MEMBERS || remaining.isNegative()) {
             return Duration.ZERO;
         }

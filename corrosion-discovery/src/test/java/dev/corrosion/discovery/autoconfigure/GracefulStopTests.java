@@ -1,5 +1,6 @@
 package dev.corrosion.discovery.autoconfigure;
 
+import dev.corrosion.store.file.DatabaseLock;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -135,6 +136,28 @@ class GracefulStopTests {
     }
 
     @Test
+@Tag("long")
+void leavesTheClusterBeforeWebServerDrainsIfItsDiskHasJustStalled() {
+ConfigurableApplicationContext client = run("client", WebApplicationType.NONE, "corrosion.discovery.register=false");
+ConfigurableApplicationContext server = run("server", WebApplicationType.SERVLET, "corrosion.discovery.deregister-delay=0");
+DiscoveryClient discovery = client.getBean(DiscoveryClient.class);
+await().until(() -> discovery.getInstances("orders").size() == 1);
+App app = server.getBean(App.class);
+app.beforeDraining = () -> await().until(() -> discovery.getInstances("orders").isEmpty());
+app.remoteDiscovery = discovery;
+Corrosion node = server.getBean(Corrosion.class);
+Path file = node.status().database();
+
+FailingDisk.whileStalled(node, () -> {
+AvailabilityChangeEvent.publish(server, ReadinessState.REFUSING_TRAFFIC);
+server.close();
+});
+
+assertThat(app.instancesWhenDraining).isZero();
+await().until(() -> !DatabaseLock.isTaken(file));
+}
+
+@Test
     void publishesStatusAndRefusalOfTrafficOnceItCanWriteAgain() {
         ConfigurableApplicationContext server = run("server", WebApplicationType.NONE, "corrosion.discovery.port=80");
         Corrosion node = server.getBean(Corrosion.class);

@@ -11,6 +11,7 @@ import dev.corrosion.delivery.DeliveryOptions;
 import dev.corrosion.delivery.DeliveryTables;
 import dev.corrosion.delivery.QueryKey;
 import dev.corrosion.internal.BackOff;
+import dev.corrosion.internal.NodeInternals;
 import dev.corrosion.internal.Pool;
 import dev.corrosion.internal.Threads;
 import dev.corrosion.spring.CorrosionTemplate;
@@ -18,6 +19,7 @@ import dev.corrosion.spring.internal.NodeFollower;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -281,7 +283,23 @@ public final class CorrosionListeners implements NodeFollower, AutoCloseable {
 
     @Override
     public void stop(Runnable callback) {
-        stopped().doFinally(signal -> callback.run()).subscribe();
+        CompletableFuture<?> stopped = stopped()
+                .doOnError(e -> log.warn("Failed to stop a listener", e))
+                .onErrorComplete()
+                .toFuture();
+        if (stopped.isDone()) {
+            callback.run();
+            return;
+        }
+        Pool.elastic().schedule(() -> {
+            try {
+                NodeInternals.of(template.corrosion()).unlessDiskStalls(false, stopped::join);
+            } catch (CorrosionException e) {
+                log.warn("The stop goes on without waiting for the listeners: {}", e.getMessage());
+            } finally {
+                callback.run();
+            }
+        });
     }
 
     private synchronized Mono<Void> stopped() {

@@ -116,8 +116,7 @@ final class ConfigRefresher implements NodeFollower {
     public synchronized void stop() {
         if (subscription != null) {
             subscription.dispose();
-            subscription = null;
-            report.publish(null);
+            subscription = null; report.withdraw();
         }
     }
 

@@ -1,5 +1,7 @@
 package dev.corrosion.config;
 
+import dev.corrosion.CorrosionException;
+import dev.corrosion.internal.NodeInternals;
 import dev.corrosion.Corrosion;
 import dev.corrosion.NodeStatus;
 import dev.corrosion.Statement;
@@ -58,7 +60,13 @@ final class RejectionReport {
         }
     }
 
-    private void write(Rejection rejection) {
+    /** Removes the row at a stop. Never throws. */
+void withdraw() {
+try { NodeInternals.of(corrosion).unlessDiskStalls(false, () -> { publish(null); return true; }); }
+catch (CorrosionException e) { log.debug("The row in config_rejections stays until its time has passed", e); }
+}
+
+private void write(Rejection rejection) {
         NodeStatus node = corrosion.status();
         String instance = AddressText.of(node.address());
         if (corrosion instanceof CorrosionClient client) {

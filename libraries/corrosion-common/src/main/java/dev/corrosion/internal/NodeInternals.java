@@ -73,10 +73,21 @@ public interface NodeInternals {
     /**
      * Hands over, tells the other members that this node has left, and returns whether it did. That needs no write, so it also works on a full
      * disk. The node still answers queries, but cannot join again. The node of an application leaves only while the context that
-     * owns it is being closed.
+     * owns it is being closed. If the disk does not answer, it leaves at once, and hands over when it is closed.
      */
     default boolean leaveCluster() {
         return false;
+    }
+
+    /**
+     * Runs work that would hold up a stop, possibly on another thread, and waits for it as long as the disk answers.
+     *
+     * @param lastWrite whether the caller would {@link #leaveCluster} in place of the work. The disk must then answer even if the
+     *     work ends, since others learn only of writes that are flushed. A node that may not leave just runs such work
+     * @throws dev.corrosion.CorrosionException if the disk has not answered for 3 s. The work may still be done later
+     */
+    default <T> T unlessDiskStalls(boolean lastWrite, Supplier<T> work) {
+        return work.get();
     }
 
     /** Sets the longest wait of a stop until another member has all transactions. With zero, the node neither waits nor warns. */

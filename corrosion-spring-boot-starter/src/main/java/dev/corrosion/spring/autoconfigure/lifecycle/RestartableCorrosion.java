@@ -233,6 +233,13 @@ public final class RestartableCorrosion
     }
 
     @Override
+    public <T> T unlessDiskStalls(boolean lastWrite, Supplier<T> work) {
+        return lastWrite && !endsForGood.getAsBoolean()
+                ? work.get()
+                : NodeInternals.of(node).unlessDiskStalls(lastWrite, work);
+    }
+
+    @Override
     public boolean isOnlySeed() {
         return NodeInternals.of(node).isOnlySeed();
     }

@@ -1,0 +1,45 @@
+package dev.corrosion.node;
+
+import dev.corrosion.store.Database;
+import dev.corrosion.store.DiskStalledException;
+import dev.corrosion.store.DiskWait;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The waits of a stopping node, which end even if its event loop or its disk has stalled. */
+final class NodeStop {
+
+    private static final Logger log = LoggerFactory.getLogger(NodeStop.class);
+    private static final int LEAVE_TIMEOUT_SECONDS = 2;
+
+    private NodeStop() {}
+
+    /** Returns whether the other members were told. */
+    static boolean awaitLeave(Future<Void> left) {
+        try {
+            left.get(LEAVE_TIMEOUT_SECONDS, TimeUnit.SECONDS);
+            return true;
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } catch (ExecutionException | TimeoutException e) {
+            log.warn("Failed to tell the other members that this node leaves: {}", e.toString());
+        }
+        return false;
+    }
+
+    /** Closes parts that use the disk. If it has stalled, that goes on in the background, and the files stay locked meanwhile. */
+    static void close(Database database, Runnable closing) {
+        try {
+            database.unlessStalled(DiskWait.CLOSE, () -> {
+                closing.run();
+                return true;
+            });
+        } catch (DiskStalledException e) {
+            log.warn("The node stops without waiting for its files to be closed: {}", e.getMessage());
+        }
+    }
+}
