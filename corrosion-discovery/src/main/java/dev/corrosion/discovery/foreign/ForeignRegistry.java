@@ -192,7 +192,7 @@ public final class ForeignRegistry implements NodeFollower {
         running = false;
         orphans.dispose();
         publisher.stop();
-        local.stop();
+        NodeInternals.of(corrosion).stopPart(local::stop);
     }
 
     @Override

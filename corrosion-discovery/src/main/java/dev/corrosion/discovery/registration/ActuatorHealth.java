@@ -31,6 +31,7 @@ public final class ActuatorHealth implements ApplicationHealth {
     /** Names of excluded health contributors. */
     private static final Set<String> EXCLUDED = Set.of(
             "corrosion",
+            "corrosionDatabases",
             "readinessState",
             // Spring Cloud's combined health of all registries.
             "discoveryComposite",

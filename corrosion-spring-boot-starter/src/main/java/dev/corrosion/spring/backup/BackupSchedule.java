@@ -7,6 +7,7 @@ import dev.corrosion.SyncState;
 import dev.corrosion.internal.BackupStep;
 import dev.corrosion.internal.Errors;
 import dev.corrosion.internal.FileMode;
+import dev.corrosion.internal.NodeInternals;
 import dev.corrosion.internal.Threads;
 import dev.corrosion.spring.internal.NodeFollower;
 import java.io.Closeable;
@@ -208,7 +209,9 @@ public final class BackupSchedule implements NodeFollower {
         ScheduledExecutorService current = executor;
         executor = null;
         if (current != null) {
-            Threads.stop(current, RETRY.toSeconds(), () -> log.warn("A backup is still running"));
+            NodeInternals.of(corrosion)
+                    .stopPart(() ->
+                            Threads.stop(current, RETRY.toSeconds(), () -> log.warn("A backup is still running")));
         }
     }
 

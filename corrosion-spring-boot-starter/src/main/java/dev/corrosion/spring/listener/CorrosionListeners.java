@@ -30,7 +30,7 @@ import reactor.core.scheduler.Schedulers;
 /**
  * Runs {@link CorrosionListener} methods while the application context is running. It starts among the last beans,
  * after the web server, and stops among the first, while all beans that the methods use are still available. The stop
- * waits for running calls for up to {@code spring.lifecycle.timeout-per-shutdown-phase}.
+ * waits for running calls for up to {@code spring.lifecycle.timeout-per-shutdown-phase}, unless the disk of the node has stalled.
  */
 @Internal
 public final class CorrosionListeners implements NodeFollower, AutoCloseable {
@@ -283,9 +283,10 @@ public final class CorrosionListeners implements NodeFollower, AutoCloseable {
 
     @Override
     public void stop(Runnable callback) {
-        CompletableFuture<?> stopped = stopped()
+        CompletableFuture<Boolean> stopped = stopped()
                 .doOnError(e -> log.warn("Failed to stop a listener", e))
                 .onErrorComplete()
+                .thenReturn(true)
                 .toFuture();
         if (stopped.isDone()) {
             callback.run();

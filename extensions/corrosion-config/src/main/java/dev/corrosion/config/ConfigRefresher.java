@@ -7,6 +7,7 @@ import dev.corrosion.config.ConfigTable.Entry;
 import dev.corrosion.config.ConfigUpdates.Events;
 import dev.corrosion.internal.BackOff;
 import dev.corrosion.internal.FailureLog;
+import dev.corrosion.internal.NodeInternals;
 import dev.corrosion.internal.Pool;
 import dev.corrosion.spring.internal.NodeFollower;
 import java.time.Duration;
@@ -116,7 +117,8 @@ final class ConfigRefresher implements NodeFollower {
     public synchronized void stop() {
         if (subscription != null) {
             subscription.dispose();
-            subscription = null; report.withdraw();
+            subscription = null;
+            NodeInternals.of(corrosion).stopPart(() -> report.publish(null));
         }
     }
 

@@ -1,7 +1,5 @@
 package dev.corrosion.config;
 
-import dev.corrosion.CorrosionException;
-import dev.corrosion.internal.NodeInternals;
 import dev.corrosion.Corrosion;
 import dev.corrosion.NodeStatus;
 import dev.corrosion.Statement;
@@ -60,13 +58,7 @@ final class RejectionReport {
         }
     }
 
-    /** Removes the row at a stop. Never throws. */
-void withdraw() {
-try { NodeInternals.of(corrosion).unlessDiskStalls(false, () -> { publish(null); return true; }); }
-catch (CorrosionException e) { log.debug("The row in config_rejections stays until its time has passed", e); }
-}
-
-private void write(Rejection rejection) {
+    private void write(Rejection rejection) {
         NodeStatus node = corrosion.status();
         String instance = AddressText.of(node.address());
         if (corrosion instanceof CorrosionClient client) {

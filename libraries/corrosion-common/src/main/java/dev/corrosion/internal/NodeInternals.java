@@ -90,6 +90,11 @@ public interface NodeInternals {
         return work.get();
     }
 
+    /** Stops a part that uses the disk. If that does not answer while the application ends, the stop goes on in the background. */
+    default void stopPart(Runnable stop) {
+        stop.run();
+    }
+
     /** Sets the longest wait of a stop until another member has all transactions. With zero, the node neither waits nor warns. */
     default void limitHandOver(Duration limit) {}
 

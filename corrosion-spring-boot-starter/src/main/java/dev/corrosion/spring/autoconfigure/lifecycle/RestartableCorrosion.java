@@ -240,6 +240,20 @@ public final class RestartableCorrosion
     }
 
     @Override
+    public void stopPart(Runnable stop) {
+        if (!endsForGood.getAsBoolean()) {
+            stop.run(); // it must not overtake the next start
+            return;
+        }
+        CompletableFuture<Void> stopped = CompletableFuture.runAsync(stop, Pool.elastic()::schedule);
+        try {
+            unlessDiskStalls(false, stopped.thenApply(done -> true)::join);
+        } catch (CorrosionException stalled) {
+            // The node warns of its disk when it is closed.
+        }
+    }
+
+    @Override
     public boolean isOnlySeed() {
         return NodeInternals.of(node).isOnlySeed();
     }
