@@ -28,6 +28,11 @@ record OwnCopy(NodeContext context, SyncProgress progress, ApplyQueue queue) {
         return !state.may(SyncState.Permission.ANSWER) || state.copying();
     }
 
+    /** If a transaction occupies all nodes, the first to ask would otherwise get copies from those that are about to be behind too. */
+    boolean mayBeginCopy() {
+        return queue.priorityDelay().compareTo(PATIENCE.dividedBy(2)) < 0;
+    }
+
     boolean mayServe() {
         return progress.state().hasCaughtUp() && obstacle() == null;
     }

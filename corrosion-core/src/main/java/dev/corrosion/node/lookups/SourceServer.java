@@ -154,6 +154,7 @@ final class SourceServer {
             boolean expired = context.loop().now() - askedAt >= HOLD.toNanos();
             boolean complete = request.since() == 0 || request.since() != answered;
             boolean able = sending.isDone()
+                    && (!complete || own.mayBeginCopy())
                     && VersionSets.missing(request.wanted(), context.ledger()::of)
                             .isEmpty();
             List<TableSql> tables = TableSql.of(context.replica().tables(), request.tables());

@@ -110,7 +110,7 @@ class LookupFaultsTest {
     }
 
     private static void changeFault(World world, Machine machine, Random random) {
-        int fault = random.nextInt(11);
+        int fault = random.nextInt(12);
         world.log.note(machine + " gets fault " + fault);
         mend(machine);
         switch (fault) {
@@ -130,6 +130,10 @@ class LookupFaultsTest {
                 world.run(Duration.ofMillis(random.nextInt(2000)));
                 world.links.heal();
             }
+            case 8 -> {
+                machine.diskFull = true;
+                machine.reportsDiskErrors = false; // so it falls behind without knowing
+            }
             default -> {}
         }
     }
@@ -137,6 +141,7 @@ class LookupFaultsTest {
     private static void mend(Machine machine) {
         machine.resumeDisk();
         machine.diskFull = false;
+        machine.reportsDiskErrors = true;
     }
 
     @Test

@@ -87,6 +87,13 @@ final class Lookups implements Invariant {
         }
     }
 
+    @Override
+    public void committed(NodeRun process) {
+        if (followsOwnCopy && process.equals(process.machine().running()) && followsPeer(process.machine())) {
+            requireOnlyReplicatedRows(process.machine());
+        }
+    }
+
     /** Inserts or updates a row, without waiting. */
     @SuppressWarnings("FutureReturnValueIgnored") // a write may fail
     void put(Machine author, long id) {
@@ -127,12 +134,13 @@ final class Lookups implements Invariant {
         Map<ActorId, NodeStatus.Versions> ledger =
                 machine.process().node().status().versions();
         stored(machine).forEach((id, revision) -> {
-            WriteResult write = Objects.requireNonNull(writes.get(List.of(id, revision)));
-            if (!write.actorId().equals(Crowd.id(machine))) {
+            WriteResult write = writes.get(List.of(id, revision));
+            if (write != null && !write.actorId().equals(Crowd.id(machine))) {
                 assertThat(ledger)
                         .as("I8: row %d of %s", id, machine)
-                        .hasEntrySatisfying(write.actorId(), held -> assertThat(held.head())
-                                .isGreaterThanOrEqualTo(write.version()));
+                        .hasEntrySatisfying(write.actorId(), held -> assertThat(contains(held, write.version()))
+                                .as("I8: its version is applied")
+                                .isTrue());
             }
         });
         assertThat(
@@ -141,6 +149,11 @@ final class Lookups implements Invariant {
                                 "(SELECT 1 FROM corrosion_changes WHERE \"table\" = 'instance' GROUP BY pk HAVING count(DISTINCT site_id) > 1)"))
                 .as("I8: rows with a second author")
                 .isZero();
+    }
+
+    private static boolean contains(NodeStatus.Versions held, long version) {
+        return version <= held.head()
+                && held.gaps().stream().noneMatch(gap -> gap.first() <= version && version <= gap.last());
     }
 
     private View view(Machine machine) {
