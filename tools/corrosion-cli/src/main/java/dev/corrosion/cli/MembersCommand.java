@@ -22,7 +22,7 @@ import picocli.CommandLine.Command;
 final class MembersCommand extends ListCommand {
 
     private static final List<String> COLUMNS =
-            List.of("name", "state", "address", "region", "software", "running", "round_trip", "id", "writable");
+            List.of("name", "state", "address", "region", "software", "running", "round_trip", "id", "problem");
 
     MembersCommand() {
         agent.forDiagnostics();
@@ -48,7 +48,7 @@ final class MembersCommand extends ListCommand {
                 Durations.since(status.startedAt()),
                 "",
                 status.actorId().toString(),
-                writable(status.actorId(), unwritable)));
+                problem(status.actorId(), unwritable)));
         status.members().stream()
                 .sorted(Comparator.comparing(Member::state).thenComparing(Member::name))
                 .forEach(member -> rows.add(row(status, member, unwritable)));
@@ -75,10 +75,10 @@ final class MembersCommand extends ListCommand {
                 member.isPresent() ? Durations.since(member.startedAt()) : "",
                 roundTrip,
                 member.id().toString(),
-                member.isPresent() ? writable(member.id(), unwritable) : "");
+                problem(member.id(), unwritable));
     }
 
-    private static String writable(ActorId id, Set<ActorId> unwritable) {
-        return unwritable.contains(id) ? "no" : "yes";
+    private static String problem(ActorId id, Set<ActorId> unwritable) {
+        return unwritable.contains(id) ? "cannot write" : "";
     }
 }

@@ -53,8 +53,8 @@ class CommandTests {
                 .isInstanceOf(CorrosionException.class);
 
         await().untilAsserted(() -> assertThat(agent.run("services").err()).contains("out of date", "cannot write"));
-        await().untilAsserted(
-                        () -> assertThat(agent.run("members", "--csv").out()).contains(agent.node.actorId() + ",no"));
+        await().untilAsserted(() ->
+                assertThat(agent.run("members", "--csv").out()).contains(agent.node.actorId() + ",cannot write"));
     }
 
     @Test
