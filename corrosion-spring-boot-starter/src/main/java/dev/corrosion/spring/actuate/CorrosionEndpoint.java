@@ -10,6 +10,7 @@ import dev.corrosion.spring.backup.BackupSchedule;
 import dev.corrosion.sql.MemberQueries;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aot.hint.annotation.RegisterReflectionForBinding;
 import org.springframework.boot.actuate.endpoint.Access;
@@ -52,7 +53,7 @@ public final class CorrosionEndpoint {
     /** Returns the current state of the node. */
     @ReadOperation
     public CorrosionReport report() {
-        return CorrosionReport.of(corrosion.status(), MemberQueries.unwritable(corrosion));
+        return CorrosionReport.of(corrosion.status());
     }
 
     /**
@@ -69,6 +70,12 @@ public final class CorrosionEndpoint {
         }
         if (part.equals("queries")) {
             return NodeInternals.of(corrosion).subscribedQueries();
+        }
+        if (part.equals("unwritable")) {
+            Set<ActorId> unwritable = MemberQueries.unwritable(corrosion);
+            return report().members().stream()
+                    .filter(member -> unwritable.contains(ActorId.parse(member.id())))
+                    .toList();
         }
         return report().part(part);
     }

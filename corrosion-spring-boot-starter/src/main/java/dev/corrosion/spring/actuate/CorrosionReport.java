@@ -8,7 +8,6 @@ import dev.corrosion.internal.AddressText;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -114,7 +113,6 @@ public record CorrosionReport(
      * @param certificateExpires expiry of the certificate that the member presented on its last link; null if there was
      *     no link
      * @param software version of Corrosion that it runs; null if that is not known
-     * @param writable false while it says that it cannot write its database
      */
     public record MemberView(
             String id,
@@ -127,36 +125,7 @@ public record CorrosionReport(
             @Nullable Double roundTripMillis,
             long missing,
             @Nullable Instant certificateExpires,
-            @Nullable String software,
-            boolean writable) {
-
-        /** A member that can write. */
-        public MemberView(
-                String id,
-                String name,
-                String region,
-                String address,
-                Member.State state,
-                long incarnation,
-                Instant startedAt,
-                @Nullable Double roundTripMillis,
-                long missing,
-                @Nullable Instant certificateExpires,
-                @Nullable String software) {
-            this(
-                    id,
-                    name,
-                    region,
-                    address,
-                    state,
-                    incarnation,
-                    startedAt,
-                    roundTripMillis,
-                    missing,
-                    certificateExpires,
-                    software,
-                    true);
-        }
+            @Nullable String software) {
 
         /** A member that runs an unknown version. */
         public MemberView(
@@ -192,7 +161,7 @@ public record CorrosionReport(
     public record VerificationView(
             String table, String peer, Instant at, long rows, long diverged, long repaired, String note) {}
 
-    static CorrosionReport of(NodeStatus status, Set<ActorId> unwritable) {
+    static CorrosionReport of(NodeStatus status) {
         Map<String, VersionsView> versions = new TreeMap<>();
         status.versions().forEach((ActorId actor, NodeStatus.Versions v) -> versions.put(actor.toString(), view(v)));
         return new CorrosionReport(
@@ -206,9 +175,7 @@ public record CorrosionReport(
                         status.security(),
                         expiry(status.certificates().own()),
                         status.software()),
-                status.members().stream()
-                        .map(member -> view(member, !unwritable.contains(member.id()), status))
-                        .toList(),
+                status.members().stream().map(member -> view(member, status)).toList(),
                 status.tables(),
                 versions,
                 status.subscriptions(),
@@ -252,7 +219,7 @@ public record CorrosionReport(
                 verification.note());
     }
 
-    private static MemberView view(Member member, boolean writable, NodeStatus status) {
+    private static MemberView view(Member member, NodeStatus status) {
         NodeActivity.Link link = status.activity().links().get(member.id());
         NodeStatus.Versions versions = status.versions().get(member.id());
         return new MemberView(
@@ -266,8 +233,7 @@ public record CorrosionReport(
                 link == null ? null : link.roundTrip().map(ActivityView::millis).orElse(null),
                 versions == null ? 0 : versions.missing(),
                 expiry(status.certificates().peers().get(member.id())),
-                member.software(),
-                writable);
+                member.software());
     }
 
     private static @Nullable Instant expiry(NodeStatus.@Nullable Certificate certificate) {

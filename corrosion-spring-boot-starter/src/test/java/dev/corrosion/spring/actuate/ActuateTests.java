@@ -71,9 +71,9 @@ class ActuateTests {
     void endpointShowsMembersThatCannotWrite() {
         node.rows = List.of(Row.of(List.of("id"), node.members.get(0).id().toString()));
 
-        assertThat(new CorrosionEndpoint(node).report().members())
-                .extracting(CorrosionReport.MemberView::writable)
-                .containsExactly(false, true);
+        CorrosionEndpoint endpoint = new CorrosionEndpoint(node);
+        assertThat(endpoint.part("unwritable"))
+                .isEqualTo(endpoint.report().members().subList(0, 1));
     }
 
     @Test
