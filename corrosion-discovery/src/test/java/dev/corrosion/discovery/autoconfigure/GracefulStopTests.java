@@ -1,6 +1,5 @@
 package dev.corrosion.discovery.autoconfigure;
 
-import dev.corrosion.store.file.DatabaseLock;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -9,6 +8,8 @@ import dev.corrosion.Statement;
 import dev.corrosion.build.FailingDisk;
 import dev.corrosion.discovery.registration.CorrosionRegistration;
 import dev.corrosion.discovery.registration.CorrosionServiceRegistry;
+import dev.corrosion.spring.listener.CorrosionListener;
+import dev.corrosion.store.file.DatabaseLock;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -136,28 +137,37 @@ class GracefulStopTests {
     }
 
     @Test
-@Tag("long")
-void leavesTheClusterBeforeWebServerDrainsIfItsDiskHasJustStalled() {
-ConfigurableApplicationContext client = run("client", WebApplicationType.NONE, "corrosion.discovery.register=false");
-ConfigurableApplicationContext server = run("server", WebApplicationType.SERVLET, "corrosion.discovery.deregister-delay=0");
-DiscoveryClient discovery = client.getBean(DiscoveryClient.class);
-await().until(() -> discovery.getInstances("orders").size() == 1);
-App app = server.getBean(App.class);
-app.beforeDraining = () -> await().until(() -> discovery.getInstances("orders").isEmpty());
-app.remoteDiscovery = discovery;
-Corrosion node = server.getBean(Corrosion.class);
-Path file = node.status().database();
+    @Tag("long")
+    void leavesTheClusterBeforeWebServerDrainsIfItsDiskHasJustStalled() {
+        ConfigurableApplicationContext client =
+                run("client", WebApplicationType.NONE, "corrosion.discovery.register=false");
+        ConfigurableApplicationContext server = run(
+                "server",
+                WebApplicationType.SERVLET,
+                "corrosion.discovery.deregister-delay=0",
+                "spring.main.sources=" + WritingListener.class.getName());
+        DiscoveryClient discovery = client.getBean(DiscoveryClient.class);
+        await().until(() -> discovery.getInstances("orders").size() == 1);
+        WritingListener listener = server.getBean(WritingListener.class);
+        await().until(() -> listener.called);
+        App app = server.getBean(App.class);
+        app.beforeDraining =
+                () -> await().until(() -> discovery.getInstances("orders").isEmpty());
+        app.remoteDiscovery = discovery;
+        Corrosion node = server.getBean(Corrosion.class);
+        Path file = node.status().database();
 
-FailingDisk.whileStalled(node, () -> {
-AvailabilityChangeEvent.publish(server, ReadinessState.REFUSING_TRAFFIC);
-server.close();
-});
+        FailingDisk.whileStalled(node, () -> {
+            listener.stalled.complete(node);
+            AvailabilityChangeEvent.publish(server, ReadinessState.REFUSING_TRAFFIC);
+            server.close();
+        });
 
-assertThat(app.instancesWhenDraining).isZero();
-await().until(() -> !DatabaseLock.isTaken(file));
-}
+        assertThat(app.instancesWhenDraining).isZero();
+        await().until(() -> !DatabaseLock.isTaken(file));
+    }
 
-@Test
+    @Test
     void publishesStatusAndRefusalOfTrafficOnceItCanWriteAgain() {
         ConfigurableApplicationContext server = run("server", WebApplicationType.NONE, "corrosion.discovery.port=80");
         Corrosion node = server.getBean(Corrosion.class);
@@ -203,6 +213,21 @@ await().until(() -> !DatabaseLock.isTaken(file));
         callers.stop();
 
         assertThat(callers.failures).isEmpty();
+    }
+
+    /** Its call lasts for as long as the disk stalls. */
+    static class WritingListener {
+
+        final CompletableFuture<Corrosion> stalled = new CompletableFuture<>();
+        volatile boolean called;
+
+        @CorrosionListener("SELECT service FROM services")
+        void onResult(List<String> services) {
+            if (!services.isEmpty()) {
+                called = true;
+                stalled.join().write(Statement.of("UPDATE machines SET zone = 'west'"));
+            }
+        }
     }
 
     /** Threads that send requests continuously. */

@@ -376,6 +376,11 @@ class RegistrationAutoConfigurationTests {
         }
 
         @Bean
+        HealthIndicator corrosionDatabasesHealthContributor() {
+            return () -> Health.down().build();
+        }
+
+        @Bean
         HealthIndicator kubernetesHealthIndicator() {
             return () -> Health.down().build();
         }
