@@ -557,12 +557,16 @@ class DeliveryStateTest {
     }
 
     @Test
-    void staysRelievedWhenTheOtherInstanceIsReplaced() {
+    void staysRelievedOnlyWhileTheOtherInstanceMayHaveASuccessor() {
         String own = startBesideOther();
         send(new DeliveryEvent.Unwritable(Set.of(SELF)));
         put(own, 2);
-        send(new DeliveryEvent.Members(List.of(member(OTHER, Member.State.LEFT))));
+        Member left = member(OTHER, Member.State.LEFT);
+        send(new DeliveryEvent.Members(List.of(left, member(new ActorId(new UUID(7, 7)), Member.State.ALIVE))));
         assertThat(calls).isEmpty();
+
+        send(new DeliveryEvent.Members(List.of(left)));
+        assertThat(calls).hasSize(1);
     }
 
     @Test

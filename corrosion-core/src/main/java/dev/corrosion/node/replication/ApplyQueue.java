@@ -102,8 +102,8 @@ public final class ApplyQueue {
     private List<Item> applying = List.of();
     private long waitingBytes;
 
-    /** Arrival times of the unsettled messages with priority, pushed or fetched, and of the first one that found no room. */
-    private final Map<CompletableFuture<Void>, Long> arrivals = new LinkedHashMap<>();
+    /** By their futures, the arrival times of the unsettled messages with priority, pushed or fetched, and of the first one that found no room. */
+    private final Map<Object, Long> arrivals = new LinkedHashMap<>();
 
     /** Written under the lock. */
     private volatile ApplyState state = ApplyState.IDLE;

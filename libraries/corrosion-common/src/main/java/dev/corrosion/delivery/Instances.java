@@ -55,6 +55,10 @@ final class Instances {
     private Map<ActorId, Member> members = Map.of();
     private Set<ActorId> unwritable = Set.of();
     private boolean isRelieved;
+
+    /** The members when this instance first left its rows to others; null since it can write. */
+    private @Nullable Map<ActorId, Member> relievedAmong;
+
     private boolean membersRead;
     private boolean othersRead;
     private long numbers;
@@ -153,7 +157,10 @@ final class Instances {
         invalidate();
         boolean hasRecovered = unwritable.contains(self) && !now.contains(self);
         unwritable = now;
-        isRelieved &= !hasRecovered;
+        if (hasRecovered) {
+            isRelieved = false;
+            relievedAmong = null;
+        }
         return hasRecovered && !isAlone();
     }
 
@@ -162,15 +169,26 @@ final class Instances {
         return isRelieved;
     }
 
-    /** It stays relieved when the last other instance stops: it cannot see what that one has handled, nor its successor. */
+    /** A node that cannot write does not see new instances, so any member that has started meanwhile may have one. */
     private void updateRelief(Map<ActorId, Instance> live) {
         List<ActorId> staying = live.entrySet().stream()
                 .filter(other -> !other.getValue().leaving())
                 .map(Map.Entry::getKey)
                 .toList();
-        if (unwritable.contains(self) && !staying.isEmpty()) {
-            isRelieved = !unwritable.containsAll(staying);
+        isRelieved = unwritable.contains(self)
+                && (!unwritable.containsAll(staying)
+                        || members.values().stream().anyMatch(this::mayHaveNewInstance));
+        if (isRelieved && relievedAmong == null) {
+            relievedAmong = members;
         }
+    }
+
+    private boolean mayHaveNewInstance(Member member) {
+        if (relievedAmong == null || !member.isPresent() || unwritable.contains(member.id())) {
+            return false;
+        }
+        Member earlier = relievedAmong.get(member.id());
+        return earlier == null || !earlier.startedAt().equals(member.startedAt());
     }
 
     private boolean isLive(ActorId node, Instance instance, long now) {
