@@ -493,7 +493,7 @@ final class CorrosionNode implements Corrosion, NodeInternals, SpooledRows.Sourc
 
     @Override
     public <T> T unlessDiskStalls(boolean lastWrite, Supplier<T> work) {
-        return context.database().unlessStalled(lastWrite ? DiskWait.STOP_WITH_FLUSH : DiskWait.STOP, work);
+        return context.database().unlessStalled(lastWrite ? NodeStop.beforeLeave(parts) : DiskWait.STOP, work);
     }
 
     @Override
