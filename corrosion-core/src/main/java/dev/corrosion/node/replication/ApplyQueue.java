@@ -49,6 +49,7 @@ import org.slf4j.event.Level;
  * <p>Bounded in bytes: beyond the limit, {@link Receipt#room} completes only when there is room again, and the
  * transport stops reading. Thread-safe.
  */
+@SuppressWarnings("CollectionUndefinedEquality") // a future identifies its message
 public final class ApplyQueue {
 
     private static final Logger log = LoggerFactory.getLogger(ApplyQueue.class);
@@ -103,7 +104,7 @@ public final class ApplyQueue {
     private long waitingBytes;
 
     /** By their futures, the arrival times of the unsettled messages with priority, pushed or fetched, and of the first one that found no room. */
-    private final Map<Object, Long> arrivals = new LinkedHashMap<>();
+    private final Map<CompletableFuture<Void>, Long> arrivals = new LinkedHashMap<>();
 
     /** Written under the lock. */
     private volatile ApplyState state = ApplyState.IDLE;

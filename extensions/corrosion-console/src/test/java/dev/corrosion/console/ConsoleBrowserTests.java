@@ -1,13 +1,17 @@
 package dev.corrosion.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.corrosion.Corrosion;
+import dev.corrosion.CorrosionException;
 import dev.corrosion.CorrosionOptions;
 import dev.corrosion.Statement;
 import dev.corrosion.browser.Chromium;
 import dev.corrosion.browser.Tab;
+import dev.corrosion.build.FailingDisk;
+import dev.corrosion.sql.MemberQueries;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -449,6 +453,22 @@ class ConsoleBrowserTests {
         view("overview", "2 of 2");
         view("members", "2 found");
         assertThat(tab.text("#view tbody")).containsSubsequence("shop-1 (this node)", "europe", "shop-2", "america");
+    }
+
+    @Test
+    void marksAMemberThatCannotWrite() {
+        logIn(TestApplication.TOKEN);
+        FailingDisk.fail(other);
+        try {
+            assertThatThrownBy(() -> other.write(Statement.of("DELETE FROM orders WHERE id < 0")))
+                    .isInstanceOf(CorrosionException.class);
+            await().until(() -> !MemberQueries.unwritable(application.node()).isEmpty());
+            view("members", "alive, cannot write");
+            assertThat(tab.text("#view tbody")).containsSubsequence("shop-2", "cannot write", "shop-1");
+        } finally {
+            FailingDisk.repair(other);
+            await().until(() -> MemberQueries.unwritable(application.node()).isEmpty());
+        }
     }
 
     @Test
