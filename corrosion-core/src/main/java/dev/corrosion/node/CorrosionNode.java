@@ -492,6 +492,11 @@ final class CorrosionNode implements Corrosion, NodeInternals, SpooledRows.Sourc
     }
 
     @Override
+    public boolean stopsOnStalledDisk() {
+        return context.database().isStalled();
+    }
+
+    @Override
     public <T> T unlessDiskStalls(boolean lastWrite, Supplier<T> work) {
         return context.database().unlessStalled(lastWrite ? NodeStop.beforeLeave(parts) : DiskWait.STOP, work);
     }

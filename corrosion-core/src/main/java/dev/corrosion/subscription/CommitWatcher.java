@@ -10,6 +10,6 @@ public interface CommitWatcher {
     /** Returns whether the keys of a table's rows are wanted. The name is in lower case. */
     boolean observes(String table);
 
-    /** @param wholeTables tables in which any row may have changed */
+    /** Records the written rows, and the tables in which any row may have changed. */
     void committed(List<TouchedRow> rows, Set<String> wholeTables);
 }

@@ -530,9 +530,9 @@ class DeliveryStateTest {
     }
 
     /** Starts beside another instance, and returns a row that belongs to this one. */
-    private String startBesideOther() {
+    private String startBesideOther(String... accepted) {
         start(Map.of(), Map.of(), List.of(member(OTHER, Member.State.ALIVE)));
-        other(instance("other", QUERY, 500, Set.of("me"), Set.of(), false));
+        other(instance("other", QUERY, 500, Set.of(accepted), Set.of(), false));
         for (int i = 0; calls.isEmpty(); i++) {
             put("row" + i, 1);
         }
@@ -545,7 +545,7 @@ class DeliveryStateTest {
 
     @Test
     void beginsNothingWhileOnlyOthersCanWriteAndCatchesUpFirst() {
-        String own = startBesideOther();
+        String own = startBesideOther("me", Instance.TAKES_OVER);
         send(new DeliveryEvent.Unwritable(Set.of(SELF)));
         put(own, 2);
         send(new DeliveryEvent.Unwritable(Set.of()));
@@ -558,7 +558,7 @@ class DeliveryStateTest {
 
     @Test
     void staysRelievedOnlyWhileTheOtherInstanceMayHaveASuccessor() {
-        String own = startBesideOther();
+        String own = startBesideOther("me", Instance.TAKES_OVER);
         send(new DeliveryEvent.Unwritable(Set.of(SELF)));
         put(own, 2);
         Member left = member(OTHER, Member.State.LEFT);
@@ -570,8 +570,16 @@ class DeliveryStateTest {
     }
 
     @Test
+    void keepsItsShareBesideAnEarlierRelease() {
+        String own = startBesideOther("me");
+        send(new DeliveryEvent.Unwritable(Set.of(SELF)));
+        put(own, 2);
+        assertThat(calls).extracting(Work::key).containsExactly(own);
+    }
+
+    @Test
     void keepsItsShareIfNoInstanceCanWrite() {
-        String own = startBesideOther();
+        String own = startBesideOther("me", Instance.TAKES_OVER);
         send(new DeliveryEvent.Unwritable(Set.of(SELF)));
         put(own, 2);
         send(new DeliveryEvent.Unwritable(Set.of(SELF, OTHER)));

@@ -58,6 +58,7 @@ class SilentDiskTest {
     }
 
     @Test
+    @SuppressWarnings("try") // the test closes the node itself
     @Tag("long")
     void servesItsVersionsAndStopsWhileACommitBlocks() {
         try (Corrosion node = open("a.db")) {

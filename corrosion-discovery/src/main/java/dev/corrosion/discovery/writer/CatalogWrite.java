@@ -90,7 +90,7 @@ public final class CatalogWrite {
 
     /** Lets the agent commit the changes when this process is gone; see {@link CorrosionClient#onDisconnect}. */
     public void commitOnDisconnect(CorrosionClient client, String key) {
-        client.onDisconnect(key, toArray());
+        client.onDisconnectOrMove(key, toArray());
     }
 
     private Statement[] toArray() {

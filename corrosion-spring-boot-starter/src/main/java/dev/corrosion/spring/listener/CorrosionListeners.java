@@ -19,10 +19,10 @@ import dev.corrosion.spring.internal.NodeFollower;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Scheduler;
 import reactor.core.scheduler.Schedulers;
@@ -43,6 +43,8 @@ public final class CorrosionListeners implements NodeFollower, AutoCloseable {
 
     private static final int IDLE_SECONDS = 60;
     private static final int DEFAULT_MAX_ATTEMPTS = 10;
+
+    private static final Duration DISK_CHECK = Duration.ofMillis(200);
 
     private static final Logger log = LoggerFactory.getLogger(CorrosionListeners.class);
     private static final Duration FIRST_RESULT = Duration.ofSeconds(10);
@@ -283,24 +285,13 @@ public final class CorrosionListeners implements NodeFollower, AutoCloseable {
 
     @Override
     public void stop(Runnable callback) {
-        CompletableFuture<Boolean> stopped = stopped()
-                .doOnError(e -> log.warn("Failed to stop a listener", e))
-                .onErrorComplete()
-                .thenReturn(true)
-                .toFuture();
-        if (stopped.isDone()) {
-            callback.run();
-            return;
-        }
-        Pool.elastic().schedule(() -> {
-            try {
-                NodeInternals.of(template.corrosion()).unlessDiskStalls(false, stopped::join);
-            } catch (CorrosionException e) {
-                log.warn("The stop goes on without waiting for the listeners: {}", e.getMessage());
-            } finally {
-                callback.run();
-            }
-        });
+        // A pause of the disk is no reason to interrupt a call, so this waits for the verdict of the node.
+        Mono<Long> stalled = Flux.interval(DISK_CHECK, Pool.elastic())
+                .filter(tick -> NodeInternals.of(template.corrosion()).stopsOnStalledDisk())
+                .next()
+                .doOnNext(tick -> log.warn(
+                        "The stop goes on without waiting for the listeners, because the disk does not answer"));
+        stopped().cache().or(stalled.then()).doFinally(signal -> callback.run()).subscribe();
     }
 
     private synchronized Mono<Void> stopped() {

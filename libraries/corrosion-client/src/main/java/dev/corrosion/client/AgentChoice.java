@@ -73,7 +73,7 @@ final class AgentChoice {
     }
 
     /** Ends a connection when its agent cannot write and another one can. */
-    Disposable watch(AgentConnection connection) {
+    Disposable watch(AgentConnection connection, Runnable beforeMove) {
         if (!mayMove) {
             return Disposables.disposed();
         }
@@ -87,6 +87,7 @@ final class AgentChoice {
                 .distinctUntilChanged()
                 .switchMap(canWrite -> canWrite ? Mono.<URI>empty() : search)
                 .next()
+                .doOnNext(other -> beforeMove.run())
                 .doOnNext(other -> move(connection, other))
                 .delayElement(LAST_CALLS, Pool.elastic())
                 .subscribe(other -> connection.close());

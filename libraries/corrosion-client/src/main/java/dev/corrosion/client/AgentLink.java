@@ -11,10 +11,12 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.URI;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -62,6 +64,10 @@ final class AgentLink implements AutoCloseable {
     /** This and the following fields are guarded by this object's monitor. */
     private final Map<String, List<Statement>> onDisconnect = new LinkedHashMap<>();
 
+    /** Keys of the statements that an agent also executes when this client moves to another. */
+    private final Set<String> ofOneAgent = new HashSet<>();
+
+    private @Nullable AgentConnection withdrawnFrom;
     private final Map<URI, String> reasons = new LinkedHashMap<>();
     private @Nullable AgentConnection current;
     private @Nullable Exception failure;
@@ -148,12 +154,20 @@ final class AgentLink implements AutoCloseable {
     }
 
     private void receive(AgentConnection connection) {
-        Disposable watch = choice.watch(connection);
+        Disposable watch = choice.watch(connection, () -> withdrawStatements(connection));
         try {
             connection.receive();
         } finally {
             watch.dispose();
         }
+    }
+
+    /** The agent would take the move for the end of this process, and execute the statements whenever its disk recovers. */
+    private synchronized void withdrawStatements(AgentConnection connection) {
+        withdrawnFrom = connection;
+        onDisconnect.keySet().stream()
+                .filter(key -> !ofOneAgent.contains(key))
+                .forEach(key -> send(connection, key, List.of()));
     }
 
     private synchronized boolean isClosed() {
@@ -282,13 +296,18 @@ final class AgentLink implements AutoCloseable {
     }
 
     /** Sets what the agent does when this client is gone; see {@link Operation.OnDisconnect}. */
-    synchronized void onDisconnect(String key, List<Statement> statements) {
+    synchronized void onDisconnect(String key, List<Statement> statements, boolean alsoOnMove) {
+        if (alsoOnMove) {
+            ofOneAgent.add(key);
+        } else {
+            ofOneAgent.remove(key);
+        }
         if (statements.isEmpty()) {
             onDisconnect.remove(key);
         } else {
             onDisconnect.put(key, statements);
         }
-        if (current != null) {
+        if (current != null && (alsoOnMove || statements.isEmpty() || !current.equals(withdrawnFrom))) {
             send(current, key, statements);
         }
     }

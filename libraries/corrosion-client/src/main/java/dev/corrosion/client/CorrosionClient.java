@@ -165,14 +165,20 @@ public final class CorrosionClient implements Corrosion {
 
     /**
      * Sets statements that the agent executes as a transaction when this process is gone without having reset them, for example
-     * because it was killed. They are not executed when the agent itself stops. An agent that this client has left for another
-     * one executes them too, as soon as it can write.
+     * because it was killed. They are not executed when the agent itself stops, or when this client leaves it because it
+     * cannot write.
      *
      * @param key identifies the statements, to replace or reset them
      * @param statements empty to reset them
      */
     public void onDisconnect(String key, Statement... statements) {
-        link.onDisconnect(key, stored(statements));
+        link.onDisconnect(key, stored(statements), false);
+    }
+
+    /** Like {@link #onDisconnect}, for rows that belong to the present agent: it also executes the statements after a move. */
+    @Internal
+    public void onDisconnectOrMove(String key, Statement... statements) {
+        link.onDisconnect(key, stored(statements), true);
     }
 
     @Override

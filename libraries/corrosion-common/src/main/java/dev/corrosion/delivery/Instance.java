@@ -6,6 +6,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * What an instance of a listener tells the others, as a row of {@code corrosion_listeners}.
@@ -34,6 +35,12 @@ record Instance(
      */
     static final int KEEPS = 1 << 24;
 
+    /**
+     * Word in the column {@code accepted} that says that the instance takes the rows of those that cannot write. Earlier releases
+     * do not, and ignore the word as an unknown run.
+     */
+    static final String TAKES_OVER = "+";
+
     Instance {
         accepted = Set.copyOf(accepted);
         busy = Set.copyOf(busy);
@@ -60,7 +67,7 @@ record Instance(
     }
 
     String acceptedText() {
-        return accepted.stream().sorted().collect(Collectors.joining(" "));
+        return Stream.concat(accepted.stream(), Stream.of(TAKES_OVER)).sorted().collect(Collectors.joining(" "));
     }
 
     String busyText() {
@@ -69,6 +76,10 @@ record Instance(
 
     String versionsText() {
         return versions.stream().map(String::valueOf).collect(Collectors.joining(" "));
+    }
+
+    boolean takesOver() {
+        return accepted.contains(TAKES_OVER);
     }
 
     boolean keeps() {

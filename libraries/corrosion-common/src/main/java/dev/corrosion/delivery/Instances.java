@@ -176,6 +176,7 @@ final class Instances {
                 .map(Map.Entry::getKey)
                 .toList();
         isRelieved = unwritable.contains(self)
+                && live.values().stream().allMatch(other -> other.leaving() || other.takesOver())
                 && (!unwritable.containsAll(staying)
                         || members.values().stream().anyMatch(this::mayHaveNewInstance));
         if (isRelieved && relievedAmong == null) {

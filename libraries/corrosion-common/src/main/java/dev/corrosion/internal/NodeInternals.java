@@ -90,6 +90,11 @@ public interface NodeInternals {
         return work.get();
     }
 
+    /** Returns whether the application ends while the node is UNWRITABLE, because its disk does not answer. Does not block. */
+    default boolean stopsOnStalledDisk() {
+        return false;
+    }
+
     /** Stops a part that uses the disk. If that does not answer while the application ends, the stop goes on in the background. */
     default void stopPart(Runnable stop) {
         stop.run();

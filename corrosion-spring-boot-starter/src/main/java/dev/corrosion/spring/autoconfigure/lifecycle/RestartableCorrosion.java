@@ -240,6 +240,11 @@ public final class RestartableCorrosion
     }
 
     @Override
+    public boolean stopsOnStalledDisk() {
+        return endsForGood.getAsBoolean() && NodeInternals.of(node).stopsOnStalledDisk();
+    }
+
+    @Override
     public void stopPart(Runnable stop) {
         if (!endsForGood.getAsBoolean()) {
             stop.run(); // it must not overtake the next start

@@ -336,6 +336,23 @@ class ClientSessionTests {
 
     @Test
     @Tag("long")
+    void moveIsNoDisconnection(@TempDir Path second) {
+        try (TestServer peer = agent.startPeer(second);
+                CorrosionClient running = CorrosionClient.connect(options(agent.port(), peer.port()))) {
+            running.onDisconnect("process", insert(1, "gone"));
+            running.onDisconnectOrMove("agent", insert(2, "moved"));
+            failDisk(agent);
+            await().until(() -> running.actorId().equals(peer.corrosion.actorId()));
+            FailingDisk.repair(agent.corrosion);
+
+            await().until(() ->
+                    agent.corrosion.query(Statement.of(TITLES)).toString().contains("moved"));
+            assertThat(agent.corrosion.query(Statement.of(TITLES))).hasSize(1);
+        }
+    }
+
+    @Test
+    @Tag("long")
     void staysUntilAnotherAgentCanWrite(@TempDir Path second) {
         try (TestServer peer = agent.startPeer(second)) {
             await().until(() -> peer.corrosion.syncState().isReady());
