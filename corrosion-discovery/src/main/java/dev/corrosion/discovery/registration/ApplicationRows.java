@@ -152,9 +152,11 @@ final class ApplicationRows {
     }
 
     /** Publishes for a caller that may hold a monitor which a stop needs. */
-void publishUnlessDiskStalls(String id) { NodeInternals.of(corrosion).unlessDiskStalls(false, () -> publish(id)); }
+    void publishUnlessDiskStalls(String id) {
+        NodeInternals.of(corrosion).unlessDiskStalls(false, () -> publish(id));
+    }
 
-/** Returns the status that callers see, without waiting for a write. */
+    /** Returns the status that callers see, without waiting for a write. */
     @Nullable HealthReport published(String id) {
         Stored stored = rows.get(id);
         return stored == null ? null : stored.report;
@@ -251,7 +253,10 @@ void publishUnlessDiskStalls(String id) { NodeInternals.of(corrosion).unlessDisk
         try {
             if (isConnected()) {
                 DeregistrationResult result = NodeInternals.of(corrosion).unlessDiskStalls(true, () -> {
-DeregistrationResult committed = commit(removal(ids, keepRows), timeout, written); release(keepRows ? List.of() : ids); return committed; });
+                    DeregistrationResult committed = commit(removal(ids, keepRows), timeout, written);
+                    release(keepRows ? List.of() : ids);
+                    return committed;
+                });
                 log.info("Deregistered {}", ids);
                 return result;
             }
@@ -264,7 +269,8 @@ DeregistrationResult committed = commit(removal(ids, keepRows), timeout, written
                 log.warn(
                         "Failed to deregister {}, so the node has left the cluster, which takes them out as well: {}",
                         ids,
-                        e.getMessage()); return DeregistrationResult.LEFT;
+                        e.getMessage());
+                return DeregistrationResult.LEFT;
             }
         }
         abandon(ids);
@@ -330,9 +336,9 @@ DeregistrationResult committed = commit(removal(ids, keepRows), timeout, written
         /** At least one member did not acknowledge it in time. */
         NOT_ACKNOWLEDGED,
         /** The node has just left the cluster instead. */
-LEFT,
+        LEFT,
 
-/** No acknowledgements were requested. */
+        /** No acknowledgements were requested. */
         NOT_REQUESTED
     }
 

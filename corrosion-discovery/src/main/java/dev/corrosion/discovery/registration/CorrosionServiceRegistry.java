@@ -1,6 +1,5 @@
 package dev.corrosion.discovery.registration;
 
-import java.util.concurrent.CopyOnWriteArrayList;
 import dev.corrosion.ActorId;
 import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionException;
@@ -20,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -222,7 +222,7 @@ public final class CorrosionServiceRegistry implements ServiceRegistry<Corrosion
     private void publishEventually(String id) {
         try {
             if (rows.isConnected()) { // else the row is written after the next connection
-rows.publishUnlessDiskStalls(id);
+                rows.publishUnlessDiskStalls(id);
             }
         } catch (RuntimeException e) {
             log.debug("Failed to write the row of {}", id, e);
