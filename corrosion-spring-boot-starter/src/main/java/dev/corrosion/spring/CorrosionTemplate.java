@@ -27,8 +27,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -82,6 +84,7 @@ public final class CorrosionTemplate implements AutoCloseable {
     private final StatementObservations observations;
     private final TransactionParticipation transactions;
     private final Pool threads = new Pool("corrosion-calls", MAX_THREADS, MAX_QUEUED_CALLS);
+    private final Map<Corrosion, CorrosionTemplate> otherDatabases = new ConcurrentHashMap<>();
 
     /** Unlike the pool's own scheduler, this one interrupts a call that is cancelled. */
     private final Scheduler calls = Schedulers.fromExecutorService(threads);
@@ -327,6 +330,18 @@ public final class CorrosionTemplate implements AutoCloseable {
         return conversions.writeSubscribed(query);
     }
 
+    /**
+     * Returns the template for one of the application's {@link CorrosionDatabases}, with the conversions and observations of
+     * this one. It is closed with this one, but has its own threads, so that a busy database does not delay another.
+     */
+    public CorrosionTemplate forDatabase(Corrosion database) {
+        if (database.equals(corrosion)) {
+            return this;
+        }
+        return otherDatabases.computeIfAbsent(
+                database, other -> new CorrosionTemplate(other, liveStreams, conversions, observations));
+    }
+
     /** Returns the underlying node. */
     public Corrosion corrosion() {
         return corrosion;
@@ -340,6 +355,7 @@ public final class CorrosionTemplate implements AutoCloseable {
     public void close() {
         threads.shutdown();
         Threads.awaitOrInterrupt(threads, CLOSE_TIMEOUT.toSeconds());
+        otherDatabases.values().forEach(CorrosionTemplate::close);
     }
 
     private Mono<List<Row>> rows(Statement statement) {

@@ -1,6 +1,7 @@
 package dev.corrosion.spring.observation;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.corrosion.Statement;
 import dev.corrosion.spring.CorrosionConversions;
@@ -14,10 +15,12 @@ import io.micrometer.observation.ObservationRegistry;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.NullUnmarked;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.springframework.core.convert.converter.Converter;
 
 @NullUnmarked // a null fails the test anyway
 class ObservationTests {
@@ -80,6 +83,41 @@ class ObservationTests {
                 .extracting(context ->
                         context.getLowCardinalityKeyValue("operation").getValue())
                 .containsExactly("OTHER", "MIXED");
+    }
+
+    @Test
+    void templateForAnotherDatabaseIsObservedAndClosedWithItsOrigin() {
+        StubCorrosion database = new StubCorrosion();
+        CorrosionTemplate other = template.forDatabase(database);
+
+        other.execute("DELETE FROM carts").block();
+
+        assertThat(database.written).hasSize(1);
+        assertThat(ended).extracting(Observation.Context::getName).containsExactly("corrosion.write");
+        assertThat(template.forDatabase(database)).isSameAs(other);
+        assertThat(template.forDatabase(template.corrosion())).isSameAs(template);
+
+        template.close();
+        assertThatThrownBy(() -> other.execute("DELETE FROM carts").block())
+                .isInstanceOf(RejectedExecutionException.class);
+    }
+
+    @Test
+    void templateForAnotherDatabaseKeepsTheConverters() {
+        record Sku(String code) {}
+        class SkuWriter implements Converter<Sku, String> {
+            @Override
+            public String convert(Sku sku) {
+                return sku.code();
+            }
+        }
+        StubCorrosion database = new StubCorrosion();
+        CorrosionConversions conversions = new CorrosionConversions(null, List.of(new SkuWriter()));
+        try (var origin = new CorrosionTemplate(new StubCorrosion(), new LiveStreams(), conversions)) {
+            origin.forDatabase(database).execute("INSERT INTO carts VALUES (?)", new Sku("tea")).block();
+        }
+
+        assertThat(database.written).containsExactly(Statement.of("INSERT INTO carts VALUES (?)", "tea"));
     }
 
     @Test
