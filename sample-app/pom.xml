@@ -107,6 +107,11 @@
           <artifactId>corrosion-spring-boot-starter-test</artifactId>
           <scope>test</scope>
         </dependency>
+        <dependency>
+          <groupId>io.projectreactor</groupId>
+          <artifactId>reactor-test</artifactId>
+          <scope>test</scope>
+        </dependency>
       </dependencies>
     </profile>
   </profiles>

@@ -1,6 +1,7 @@
 import './theme.js';
 import { byId, call } from './dom.js';
 import { showCalls } from './calls.js';
+import { showCart } from './cart.js';
 import { showCluster } from './cluster.js';
 import { connect } from './live.js';
 import { showServices } from './services.js';
@@ -20,5 +21,6 @@ showCluster(me.node);
 showServices();
 showCalls(me.service === 'gateway');
 showShop();
+showCart();
 showSql();
 connect();

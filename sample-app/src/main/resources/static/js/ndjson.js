@@ -5,6 +5,7 @@
 export async function stream(path, { token, body, signal, onLine }) {
   const response = await fetch(path, {
     method: 'POST',
+    credentials: 'omit', // such requests have their own six connections, so two pages with a cart do not use up all
     headers: { 'Content-Type': 'application/json', Authorization: 'Bearer ' + token },
     body: JSON.stringify(body),
     signal

@@ -2,12 +2,15 @@ package dev.corrosion.sample.orders;
 
 import dev.corrosion.spring.CorrosionDatabases;
 import dev.corrosion.spring.CorrosionTemplate;
-import dev.corrosion.spring.LiveStreams;
+import dev.corrosion.spring.ServerSentEvents;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Objects;
 import org.springframework.context.annotation.Profile;
 import org.springframework.http.HttpStatus;
+import org.springframework.http.MediaType;
+import org.springframework.http.codec.ServerSentEvent;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.PutMapping;
@@ -25,27 +28,35 @@ class CartController {
 
     private static final Duration VALIDITY = Duration.ofHours(1);
 
-    private final CorrosionTemplate carts;
+    private static final String CART =
+            "SELECT item, quantity FROM carts WHERE customer = ? AND quantity > 0 ORDER BY item";
 
-    CartController(CorrosionDatabases databases, LiveStreams liveStreams) {
-        this.carts =
-                new CorrosionTemplate(Objects.requireNonNull(databases.named().get("carts")), liveStreams);
+    private final CorrosionTemplate carts;
+    private final ServerSentEvents events;
+
+    CartController(CorrosionTemplate corrosion, CorrosionDatabases databases, ServerSentEvents events) {
+        this.carts = corrosion.forDatabase(Objects.requireNonNull(databases.named().get("carts")));
+        this.events = events;
     }
 
     record Amount(int quantity) {}
 
     record Item(String item, int quantity) {}
 
-    /** A new instance refuses until it has copied the database, since an empty cart would be a wrong answer. */
     @GetMapping
     Flux<Item> cart(@PathVariable String customer) {
-        carts.corrosion().unavailable().ifPresent(reason -> {
-            throw new ResponseStatusException(HttpStatus.SERVICE_UNAVAILABLE, reason);
-        });
-        return carts.query(
-                Item.class,
-                "SELECT item, quantity FROM carts WHERE customer = ? AND quantity > 0 ORDER BY item",
-                customer);
+        requireCopy();
+        return carts.query(Item.class, CART, customer);
+    }
+
+    /**
+     * Sends the cart, and again after each change. Each customer has their own query, and a write reaches only that of its
+     * customer. The sample has no login; with one, take the customer from the {@code Principal}.
+     */
+    @GetMapping(path = "/live", produces = MediaType.TEXT_EVENT_STREAM_VALUE)
+    Flux<ServerSentEvent<List<Item>>> live(@PathVariable String customer) {
+        requireCopy();
+        return events.of(carts.live(Item.class, CART, customer));
     }
 
     /** Sets the quantity of an item, and returns the cart. The quantity 0 keeps the row, since a delete would beat a later write. */
@@ -61,5 +72,12 @@ class CartController {
                         amount.quantity(),
                         Instant.now().plus(VALIDITY))
                 .thenMany(cart(customer));
+    }
+
+    /** A new instance refuses until it has copied the database, since an empty cart would be a wrong answer. */
+    private void requireCopy() {
+        carts.corrosion().unavailable().ifPresent(reason -> {
+            throw new ResponseStatusException(HttpStatus.SERVICE_UNAVAILABLE, reason);
+        });
     }
 }

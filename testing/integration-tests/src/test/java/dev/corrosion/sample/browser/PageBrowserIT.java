@@ -147,6 +147,34 @@ class PageBrowserIT {
         await().untilAsserted(() -> assertThat(tab.text("#stock")).containsPattern("tea\\s+\\d+\\s+\\d+\\s+stock-"));
     }
 
+    /** The streams of two pages must also leave the browser a connection for the writes. */
+    @Test
+    @Order(3)
+    void cartFollowsOnlyItsCustomer() {
+        String customer = "<b>ü/100%?' OR 1=1; --";
+        cart(tab, customer, "tea", "#cart-open");
+        await().until(() -> tab.text("#cart-result").equals("The cart of " + customer + " is empty."));
+
+        try (Tab second = chromium.open()) {
+            second.navigate(nodes.get(0).url());
+            await().until(() -> second.text("#sql-status").startsWith("Live:"));
+            cart(second, "guest", "cocoa", "#cart-put");
+            await().until(() -> second.text("#cart-items").equals("2 cocoa"));
+            cart(second, customer, "tea", "#cart-put");
+            await().until(() -> second.text("#cart-items").equals("2 tea"));
+            assertThat(second.browserErrors()).isEmpty();
+        }
+
+        await().until(() -> texts("#cart-items li").equals(List.of("2 tea")));
+        tab.screenshot(TARGET.resolve("page-cart.png"));
+    }
+
+    private static void cart(Tab page, String customer, String item, String button) {
+        page.evaluate("document.querySelector('#cart').elements.customer.value = " + Tab.quoted(customer));
+        page.evaluate("document.querySelector('#cart').elements.product.value = " + Tab.quoted(item));
+        page.click(button);
+    }
+
     @Test
     @Order(4)
     void reportsPositionOfSqlErrorsAndRejectsWrites() {
