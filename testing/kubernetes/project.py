@@ -46,7 +46,7 @@ def write_project(project, starter):
     dependencies = re.findall("<dependency>.*?</dependency>", README.replace("corrosion-discovery", starter) + PAGE, re.S)
     write(project / "pom.xml", POM.format(boot=of_project("spring-boot.version"), dependencies="\n".join(dependencies)))
     write(project / "src/main/resources/application.properties", "spring.application.name=demo\n" + blocks(PAGE, "properties")[0])
-    write(project / "src/main/resources/corrosion/schema/greetings.sql", blocks(README, "sql")[0])
+    write(project / "src/main/resources/corrosion/schema/tables.sql", "".join(blocks(README, "sql")))
     imports, method = blocks(PAGE, "java")[0].split("\n\n", 1)
     for code in (*blocks(README, "java"), "package com.example.demo;\n" + blocks(PAGE, "java")[1]):
         name = re.search(r"(?:class|record) (\w+)", code)[1]
