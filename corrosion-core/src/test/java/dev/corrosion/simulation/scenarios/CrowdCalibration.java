@@ -16,7 +16,22 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Prints what it costs when four processes on two cores each open a quarter of the nodes, for comparison with a real run. */
+/**
+ * Prints what it costs when four processes on two cores each open a quarter of the nodes, for comparison with a real run.
+ *
+ * <p>The costs are fitted to a build in which nodes talk to random members, since that build overloads the machine:
+ *
+ * <pre>
+ *                                             real        simulated
+ * 48 nodes: time until all know all           59 s        51 s
+ * CPU and links of a node until 10 s later    2.6 s, 65   2.3 s, 61
+ * share of a core of an idle node             1.0 %       0.5 %
+ * </pre>
+ *
+ * <p>Of that build, 100 real nodes form after about 6 minutes. After 270 s, 92 simulated ones have started, and three of
+ * four handshakes have failed. That collapse needs both handshakes and suspicions: they form in 176 s if handshakes take
+ * no CPU, and in 155 s if a failed probe makes no suspect.
+ */
 @Tag("benchmark")
 @ExtendWith(LogsDisabled.class)
 class CrowdCalibration {

@@ -39,6 +39,9 @@ import org.jspecify.annotations.Nullable;
  * <p>A volume <em>owes</em> each write that its node has acknowledged, shown or listed as received. The debt ends only when
  * the operator destroys the volume, and returns with a backup of it. No key is used twice and the value of a row only grows,
  * so a later write is one with a larger value, and no conflict rule of the product is repeated here.
+ *
+ * <p>The debt of an agent also ends when the tables have moved, and that of a volume when it is damaged. What a node can know
+ * of others follows from the messages that have reached it.
  */
 final class OperatorOracle implements Invariant {
 
@@ -51,15 +54,27 @@ final class OperatorOracle implements Invariant {
 
     /** Documented rules by which a write may be lost, or an expired row stays. */
     enum Excuse {
-        /** A cluster has expired a lease whose renewal only nodes out of its reach had. */
+        /**
+         * A renewal is lost if only nodes had it that were stopped or cut off, or had been back for less than 12
+         * s. The deleting node must have heard of a member within 12 s, or have seen all members leave.
+         */
         RENEWAL_OUT_OF_REACH,
-        /** A cluster of one has expired a lease by its own rows and its own clock. */
+        /**
+         * A node trusts its own rows and clock if its database was never restored or in a cluster, or has heard of
+         * no member for {@code corrosion.cluster.membership.retention}, added up over its runs.
+         */
         CLUSTER_OF_ONE,
         /** Either has let a backup displace older ones, although it lacked a write. */
         BACKUP_OUT_OF_REACH,
-        /** A snapshot has left out a row; the node has saved it in a file, and names the file in a warning. */
+        /**
+         * A snapshot has left out a row that has been updated. A warning names a file, and the oracle finds the
+         * row in it.
+         */
         LEFT_OUT_AND_SAVED,
-        /** Half of the members were lost at once, and a lease stayed until the operator had followed the warning. */
+        /**
+         * Nothing expires if half of the members were lost at once. A warning must say so, and the operator
+         * follows it. Nodes that are replaced one by one have no such exception.
+         */
         NO_MAJORITY,
         /** Only damaged volumes had the write, and a node has warned of the loss. */
         DAMAGED_AND_WARNED,

@@ -26,14 +26,41 @@ import org.springframework.core.env.Environment;
 final class Oracle {
 
     enum Check {
+        /**
+         * At each call of a setter, and after each step: a {@code @ConfigurationProperties} bean has no default
+         * and no rejected value.
+         */
         WRITTEN_VALUES,
+        /**
+         * After each start and refresh: the beans and the environment each have the values of one valid
+         * transaction.
+         */
         WHOLE_CHANGES,
+        /** At each start with a valid table: the application starts, whatever its own copy has. */
         STARTS,
+        /**
+         * At such a start, if all running peers are current: {@code @Value} has the values of the table, or the
+         * log warns of the local copy.
+         */
         STARTS_CURRENT,
+        /** From a failed write until the disk recovers: health is DOWN. */
         DOWN_WHILE_FULL,
+        /**
+         * At some steps, and at the end: an application without a fault becomes UP. It gets the values of the
+         * table, or keeps valid ones if the table is invalid.
+         */
         UP_AND_CURRENT,
+        /**
+         * At some steps, and at the end: a caller drops stopped, crashed and frozen providers unless they are
+         * {@code KEPT}, even if it cannot write.
+         */
         DEAD_ARE_OUT,
+        /** At some steps, and at the end: a caller without a fault lists all providers without one. */
         LIVING_ARE_LISTED,
+        /**
+         * At the end: each caller's discovery client and load balancer list exactly the running providers, with
+         * their present metadata.
+         */
         TRUE_LISTS
     }
 
