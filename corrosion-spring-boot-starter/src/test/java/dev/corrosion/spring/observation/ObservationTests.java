@@ -114,7 +114,9 @@ class ObservationTests {
         StubCorrosion database = new StubCorrosion();
         CorrosionConversions conversions = new CorrosionConversions(null, List.of(new SkuWriter()));
         try (var origin = new CorrosionTemplate(new StubCorrosion(), new LiveStreams(), conversions)) {
-            origin.forDatabase(database).execute("INSERT INTO carts VALUES (?)", new Sku("tea")).block();
+            origin.forDatabase(database)
+                    .execute("INSERT INTO carts VALUES (?)", new Sku("tea"))
+                    .block();
         }
 
         assertThat(database.written).containsExactly(Statement.of("INSERT INTO carts VALUES (?)", "tea"));

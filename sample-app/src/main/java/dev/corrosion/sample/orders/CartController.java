@@ -35,7 +35,8 @@ class CartController {
     private final ServerSentEvents events;
 
     CartController(CorrosionTemplate corrosion, CorrosionDatabases databases, ServerSentEvents events) {
-        this.carts = corrosion.forDatabase(Objects.requireNonNull(databases.named().get("carts")));
+        this.carts =
+                corrosion.forDatabase(Objects.requireNonNull(databases.named().get("carts")));
         this.events = events;
     }
 

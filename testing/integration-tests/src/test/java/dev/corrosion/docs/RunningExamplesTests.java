@@ -7,15 +7,23 @@ import dev.corrosion.Corrosion;
 import dev.corrosion.build.Project;
 import dev.corrosion.build.TestJvm;
 import dev.corrosion.discovery.CorrosionDiscovery;
+import dev.corrosion.spring.CorrosionTemplate;
+import dev.corrosion.spring.ServerSentEvents;
 import java.io.File;
 import java.io.IOException;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.Principal;
+import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -31,16 +39,28 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.cloud.client.discovery.ReactiveDiscoveryClient;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.io.DefaultResourceLoader;
+import org.springframework.http.codec.ServerSentEvent;
 import org.springframework.test.util.ReflectionTestUtils;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.RestController;
+import org.springframework.web.client.RestClient;
 import org.springframework.web.reactive.function.client.WebClient;
 import reactor.core.Disposable;
+import reactor.core.publisher.Flux;
+import reactor.test.StepVerifier;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /** Runs examples from the text of their pages, since one that lacks an annotation still compiles. */
 @Tag("long")
 @ExtendWith(OutputCaptureExtension.class)
 class RunningExamplesTests {
+
+    /** A request of the actuator's page with the response below it. */
+    private static final Pattern SECTION = Pattern.compile("`GET (/[^`]+)`.*\n\n```json\n([^`]+)");
+
+    /** A row of that page with a path and its response. */
+    private static final Pattern ROW = Pattern.compile("(?m)^\\| `(/[^`]+)`.*\\| `([^`]+)` \\|$");
 
     private final Path directory;
 
@@ -99,6 +119,83 @@ class RunningExamplesTests {
     }
 
     @Test
+    void eachUserFollowsTheirOwnInbox() throws Exception {
+        MarkdownPage readme = compile("README.md", text -> text);
+        MarkdownPage guide = compile("docs/guides/subscriptions.md", text -> text);
+        try (URLClassLoader examples = examples();
+                var inbox = application("inbox", examples.loadClass("com.example.demo.Inbox"))
+                        .sources(Stock.class)
+                        .run(schema(block(readme, "sql").text()))) {
+            CorrosionTemplate template = inbox.getBean(CorrosionTemplate.class);
+            StepVerifier.create(WebClient.create(url(inbox))
+                            .get()
+                            .uri("/inbox/first")
+                            .retrieve()
+                            .bodyToFlux(String.class))
+                    .expectNext("[]")
+                    .then(() -> template.execute(
+                                    "INSERT INTO messages VALUES ('second', '1', 'private'), ('first', '2', 'hello')")
+                            .block())
+                    .expectNext("[\"hello\"]")
+                    .thenCancel()
+                    .verify(Duration.ofMinutes(2));
+
+            Object withLogin = BeanUtils.instantiateClass(examples.loadClass(JavaBlocks.classWith(guide, "Principal")));
+            ReflectionTestUtils.setField(withLogin, "corrosion", template);
+            ReflectionTestUtils.setField(withLogin, "events", inbox.getBean(ServerSentEvents.class));
+            Principal second = () -> "second";
+            Flux<ServerSentEvent<List<String>>> events =
+                    Objects.requireNonNull(ReflectionTestUtils.invokeMethod(withLogin, "follow", second));
+            assertThat(events.mapNotNull(ServerSentEvent::data).blockFirst()).containsExactly("private");
+        }
+    }
+
+    @Test
+    void actuatorAnswersWithTheFieldsOfItsPage() throws Exception {
+        compile("docs/guides/discovery.md", text -> text);
+        MarkdownPage page = compile("docs/reference/actuator.md", text -> text);
+        try (URLClassLoader examples = examples();
+                var stock = application("stock", examples.loadClass("com.example.orders.Orders"))
+                        .sources(Stock.class)
+                        .properties(block(page, "properties").code().toArray(String[]::new))
+                        .run(
+                                schema("CREATE TABLE orders (id TEXT PRIMARY KEY);"),
+                                "--corrosion.database.held[0].name=carts",
+                                "--corrosion.backup.directory=" + directory.resolve("backups"))) {
+            RestClient client = RestClient.create(url(stock));
+            await().ignoreExceptions().until(() -> "42"
+                    .equals(client.get().uri("/order").retrieve().body(String.class)));
+
+            Map<String, String> responses = new TreeMap<>();
+            SECTION.matcher(page.text()).results().forEach(found -> responses.put(found.group(1), found.group(2)));
+            ROW.matcher(page.text())
+                    .results()
+                    .forEach(found -> responses.put("/actuator/corrosion" + found.group(1), found.group(2)));
+
+            assertThat(responses)
+                    .hasSizeGreaterThan(20)
+                    .allSatisfy((path, shown) -> assertHasFields(
+                            path,
+                            Objects.requireNonNull(
+                                    client.get().uri(path).retrieve().body(JsonNode.class)),
+                            JsonMapper.shared().readTree(shown)));
+        }
+    }
+
+    /** Leaves out the keys that are actor IDs or releases, and the entries of lists that are empty on a single node. */
+    private static void assertHasFields(String path, JsonNode actual, JsonNode shown) {
+        assertThat(actual.getNodeType()).as(path).isEqualTo(shown.getNodeType());
+        if (shown.has(0) && actual.has(0)) {
+            assertHasFields(path, actual.path(0), shown.path(0));
+        }
+        for (String name : shown.propertyNames()) {
+            if (!name.contains("-")) {
+                assertHasFields(path + " " + name, actual.path(name), shown.path(name));
+            }
+        }
+    }
+
+    @Test
     void scheduledJobRuns(CapturedOutput output) throws Exception {
         compile("docs/guides/shared-listeners.md", text -> text.replace("0 0 2 * * *", "* * * * * *"));
         try (URLClassLoader examples = examples();
@@ -139,6 +236,19 @@ class RunningExamplesTests {
         MarkdownPage page = MarkdownPage.parse(Path.of(path), text.lines().toList());
         assertThat(JavaBlocks.errors(page, classes())).isEmpty();
         return page;
+    }
+
+    private static MarkdownPage.CodeBlock block(MarkdownPage page, String language) {
+        return page.blocks().stream()
+                .filter(block -> block.language().equals(language))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    /** Returns the argument that makes this the only schema file. */
+    private String schema(String sql) throws IOException {
+        return "--corrosion.schema.locations="
+                + Files.writeString(directory.resolve("schema.sql"), sql).toUri();
     }
 
     private Path classes() {
