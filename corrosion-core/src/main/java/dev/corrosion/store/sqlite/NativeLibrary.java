@@ -1,10 +1,10 @@
 package dev.corrosion.store.sqlite;
 
+import dev.corrosion.internal.LibraryDirectory;
 import dev.corrosion.internal.OpeningException;
 import dev.corrosion.internal.OpeningException.Reason;
 import java.io.File;
 import java.io.IOException;
-import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
@@ -12,7 +12,6 @@ import java.nio.file.attribute.PosixFilePermission;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Arrays;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -58,10 +57,11 @@ public final class NativeLibrary {
             throw failure(property, fault.get(), null);
         }
         try {
-            // Windows cannot delete a loaded library, so it relies on the driver to delete those of earlier processes.
-            if (fault.isEmpty()
-                    && FileSystems.getDefault().supportedFileAttributeViews().contains("posix")) {
-                loadFromOwnDirectory(Path.of(System.getProperty(property, "")));
+            if (fault.isEmpty()) {
+                // In a shared directory, the driver tries to delete the copies of other processes, and logs an error
+                // if they are faster. It never deletes the copy of a process that was killed.
+                LibraryDirectory.load(
+                        Path.of(System.getProperty(property, "")), DIRECTORY, SQLiteJDBCLoader::initialize);
             } else {
                 SQLiteJDBCLoader.initialize();
             }
@@ -71,27 +71,6 @@ public final class NativeLibrary {
                     fault.orElse("may be full, or the driver has no library for " + System.getProperty("os.name")
                             + " on " + System.getProperty("os.arch")),
                     e);
-        }
-    }
-
-    /**
-     * In a shared directory, the driver tries to delete the copies of other processes, and logs an error if they are faster. It deletes
-     * its own copy only at an orderly exit, although a loaded library does not need its file.
-     */
-    private static void loadFromOwnDirectory(Path parent) throws Exception {
-        File directory = Files.createTempDirectory(parent, "corrosion-sqlite-").toFile();
-        String configured = System.setProperty(DIRECTORY, directory.getPath());
-        try {
-            SQLiteJDBCLoader.initialize();
-        } finally {
-            if (configured == null) {
-                System.clearProperty(DIRECTORY);
-            } else {
-                System.setProperty(DIRECTORY, configured);
-            }
-            Arrays.stream(Objects.requireNonNullElse(directory.listFiles(), new File[0]))
-                    .forEach(File::delete);
-            directory.delete();
         }
     }
 

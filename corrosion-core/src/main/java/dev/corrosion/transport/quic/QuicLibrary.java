@@ -1,6 +1,7 @@
 package dev.corrosion.transport.quic;
 
 import dev.corrosion.CorrosionException;
+import dev.corrosion.internal.LibraryDirectory;
 import dev.corrosion.internal.OpeningException;
 import dev.corrosion.internal.OpeningException.Reason;
 import io.netty.handler.codec.quic.Quic;
@@ -23,6 +24,9 @@ final class QuicLibrary {
     /** Versions before 4.2.18, whose library needs glibc. */
     private static final Pattern WITHOUT_MUSL = Pattern.compile("4\\.2\\.(\\d|1[0-7])\\..*");
 
+    /** Guarded by {@link #WORK_DIRECTORY}. */
+    private static boolean unpacked;
+
     private QuicLibrary() {}
 
     /**
@@ -38,10 +42,30 @@ final class QuicLibrary {
                 requireSupportOfMusl(netty.artifactVersion());
             }
         }
+        if (LibraryDirectory.OUTLIVES_PROCESS) {
+            unpackIntoOwnDirectory();
+        }
         if (!Quic.isAvailable()) {
             Throwable cause = Quic.unavailabilityCause();
             throw new OpeningException(
                     Reason.NATIVE_LIBRARY, "cannot load the native library of QUIC" + reason(cause), cause);
+        }
+    }
+
+    /** Netty deletes its copy after loading it and at the exit, and Windows refuses both. */
+    private static void unpackIntoOwnDirectory() {
+        // The text is one object for all class loaders, which share the system property.
+        synchronized (WORK_DIRECTORY) {
+            if (!unpacked) {
+                unpacked = true;
+                String temporary = System.getProperty("io.netty.tmpdir", System.getProperty(TEMPORARY_DIRECTORY, ""));
+                try {
+                    LibraryDirectory.load(
+                            Path.of(System.getProperty(WORK_DIRECTORY, temporary)), WORK_DIRECTORY, Quic::isAvailable);
+                } catch (Exception e) {
+                    // Netty then chooses the directory, and its failure is reported.
+                }
+            }
         }
     }
 
@@ -70,7 +94,8 @@ final class QuicLibrary {
         }
         return " on " + System.getProperty("os.name") + " " + System.getProperty("os.arch") + ": " + cause
                 + ". Supported are Linux, macOS and Windows on x86_64, and Linux and macOS on aarch64, where glibc must"
-                + " be 2.32 or later, or 2.33 with older versions of Netty. On musl, Netty must be 4.2.18 or later. Check that the netty-codec-native-quic jar of this platform"
+                + " be 2.32 or later, or 2.33 with older versions of Netty. On musl, Netty must be 4.2.18 or later."
+                + " Windows on ARM needs a JDK for x86_64. Check that the netty-codec-native-quic jar of this platform"
                 + " has the same version as netty-codec-classes-quic";
     }
 

@@ -2,6 +2,7 @@ package dev.corrosion.spring.autoconfigure;
 
 import dev.corrosion.CorrosionException;
 import dev.corrosion.CorrosionOptions;
+import dev.corrosion.internal.LibraryDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -63,7 +64,9 @@ final class TrainingRun {
                         "Failed to create a directory for the training run; set java.io.tmpdir to a writable one: " + e,
                         e);
             }
-            System.setProperty(SQLITE_DIRECTORY, directory.toString());
+            if (!LibraryDirectory.OUTLIVES_PROCESS) { // no later process would look for it here
+                System.setProperty(SQLITE_DIRECTORY, directory.toString());
+            }
             Runtime.getRuntime().addShutdownHook(new Thread(TrainingRun::deleteFiles)); // for a start that fails
         }
         return directory;
@@ -72,7 +75,6 @@ final class TrainingRun {
     /** Deletes the files of the nodes, which must be closed. */
     static synchronized void deleteFiles() {
         if (directory != null) {
-            // Windows keeps a library that is loaded. That file is of no use to anybody, and harms nobody.
             FileSystemUtils.deleteRecursively(directory.toFile());
         }
     }
