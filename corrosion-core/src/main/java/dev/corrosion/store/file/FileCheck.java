@@ -1,6 +1,7 @@
 package dev.corrosion.store.file;
 
 import dev.corrosion.CorrosionException;
+import dev.corrosion.internal.SqliteUri;
 import dev.corrosion.sql.PlainSql;
 import dev.corrosion.store.sqlite.ConnectionFactory;
 import dev.corrosion.store.sqlite.Indexes;
@@ -178,7 +179,7 @@ public final class FileCheck {
     public static Connection openWithoutWal(Path file) throws SQLException {
         SQLiteConfig config = new SQLiteConfig();
         config.setReadOnly(true);
-        return NativeLibrary.connect(config, file.toUri() + "?immutable=1");
+        return NativeLibrary.connect(config, SqliteUri.of(file) + "?immutable=1");
     }
 
     /** Makes a connection of {@link #openUnchanged} read as much as it can of a file that is too short or has a damaged schema. */

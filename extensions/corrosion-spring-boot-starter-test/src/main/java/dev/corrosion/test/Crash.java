@@ -2,6 +2,7 @@ package dev.corrosion.test;
 
 import dev.corrosion.CorrosionException;
 import dev.corrosion.internal.NodeInternals;
+import dev.corrosion.internal.SqliteUri;
 import dev.corrosion.sql.PlainSql;
 import dev.corrosion.test.network.InMemoryNetwork;
 import java.nio.file.Files;
@@ -49,7 +50,7 @@ final class Crash {
      */
     private static void read(Path file, List<Connection> readers) throws SQLException {
         if (Files.exists(file)) {
-            Connection reader = DriverManager.getConnection("jdbc:sqlite:file:" + file + "?mode=ro");
+            Connection reader = DriverManager.getConnection("jdbc:sqlite:" + SqliteUri.of(file) + "?mode=ro");
             readers.add(reader);
             PlainSql.execute(reader, "BEGIN");
             PlainSql.execute(reader, "SELECT count(*) FROM sqlite_schema");

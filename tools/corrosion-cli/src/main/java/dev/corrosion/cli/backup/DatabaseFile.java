@@ -3,6 +3,7 @@ package dev.corrosion.cli.backup;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.Row;
 import dev.corrosion.Statement;
+import dev.corrosion.internal.SqliteUri;
 import dev.corrosion.internal.WalFile;
 import dev.corrosion.node.damage.OldWal;
 import dev.corrosion.sql.PlainSql;
@@ -107,7 +108,7 @@ public final class DatabaseFile {
         Path real = file.toRealPath();
         boolean writable = Files.isWritable(real) && Files.isWritable(Objects.requireNonNull(real.getParent()));
         boolean hasLog = Files.exists(Path.of(real + "-wal")) || Files.exists(Path.of(real + "-journal"));
-        return real.toUri() + (writable || hasLog ? "" : "?immutable=1");
+        return SqliteUri.of(real) + (writable || hasLog ? "" : "?immutable=1");
     }
 
     private static void rows(PreparedStatement select, int part, Consumer<List<Row>> receiver) throws SQLException {
