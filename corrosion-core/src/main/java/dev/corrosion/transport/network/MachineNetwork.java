@@ -1,5 +1,6 @@
 package dev.corrosion.transport.network;
 
+import dev.corrosion.internal.ActiveInterfaces;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -9,7 +10,6 @@ import java.net.SocketException;
 import java.net.UnknownHostException;
 import java.nio.channels.DatagramChannel;
 import java.nio.channels.UnsupportedAddressTypeException;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -45,9 +45,7 @@ public final class MachineNetwork implements LocalNetwork {
     @Override
     public List<LocalInterface> interfaces() {
         try {
-            return NetworkInterface.networkInterfaces()
-                    .filter(MachineNetwork::isUp)
-                    .sorted(Comparator.comparingInt(NetworkInterface::getIndex))
+            return ActiveInterfaces.among(NetworkInterface.networkInterfaces())
                     .map(MachineNetwork::describe)
                     .toList();
         } catch (SocketException e) {
@@ -94,14 +92,6 @@ public final class MachineNetwork implements LocalNetwork {
             return InterfaceKind.of(network.getName(), description, network.isPointToPoint());
         } catch (SocketException gone) {
             return InterfaceKind.INTERNAL;
-        }
-    }
-
-    private static boolean isUp(NetworkInterface network) {
-        try {
-            return network.isUp();
-        } catch (SocketException gone) {
-            return false;
         }
     }
 

@@ -1,10 +1,9 @@
 package dev.corrosion.discovery.registration;
 
+import dev.corrosion.internal.ActiveInterfaces;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
 import java.net.SocketException;
-import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,11 +24,7 @@ final class HostAddresses {
      */
     static List<InetAddress> machineAddresses() {
         try {
-            List<NetworkInterface> interfaces = new ArrayList<>(NetworkInterface.networkInterfaces()
-                    .filter(HostAddresses::isUp)
-                    .toList());
-            interfaces.sort(Comparator.comparingInt(NetworkInterface::getIndex));
-            return interfaces.stream()
+            return ActiveInterfaces.among(NetworkInterface.networkInterfaces())
                     .flatMap(NetworkInterface::inetAddresses)
                     .filter(address -> !address.isAnyLocalAddress() && !address.isMulticastAddress())
                     // Valid only together with an interface name, which differs between machines.
@@ -39,15 +34,6 @@ final class HostAddresses {
         } catch (SocketException e) {
             log.warn("Failed to list the addresses of this machine; continuing without them", e);
             return List.of();
-        }
-    }
-
-    private static boolean isUp(NetworkInterface candidate) {
-        try {
-            return candidate.isUp();
-        } catch (SocketException e) {
-            log.debug("Ignoring network interface {}, whose state cannot be read", candidate, e);
-            return false;
         }
     }
 
