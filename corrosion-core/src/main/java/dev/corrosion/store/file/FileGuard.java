@@ -12,7 +12,7 @@ import java.util.function.Supplier;
  */
 public interface FileGuard extends AutoCloseable {
 
-    /** For systems on which open files cannot be deleted and locks belong to a handle, such as Windows. */
+    /** Stands in until the files are open. */
     FileGuard NONE = new FileGuard() {};
 
     /** Starts periodic checks. */
@@ -66,6 +66,6 @@ public interface FileGuard extends AutoCloseable {
 
     /** Returns the guard for files that were just opened, which also renews the lock. */
     static FileGuard of(Path file, DatabaseLock lock) throws IOException {
-        return LinkedFile.key(file) == null ? NONE : new PosixFileGuard(file, lock);
+        return LinkedFile.key(file) == null ? new WindowsFileGuard(file) : new PosixFileGuard(file, lock);
     }
 }

@@ -9,13 +9,16 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileTime;
+import java.sql.Connection;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
 
 /**
  * File of an open database, without its WAL. Detects that another file has its name, or that another database was
  * written into it. Only checkpoints change the file, and those of the node are reported to this class. Writer thread
- * only, except {@link #state}.
+ * only, except {@link #state} and {@link #checkpointing(boolean)}.
  */
 final class MainFile {
 
@@ -43,10 +46,16 @@ final class MainFile {
 
     private final Path file;
     private final FileChannel channel;
-    private final Object key;
+
+    /** Null where files have no inode. */
+    private final @Nullable Object key;
+
     private volatile FileTime written;
     private volatile long bytes;
     private ByteBuffer header;
+
+    /** Whether a checkpoint of the node may be writing, which does not always increment the change counter. */
+    private volatile boolean checkpointing;
 
     /**
      * Records the current state of the file.
@@ -75,17 +84,39 @@ final class MainFile {
         } catch (NoSuchFileException e) {
             return State.MISSING;
         }
-        if (!key.equals(now.fileKey())) {
+        if (!Objects.equals(key, now.fileKey())) {
             return State.REPLACED;
         }
         boolean same = now.size() == bytes && now.lastModifiedTime().equals(written);
         return same ? State.IN_PLACE : State.WRITTEN;
     }
 
+    /**
+     * Checks that the file is still this database.
+     *
+     * @throws FileLostException if not, after saving what can be saved
+     */
+    void require(Connection writer) throws IOException {
+        State state = state();
+        if (state == State.MISSING || state == State.REPLACED) {
+            throw FileLossHandler.saveCopy(writer, file, state);
+        }
+        if (state == State.WRITTEN) {
+            if (!isSameDatabase()) {
+                throw staysWithoutHeader() ? FileLossHandler.keepWal(file) : FileLossHandler.discardWal(file);
+            }
+            checkpointed();
+        }
+    }
+
+    void checkpointing(boolean running) {
+        checkpointing = running;
+    }
+
     /** Records the state after a checkpoint of the node. */
     void checkpointed() throws IOException {
         BasicFileAttributes now = attributes();
-        if (key.equals(now.fileKey())) {
+        if (Objects.equals(key, now.fileKey())) {
             written = now.lastModifiedTime();
             bytes = now.size();
             header = readHeader();
@@ -96,21 +127,20 @@ final class MainFile {
      * Returns whether the file, after another program has written to it, may still be this database. An older copy has
      * a lower change counter, since {@code Checkpointer} increments it each time; a copy written by SQLite is not in
      * WAL mode.
-     *
-     * @param checkpointing whether a checkpoint of the node may have written, which does not always increment the counter
      */
-    boolean isSameDatabase(boolean checkpointing) throws IOException {
+    private boolean isSameDatabase() throws IOException {
+        int leastIncrement = checkpointing ? 0 : 1;
         ByteBuffer now = readHeader();
         if (now.remaining() < HEADER_BYTES || now.get(WRITE_FORMAT) != WAL_FORMAT) {
             return false;
         }
         return header.remaining() < HEADER_BYTES // everything was still in the WAL
                 || differsOnlyInAllocation(now)
-                || now.getInt(CHANGE_COUNTER) - header.getInt(CHANGE_COUNTER) > (checkpointing ? -1 : 0);
+                || now.getInt(CHANGE_COUNTER) - header.getInt(CHANGE_COUNTER) >= leastIncrement;
     }
 
     /** Returns whether the file is no database. It waits a moment, since a file that is being overwritten is empty at first. */
-    boolean staysWithoutHeader() throws IOException {
+    private boolean staysWithoutHeader() throws IOException {
         for (int i = 0; i < HEADER_LOOKS; i++) {
             ByteBuffer now = readHeader();
             if (now.remaining() == HEADER_BYTES

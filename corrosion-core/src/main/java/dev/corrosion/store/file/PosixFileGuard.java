@@ -83,9 +83,6 @@ final class PosixFileGuard implements FileGuard {
     /** Value of {@link #restores} that the writer thread has handled. */
     private volatile int handledRestores;
 
-    /** Whether another thread of the node may be writing to the file. */
-    private volatile boolean checkpointing;
-
     /** {@link System#nanoTime} at which the writer thread renewed the locks before a commit. */
     private long renewedAt = System.nanoTime() - QUICK_COMMIT_NANOS;
 
@@ -178,7 +175,7 @@ final class PosixFileGuard implements FileGuard {
             if (System.nanoTime() - renewedAt > QUICK_COMMIT_NANOS) {
                 awaitForeignClose();
             }
-            requireMain(writer);
+            main.require(writer);
             if (!wal.isInPlace() && !restore()) {
                 throw FileLossHandler.checkpointWal(writer, file);
             }
@@ -192,19 +189,6 @@ final class PosixFileGuard implements FileGuard {
             if (interrupted) {
                 Thread.currentThread().interrupt();
             }
-        }
-    }
-
-    private void requireMain(Connection writer) throws IOException {
-        State state = main.state();
-        if (state == State.MISSING || state == State.REPLACED) {
-            throw FileLossHandler.saveCopy(writer, file, state);
-        }
-        if (state == State.WRITTEN) {
-            if (!main.isSameDatabase(checkpointing)) {
-                throw main.staysWithoutHeader() ? FileLossHandler.keepWal(file) : FileLossHandler.discardWal(file);
-            }
-            main.checkpointed();
         }
     }
 
@@ -240,7 +224,7 @@ final class PosixFileGuard implements FileGuard {
 
     @Override
     public void checkpointing(boolean running) {
-        checkpointing = running;
+        main.checkpointing(running);
     }
 
     @Override

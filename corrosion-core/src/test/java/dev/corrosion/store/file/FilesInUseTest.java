@@ -30,15 +30,14 @@ import org.junit.jupiter.api.io.TempDirFactory;
 
 /** Acknowledged writes survive a crash, whatever applications, tools and people do with the files meanwhile. */
 @Tag("medium")
-@Needs(Capability.INODES)
 class FilesInUseTest {
 
     private final Path directory;
     private final Path file;
 
-    FilesInUseTest(@TempDir(factory = TempDirFactory.Standard.class) Path directory) {
+    FilesInUseTest(@TempDir(factory = TempDirFactory.Standard.class) Path directory) throws IOException {
         this.directory = directory;
-        this.file = directory.resolve("data").resolve("app.db");
+        this.file = directory.toRealPath().resolve("data").resolve("app.db");
     }
 
     /** Counts rows with a program that takes itself for the last user if the locks of the node are missing. */
@@ -71,6 +70,7 @@ class FilesInUseTest {
     }
 
     @Test
+    @Needs(Capability.INODES)
     void survivesReadsOfTheFileByTheApplicationAndAnotherProgram() throws Exception {
         int rounds = 30; // the other program runs before or after the locks are renewed
         try (OtherProcess node = new OtherProcess(file)) {
@@ -87,6 +87,7 @@ class FilesInUseTest {
     }
 
     @Test
+    @Needs(Capability.INODES)
     void survivesCopiesOfTheDirectoryByTheApplication() throws Exception {
         int rounds = 20;
         try (OtherProcess node = new OtherProcess(file)) {
@@ -125,6 +126,7 @@ class FilesInUseTest {
 
     @Tag("long")
     @Test
+    @Needs(Capability.INODES)
     void survivesForeignReadsUnderHeavyWrites() throws Exception {
         Path acknowledged = directory.resolve("acknowledged");
         try (OtherProcess node = new OtherProcess(file)) {
@@ -149,6 +151,7 @@ class FilesInUseTest {
     }
 
     @Test
+    @Needs(Capability.INODES)
     void restoresADeletedWal() throws IOException {
         try (TestDatabase test = new TestDatabase(file)) {
             test.database.write(test.insert(1)).join();
@@ -168,6 +171,7 @@ class FilesInUseTest {
     }
 
     @Test
+    @Needs(Capability.INODES)
     void savesTheContentWhenTheFileIsReplaced() throws Exception {
         try (TestDatabase test = new TestDatabase(file)) {
             test.database.write(test.insert(1)).join();
@@ -184,6 +188,7 @@ class FilesInUseTest {
     }
 
     @Test
+    @Needs(Capability.INODES)
     void savesTheContentWhenTheFileIsMoved() throws Exception {
         try (TestDatabase test = new TestDatabase(file)) {
             test.database.write(test.insert(1)).join();
@@ -206,6 +211,7 @@ class FilesInUseTest {
     }
 
     @Test
+    @Needs(Capability.INODES)
     void doesNotPreventTheDeletionOfTheDirectory() throws Exception {
         try (TestDatabase test = new TestDatabase(file)) {
             test.database.write(test.insert(1)).join();
@@ -257,6 +263,7 @@ class FilesInUseTest {
     }
 
     @Test
+    @Needs(Capability.INODES)
     void renewsADroppedLockAgainstOtherNodes() throws Exception {
         try (OtherProcess node = new OtherProcess(file)) {
             assertThat(node.tell("copy " + directory.resolve("copy"))).isEqualTo("copied");
@@ -267,6 +274,7 @@ class FilesInUseTest {
     }
 
     @Test
+    @Needs(Capability.INODES)
     void endsWhenAnotherNodeHasTakenTheLock() throws Exception {
         try (OtherProcess node = new OtherProcess(file)) {
             for (int attempt = 0; node.tell("failure").equals("none"); attempt++) {
