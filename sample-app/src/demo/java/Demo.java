@@ -1,3 +1,4 @@
+import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -16,16 +17,19 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Comparator;
+import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
  * Starts a gateway and several instances of the services orders and stock, each in its own process. Executed by the
- * script {@code demo} as a single source file; requires only a JDK.
+ * scripts {@code demo} and {@code demo.cmd} as a single source file, in the root of the project; requires only a JDK.
  */
 final class Demo {
 
+    private static final boolean WINDOWS = System.getProperty("os.name").startsWith("Windows");
+    private static final String COMMAND = WINDOWS ? ".\\demo.cmd" : "./demo";
     private static final Duration FORM_TIMEOUT = Duration.ofSeconds(180);
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(15);
     private static final int REQUEST_TIMEOUT_MILLIS = 2000;
@@ -88,9 +92,10 @@ final class Demo {
     }
 
     public static void main(String[] args) throws IOException, InterruptedException {
-        Demo demo = new Demo(Path.of(args[0]), Integer.parseInt(args[1]), Integer.parseInt(args[2]));
-        Runtime.getRuntime().addShutdownHook(new Thread(demo::stop));
         try {
+            Options options = Options.parse(args);
+            Demo demo = new Demo(Build.currentJar(), options.instances(), options.port());
+            Runtime.getRuntime().addShutdownHook(new Thread(demo::stop));
             demo.run();
         } catch (DemoException e) {
             System.err.println("demo: " + e.getMessage());
@@ -122,14 +127,25 @@ final class Demo {
         System.out.println(
                 "\nChoose \"Make slow\" on the page of the sample, and watch the calls move to another instance.");
         System.out.println("To see how the cluster handles a crash, kill a process:");
-        System.out.println("  kill -9 " + nodes.get(nodes.size() - 1).process().pid());
+        long pid = nodes.get(nodes.size() - 1).process().pid();
+        System.out.println((WINDOWS ? "  taskkill /F /PID " : "  kill -9 ") + pid);
         System.out.println("\nTo add your own application to this cluster, start it with");
-        System.out.println("  export CORROSION_CLUSTER_BOOTSTRAP=" + peers.get(0));
-        System.out.println("  export CORROSION_SECURITY_SECRET=" + secret);
-        System.out.println("  export CORROSION_CLUSTER_HOST=127.0.0.1");
+        if (WINDOWS) {
+            printVariables("  $env:%s='%s'%n");
+            System.out.println("in PowerShell, or in the command prompt with");
+            printVariables("  set %s=%s%n");
+        } else {
+            printVariables("  export %s=%s%n");
+        }
         System.out.println(
                 "\nLogs and data are in " + directory + ". Press Ctrl-C to stop all processes and delete them.");
         watch();
+    }
+
+    private void printVariables(String format) {
+        System.out.printf(format, "CORROSION_CLUSTER_BOOTSTRAP", peers.get(0));
+        System.out.printf(format, "CORROSION_SECURITY_SECRET", secret);
+        System.out.printf(format, "CORROSION_CLUSTER_HOST", "127.0.0.1");
     }
 
     private void checkPorts() throws IOException {
@@ -160,7 +176,7 @@ final class Demo {
                 .inheritIO()
                 .start();
         if (process.waitFor() != 0) {
-            throw new DemoException("cannot extract " + jar + "; delete it, and run ./demo again");
+            throw new DemoException("cannot extract " + jar + "; delete it, and run " + COMMAND + " again");
         }
         return destination.resolve(jar.getFileName());
     }
@@ -308,6 +324,110 @@ final class Demo {
             return String.join("\n", lines.subList(Math.max(0, lines.size() - TAIL_LINES), lines.size()));
         } catch (IOException e) {
             return "(" + e.getMessage() + ")";
+        }
+    }
+
+    private record Options(int instances, int port) {
+
+        private static final String USAGE = """
+                usage: %s [--instances N] [--port P]
+                  --instances N  number of instances of each service, 1 to 9 (default 2)
+                  --port P       HTTP port of the gateway (default 8080); the other processes use the following ports
+                """.formatted(COMMAND);
+
+        static Options parse(String[] args) {
+            String instances = "2";
+            String port = "8080";
+            Iterator<String> rest = List.of(args).iterator();
+            while (rest.hasNext()) {
+                String[] option = rest.next().split("=", 2);
+                switch (option[0]) {
+                    case "--instances" -> instances = value(option, rest);
+                    case "--port" -> port = value(option, rest);
+                    case "-h", "--help" -> {
+                        System.out.print(USAGE);
+                        System.exit(0);
+                    }
+                    default -> {
+                        System.err.print(USAGE);
+                        throw new DemoException("unknown option '" + String.join("=", option) + "'");
+                    }
+                }
+            }
+            return new Options(number("--instances", instances, 9), number("--port", port, 65500));
+        }
+
+        private static String value(String[] option, Iterator<String> rest) {
+            if (option.length == 1 && !rest.hasNext()) {
+                throw new DemoException(option[0] + " requires a number");
+            }
+            return option.length == 2 ? option[1] : rest.next();
+        }
+
+        private static int number(String name, String value, int highest) {
+            int number = value.matches("[0-9]{1,5}") ? Integer.parseInt(value) : 0;
+            if (number < 1 || number > highest) {
+                throw new DemoException(name + " must be a number from 1 to " + highest + ", not '" + value + "'");
+            }
+            return number;
+        }
+    }
+
+    /** Builds the sample if its jar is missing, or older than a source. */
+    private static final class Build {
+
+        private static final Path JAR = Path.of("sample-app/target/sample-app.jar");
+
+        /** Has the time of the build. The executable jar has a fixed date, since builds are reproducible. */
+        private static final Path PLAIN_JAR = Path.of("sample-app/target/plain/sample-app.jar");
+
+        private static final int DEPTH_OF_MODULES = 2;
+
+        static Path currentJar() throws IOException, InterruptedException {
+            if (!Files.exists(JAR) || !Files.exists(PLAIN_JAR) || hasChanged(new File("."), DEPTH_OF_MODULES)) {
+                run();
+            }
+            return JAR;
+        }
+
+        private static boolean hasChanged(File folder, int depth) {
+            return isNewer(new File(folder, "pom.xml"))
+                    || isNewer(new File(folder, "src/main"))
+                    || (depth > 0 && children(folder).anyMatch(child -> hasChanged(child, depth - 1)));
+        }
+
+        private static boolean isNewer(File source) {
+            return source.isDirectory()
+                    ? children(source).anyMatch(Build::isNewer)
+                    : source.lastModified() > PLAIN_JAR.toFile().lastModified();
+        }
+
+        private static Stream<File> children(File folder) {
+            return Stream.ofNullable(folder.listFiles((parent, name) -> !name.startsWith(".")))
+                    .flatMap(Stream::of);
+        }
+
+        private static void run() throws IOException, InterruptedException {
+            System.out.println("Building the sample and its modules (the first build downloads dependencies)...");
+            Files.deleteIfExists(JAR);
+            Files.deleteIfExists(PLAIN_JAR);
+            List<String> command = new ArrayList<>(WINDOWS ? List.of("cmd", "/c", ".\\mvnw.cmd") : List.of("./mvnw"));
+            command.addAll(List.of("-B", "-pl", "sample-app", "-am", "-DskipTests", "-Dflatten.skip", "package"));
+            Process maven = new ProcessBuilder(command).redirectErrorStream(true).start();
+            maven.getOutputStream().close(); // PowerShell, which the wrapper runs, may wait for the end of its input
+            maven.inputReader().lines().forEach(Build::report);
+            if (maven.waitFor() != 0 || !Files.exists(JAR)) {
+                throw new DemoException("the build failed; see the output above");
+            }
+        }
+
+        /** Prints a line for each module, and all warnings and errors. */
+        private static void report(String line) {
+            if (line.startsWith("[INFO] Building Corrosion")) {
+                System.out.println(line.replace("[INFO] Building ", "  ").replaceFirst(" [0-9].*", ""));
+            } else if (!line.startsWith("[INFO]")) {
+                System.out.println(line);
+            }
         }
     }
 }

@@ -45,6 +45,10 @@
       <fileMode>0755</fileMode>
     </fileSet>
     <fileSet>
+      <directory>src/main/launcher</directory>
+      <outputDirectory>lib/launcher</outputDirectory>
+    </fileSet>
+    <fileSet>
       <directory>src/main/config</directory>
       <outputDirectory/>
     </fileSet>

@@ -10,11 +10,11 @@ import org.junit.jupiter.api.Test;
 
 class DemoIT {
 
-    private static final Pattern JAR = Pattern.compile("(?m)^(?:jar|built)=(\\S+)");
+    private static final Pattern JAR = Pattern.compile("JAR = Path.of\\(\"(.+)\"");
 
     @Test
     void theBuildMakesTheFilesThatTheScriptExpects() throws IOException {
-        String script = Files.readString(Project.ROOT.resolve("demo"));
+        String script = Files.readString(Project.ROOT.resolve("sample-app/src/demo/java/Demo.java"));
 
         assertThat(JAR.matcher(script).results().map(match -> Project.ROOT.resolve(match.group(1))))
                 .hasSize(2)
