@@ -3,6 +3,7 @@ package dev.corrosion.fuzz;
 import com.sun.management.ThreadMXBean;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
+import java.util.function.LongSupplier;
 
 /** What decoding may take: memory in proportion to the input, and little time. Measured for the calling thread. */
 public final class Budget {
@@ -25,9 +26,10 @@ public final class Budget {
      * classes may have been loaded, and instrumented, meanwhile.
      */
     public static void check(int inputBytes, Runnable action) {
-        Used used = measure(action);
+        // Real time is an upper bound of the time of the processor, and is much cheaper to read.
+        Used used = measure(action, System::nanoTime);
         if (used.exceeds(inputBytes)) {
-            used = measure(action);
+            used = measure(action, THREADS::getCurrentThreadCpuTime);
         }
         if (used.exceeds(inputBytes)) {
             throw new AssertionError(inputBytes + " bytes took " + used.bytes + " bytes and " + used.nanos
@@ -35,11 +37,11 @@ public final class Budget {
         }
     }
 
-    private static Used measure(Runnable action) {
+    private static Used measure(Runnable action, LongSupplier clock) {
         long bytes = THREADS.getCurrentThreadAllocatedBytes();
-        long nanos = THREADS.getCurrentThreadCpuTime();
+        long nanos = clock.getAsLong();
         action.run();
-        return new Used(THREADS.getCurrentThreadAllocatedBytes() - bytes, THREADS.getCurrentThreadCpuTime() - nanos);
+        return new Used(THREADS.getCurrentThreadAllocatedBytes() - bytes, clock.getAsLong() - nanos);
     }
 
     private record Used(long bytes, long nanos) {

@@ -23,7 +23,7 @@ class AddressTest {
     }
 
     @Test
-    @Needs(Capability.LOOPBACK_NETWORK)
+    @Needs({Capability.LOOPBACK_NETWORK, Capability.SHARED_UDP_PORTS})
     void findsNodeOnAllAddressesByHostName() {
         try (TestCluster cluster = new TestCluster(directory)) {
             Corrosion all = cluster.start(

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.build.FailingDisk;
+import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -13,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 class FullDiskLogTest {
 
     @Test
-    void logsOnceHoweverManyWritesFail(@TempDir Path directory) {
+    void logsOnceHoweverManyWritesFail(@TempDir Path directory) throws IOException {
         try (TestCluster cluster = new TestCluster(directory)) {
             Corrosion writer = cluster.start("writer");
             Corrosion full = cluster.start("full");
@@ -31,7 +32,7 @@ class FullDiskLogTest {
                 assertThat(log.errors())
                         .singleElement()
                         .asString()
-                        .contains("Cannot write " + cluster.database("full"));
+                        .contains("Cannot write " + cluster.database("full").toRealPath());
                 assertThat(log.containing("can be written again")).isOne();
             }
         }

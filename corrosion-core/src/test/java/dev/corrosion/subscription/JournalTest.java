@@ -30,6 +30,7 @@ import java.util.Queue;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -51,6 +52,11 @@ class JournalTest {
     JournalTest(@TempDir Path directory) {
         file = directory.resolve("journal");
         journal = open();
+    }
+
+    @AfterEach
+    void closeFiles() {
+        Objects.requireNonNull(database).close();
     }
 
     private Journal open() {

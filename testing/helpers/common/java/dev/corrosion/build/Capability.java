@@ -2,7 +2,10 @@ package dev.corrosion.build;
 
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.net.StandardSocketOptions;
+import java.nio.channels.DatagramChannel;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -35,6 +38,18 @@ public enum Capability {
         return true;
     }),
 
+    /** A UDP socket for all addresses can let another one have its port for one address. On Windows, Java binds it exclusively. */
+    SHARED_UDP_PORTS(file -> {
+        try (DatagramChannel all = DatagramChannel.open().bind(null);
+                DatagramChannel one = DatagramChannel.open()) {
+            all.setOption(StandardSocketOptions.SO_REUSEADDR, true);
+            one.setOption(StandardSocketOptions.SO_REUSEADDR, true);
+            one.bind(new InetSocketAddress(
+                    InetAddress.getLoopbackAddress(), all.socket().getLocalPort()));
+            return true;
+        }
+    }),
+
     /** The loopback interface has the address ::1, which many containers lack. */
     IPV6(file -> {
         new ServerSocket(0, 1, InetAddress.getAllByName("::1")[0]).close();
@@ -42,16 +57,16 @@ public enum Capability {
     }),
 
     /** A POSIX shell runs commands, among them {@code kill}. */
-    POSIX_SHELL(file -> Files.isExecutable(Path.of("/bin/sh"))),
+    POSIX_SHELL(file -> has("/bin/sh")),
 
     /** {@code /proc} lists the threads of processes. */
-    PROC(file -> Files.isDirectory(Path.of("/proc/self/task"))),
+    PROC(file -> has("/proc/self/task")),
 
     /** A C compiler and the headers of the C library are installed. */
-    C_COMPILER(file -> Files.isExecutable(Path.of("/usr/bin/cc")) && Files.exists(Path.of("/usr/include/unistd.h"))),
+    C_COMPILER(file -> has("/usr/bin/cc") && has("/usr/include/unistd.h")),
 
     /** {@code /dev/full} fails each write like a full disk. */
-    FULL_DEVICE(file -> Files.isWritable(Path.of("/dev/full")));
+    FULL_DEVICE(file -> has("/dev/full"));
 
     private interface Trial {
         boolean succeedsWith(Path temporaryFile) throws IOException;
@@ -62,6 +77,11 @@ public enum Capability {
 
     Capability(Trial trial) {
         this.trial = trial;
+    }
+
+    /** Returns whether the system has a file of Unix. On Windows, such a path is only a name on the current drive. */
+    private static boolean has(String path) {
+        return Path.of(path).isAbsolute() && Files.exists(Path.of(path));
     }
 
     public boolean isPresent() {

@@ -20,8 +20,9 @@ public final class InMemoryDirectory implements TempDirFactory {
 
     @Override
     public Path createTempDirectory(AnnotatedElementContext element, ExtensionContext test) throws IOException {
-        boolean usable =
-                Files.isWritable(SHARED_MEMORY) && SHARED_MEMORY.toFile().getUsableSpace() >= ROOM;
+        boolean usable = SHARED_MEMORY.isAbsolute()
+                && Files.isWritable(SHARED_MEMORY)
+                && SHARED_MEMORY.toFile().getUsableSpace() >= ROOM;
         return usable ? Files.createTempDirectory(SHARED_MEMORY, "corrosion") : Files.createTempDirectory("corrosion");
     }
 }

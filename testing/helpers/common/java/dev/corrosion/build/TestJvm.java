@@ -19,7 +19,7 @@ public final class TestJvm {
 
     private TestJvm() {}
 
-    /** Returns a command to which the caller may add. The JVM has the class path of the test, unless it gets {@code -jar}. */
+    /** Returns a command to which the caller may add. The JVM has the class path of the test, unless it gets {@code -jar} or {@code -cp}. */
     public static List<String> command(String... arguments) {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
@@ -27,7 +27,9 @@ public final class TestJvm {
         if (System.getProperty("os.name").equals("Linux")) {
             command.addAll(List.of("-XX:+UseTransparentHugePages", "-Xlog:pagesize=off"));
         }
-        command.addAll(List.of("-cp", System.getProperty("java.class.path")));
+        if (!List.of(arguments).contains("-cp")) { // two would exceed the 32 767 characters that Windows allows
+            command.addAll(List.of("-cp", System.getProperty("java.class.path")));
+        }
         command.addAll(List.of(arguments));
         return command;
     }

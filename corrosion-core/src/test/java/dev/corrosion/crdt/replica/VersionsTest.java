@@ -7,7 +7,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.UUID;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -17,6 +20,7 @@ class VersionsTest {
     private static final ActorId SELF = new ActorId(new UUID(1, 1));
 
     private final Path database;
+    private final List<Versions> opened = new ArrayList<>();
 
     VersionsTest(@TempDir Path directory) {
         this.database = directory.resolve("x.db");
@@ -27,8 +31,14 @@ class VersionsTest {
         Files.writeString(database, "a database");
     }
 
+    @AfterEach
+    void closeFiles() {
+        opened.forEach(versions -> versions.close(false));
+    }
+
     private Versions open(long last) throws IOException {
         Versions versions = new Versions();
+        opened.add(versions);
         versions.open(database, SELF, ActorFile.read(database), last);
         return versions;
     }

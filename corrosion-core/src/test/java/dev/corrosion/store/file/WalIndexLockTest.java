@@ -3,6 +3,8 @@ package dev.corrosion.store.file;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.corrosion.build.Capability;
+import dev.corrosion.build.Needs;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -16,6 +18,7 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Needs(Capability.PROC)
 class WalIndexLockTest {
 
     private static final Path LOCKS = Path.of("/proc/locks");

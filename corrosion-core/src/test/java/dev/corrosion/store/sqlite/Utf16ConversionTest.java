@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.store.Database;
 import dev.corrosion.store.DatabaseOptions;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -49,9 +50,9 @@ class Utf16ConversionTest {
     private final Path directory;
     private final Path file;
 
-    Utf16ConversionTest(@TempDir Path directory) {
+    Utf16ConversionTest(@TempDir Path directory) throws IOException {
         this.directory = directory;
-        this.file = directory.resolve("app.db");
+        this.file = directory.toRealPath().resolve("app.db");
     }
 
     private void make(String encoding, List<String> content) throws SQLException {

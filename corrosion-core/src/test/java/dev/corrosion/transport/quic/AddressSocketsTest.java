@@ -37,6 +37,7 @@ class AddressSocketsTest {
     private final DescribedNetwork network = new DescribedNetwork();
 
     @Test
+    @Needs(Capability.SHARED_UDP_PORTS)
     void answersFromRequestedAddress() {
         network.with("eth0", "127.0.0.2/8", "127.0.0.3/8");
         try (TestNode all = openOnAllAddresses("127.0.0.1");
@@ -54,6 +55,7 @@ class AddressSocketsTest {
 
     @Test
     @Tag("medium")
+    @Needs(Capability.SHARED_UDP_PORTS)
     void followsAddedAndRemovedAddresses() {
         try (TestNode all = openOnAllAddresses("127.0.0.1");
                 TestNode a = TestNode.open(
@@ -127,6 +129,7 @@ class AddressSocketsTest {
     }
 
     @Test
+    @Needs(Capability.SHARED_UDP_PORTS)
     void listensAtLimitedNumberOfAddresses() {
         network.with(
                 "eth0",

@@ -28,7 +28,7 @@ class QuicLibraryTest {
     void reportsDirectoryThatIsNotWritable(@TempDir Path temporary) {
         System.setProperty(DIRECTORY, temporary.resolve("missing").toString());
         assertThat(QuicLibrary.reason(new UnsatisfiedLinkError("no netty_quiche")))
-                .contains(temporary + "/missing", "not writable", "-D" + DIRECTORY + "=");
+                .contains(temporary.resolve("missing").toString(), "not writable", "-D" + DIRECTORY + "=");
     }
 
     @Test

@@ -207,8 +207,9 @@ class QuicTransportTest {
             TestNode a = TestNode.open();
             a.transport().sendFrame(b.address(), Payloads.raw(numbered(0, 8)));
             await().until(() -> b.listener().frames.size() == 1);
+            // More than a new link may send at once, but little for the second that closing waits.
             for (int i = 1; i < 100; i++) {
-                a.transport().sendFrame(b.address(), Payloads.raw(numbered(i, 50_000)));
+                a.transport().sendFrame(b.address(), Payloads.raw(numbered(i, 2_000)));
             }
             a.close();
             assertThat(numbers(b)).isEqualTo(IntStream.range(0, 100).boxed().toList());

@@ -15,8 +15,8 @@ public final class OwnJvm {
 
     /** Requires that the main method returns. It gets the directory as its argument. */
     public static void run(Class<?> main, Path directory, String... options) throws IOException, InterruptedException {
-        List<String> command = TestJvm.command("-XX:+ExitOnOutOfMemoryError");
-        command.addAll(List.of(options));
+        List<String> command = TestJvm.command(options);
+        command.add("-XX:+ExitOnOutOfMemoryError");
         command.addAll(List.of(main.getName(), directory.toString()));
         Path log = directory.resolve("output.txt");
         Process process = new ProcessBuilder(command)

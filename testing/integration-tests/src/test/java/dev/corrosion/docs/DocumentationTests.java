@@ -198,7 +198,7 @@ class DocumentationTests {
     private static List<String> brokenLinks(MarkdownPage page) {
         return page.links().stream()
                 .filter(link -> !isGood(page, link.target()))
-                .map(link -> page.path() + ":" + link.line() + ": " + link.target())
+                .map(link -> page + ":" + link.line() + ": " + link.target())
                 .toList();
     }
 

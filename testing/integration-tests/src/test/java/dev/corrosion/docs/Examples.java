@@ -61,7 +61,7 @@ final class Examples {
             try {
                 check(block.language(), block.text().stripIndent());
             } catch (Exception e) {
-                errors.add(page.path() + ":" + block.line() + ": " + e.getMessage());
+                errors.add(page + ":" + block.line() + ": " + e.getMessage());
             }
         }
         return errors;

@@ -48,7 +48,7 @@ final class JavaBlocks {
         }
         return diagnostics.getDiagnostics().stream()
                 .filter(diagnostic -> diagnostic.getKind() == Diagnostic.Kind.ERROR)
-                .map(error -> page.path() + ":" + error.getLineNumber() + ": " + error.getMessage(Locale.ROOT))
+                .map(error -> page + ":" + error.getLineNumber() + ": " + error.getMessage(Locale.ROOT))
                 .toList();
     }
 

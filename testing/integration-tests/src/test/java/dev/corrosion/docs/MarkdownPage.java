@@ -96,6 +96,6 @@ record MarkdownPage(Path path, String text, List<CodeBlock> blocks, List<Link> l
 
     @Override
     public String toString() {
-        return path.toString();
+        return path.toString().replace('\\', '/');
     }
 }

@@ -26,7 +26,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** A backup goes into the database that it is of, and into no other. */
 @NullUnmarked
-@Needs(Capability.UNIX_FILES)
 class RestoreDatabaseTests {
 
     private static final Map<String, Path> BACKUPS = new HashMap<>();
@@ -58,7 +57,7 @@ class RestoreDatabaseTests {
     private List<String> files() throws IOException {
         try (Stream<Path> all = Files.walk(data)) {
             return all.filter(Files::isRegularFile)
-                    .map(file -> data.relativize(file).toString())
+                    .map(file -> data.relativize(file).toString().replace('\\', '/'))
                     .toList();
         }
     }
@@ -113,6 +112,7 @@ class RestoreDatabaseTests {
     }
 
     @Test
+    @Needs(Capability.UNIX_FILES)
     void restoresBothDatabasesOfANodeInAnyOrderWithPrivateFolders() throws IOException {
         assertThat(restore("shop", "--directory=" + data, "--database=shop", "--dry-run")
                         .err())
