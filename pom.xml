@@ -111,7 +111,7 @@
     <test.nightly>false</test.nightly>
     <!-- JVMs that share the test classes of a module. Each costs seconds to warm up, so only modules that others wait for have more. -->
     <test.forks>1</test.forks>
-    <!-- With false, each test class is printed with its time, and failures with their stack traces. -->
+    <!-- With true, TestProgress prints a line now and then. With false, each test class is printed with its time, and failures with their stack traces. -->
     <test.quiet>true</test.quiet>
     <test.output-to-file>true</test.output-to-file>
     <!-- Whether a module has medium or long tests. If so, the profile of that name fails when it finds none. -->
@@ -294,6 +294,7 @@
             </environmentVariables>
             <systemPropertyVariables>
               <test.nightly>${test.nightly}</test.nightly>
+              <test.quiet>${test.quiet}</test.quiet>
               <junit.jupiter.execution.timeout.default>${test.timeout}</junit.jupiter.execution.timeout.default>
               <junit.jupiter.execution.timeout.mode>disabled_on_debug</junit.jupiter.execution.timeout.mode>
             </systemPropertyVariables>
@@ -523,6 +524,28 @@
         <test.groups>none() | medium</test.groups>
         <test.excluded-groups>long,browser,benchmark</test.excluded-groups>
       </properties>
+    </profile>
+    <profile>
+      <!-- For .ci/windows. A JVM under Wine cannot poll a pipe of Linux, so Maven talks to it by a socket. -->
+      <id>wine</id>
+      <build>
+        <pluginManagement>
+          <plugins>
+            <plugin>
+              <artifactId>maven-surefire-plugin</artifactId>
+              <configuration>
+                <forkNode implementation="org.apache.maven.plugin.surefire.extensions.SurefireForkNodeFactory"/>
+              </configuration>
+            </plugin>
+            <plugin>
+              <artifactId>maven-failsafe-plugin</artifactId>
+              <configuration>
+                <forkNode implementation="org.apache.maven.plugin.surefire.extensions.SurefireForkNodeFactory"/>
+              </configuration>
+            </plugin>
+          </plugins>
+        </pluginManagement>
+      </build>
     </profile>
     <profile>
       <!-- For .ci/seeds, whose JVMs run long enough for the second compiler to pay. -->

@@ -60,11 +60,11 @@ jobs:
   platforms:
     name: Step ${{ matrix.step }} (Linux, Java 17)
     runs-on: ubuntu-24.04
-    timeout-minutes: 45
+    timeout-minutes: 75
     strategy:
       fail-fast: false
       matrix:
-        step: [musl, aarch64, images]
+        step: [musl, aarch64, windows, windows-launchers, macos, images]
     steps:
       - uses: actions/checkout@v6
         with:

@@ -11,6 +11,9 @@ public final class TestDefaults implements LauncherSessionListener {
     /** Only a test that fails waits this long, so it can suit the busiest machine. */
     private static final Duration PATIENCE = Duration.ofMinutes(2);
 
+    /** One for all sessions of the JVM. */
+    private static final TestProgress PROGRESS = new TestProgress();
+
     @Override
     public void launcherSessionOpened(LauncherSession session) {
         Awaitility.setDefaultTimeout(PATIENCE);
@@ -20,5 +23,8 @@ public final class TestDefaults implements LauncherSessionListener {
         Awaitility.setDefaultPollInterval((polls, previous) -> Duration.ofMillis(Math.min(10L * polls, 50)));
         // Otherwise each application with WebFlux takes two seconds to stop.
         System.setProperty("reactor.netty.ioShutdownQuietPeriod", "0");
+        if (Boolean.getBoolean("test.quiet")) {
+            session.getLauncher().registerTestExecutionListeners(PROGRESS);
+        }
     }
 }
