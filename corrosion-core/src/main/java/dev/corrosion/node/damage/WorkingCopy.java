@@ -1,6 +1,7 @@
 package dev.corrosion.node.damage;
 
 import dev.corrosion.store.file.FileCheck;
+import dev.corrosion.store.sqlite.ConnectionFactory;
 import dev.corrosion.store.sqlite.SqlErrors;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -56,7 +57,7 @@ final class WorkingCopy implements AutoCloseable {
                 connection.close();
             }
             if (SqlErrors.isCausedByContent(e)) {
-                return FileCheck.openUnchanged(Path.of(":memory:"));
+                return ConnectionFactory.openInMemory();
             }
             throw e;
         }

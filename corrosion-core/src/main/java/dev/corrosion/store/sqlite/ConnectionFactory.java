@@ -2,6 +2,7 @@ package dev.corrosion.store.sqlite;
 
 import dev.corrosion.CorrosionException;
 import dev.corrosion.Synchronous;
+import dev.corrosion.internal.Quietly;
 import dev.corrosion.memory.Heap;
 import dev.corrosion.sql.PlainSql;
 import java.nio.file.Path;
@@ -119,17 +120,16 @@ public final class ConnectionFactory {
     public static Connection openInMemory() {
         SQLiteConfig config = common(READER_CACHE_KIB);
         config.setTempStore(SQLiteConfig.TempStore.MEMORY);
-        return open(Path.of(":memory:"), config);
+        try {
+            return NativeLibrary.connect(config, ":memory:"); // which is no valid Path on Windows
+        } catch (SQLException e) {
+            throw new CorrosionException("cannot open a database in memory: " + SqlErrors.explain(e), e);
+        }
     }
 
     /** Loads the classes and the native library that the first connection needs. */
     public static void preload() {
-        Path memory = Path.of(":memory:");
-        try (Connection connection = open(memory, common(0))) {
-            PlainSql.execute(connection, "PRAGMA query_only = ON");
-        } catch (SQLException e) {
-            throw explain(memory, e);
-        }
+        Quietly.close(openInMemory());
     }
 
     /**
