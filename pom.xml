@@ -294,7 +294,6 @@
             </environmentVariables>
             <systemPropertyVariables>
               <test.nightly>${test.nightly}</test.nightly>
-              <test.quiet>${test.quiet}</test.quiet>
               <junit.jupiter.execution.timeout.default>${test.timeout}</junit.jupiter.execution.timeout.default>
               <junit.jupiter.execution.timeout.mode>disabled_on_debug</junit.jupiter.execution.timeout.mode>
             </systemPropertyVariables>

@@ -23,7 +23,7 @@ public final class TestDefaults implements LauncherSessionListener {
         Awaitility.setDefaultPollInterval((polls, previous) -> Duration.ofMillis(Math.min(10L * polls, 50)));
         // Otherwise each application with WebFlux takes two seconds to stop.
         System.setProperty("reactor.netty.ioShutdownQuietPeriod", "0");
-        if (Boolean.getBoolean("test.quiet")) {
+        if (Boolean.parseBoolean(System.getProperty("test.quiet", "true"))) {
             session.getLauncher().registerTestExecutionListeners(PROGRESS);
         }
     }
