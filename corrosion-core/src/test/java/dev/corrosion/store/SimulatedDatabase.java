@@ -2,6 +2,7 @@ package dev.corrosion.store;
 
 import dev.corrosion.CorrosionException;
 import dev.corrosion.Synchronous;
+import dev.corrosion.internal.Quietly;
 import dev.corrosion.sql.PlainSql;
 import dev.corrosion.store.sqlite.ConnectionFactory;
 import dev.corrosion.store.sqlite.DamageSigns;
@@ -74,6 +75,9 @@ public final class SimulatedDatabase implements Database {
 
     /** Numbers of the writes and flushes in progress. */
     private final Set<Long> pending = new LinkedHashSet<>();
+
+    /** Tasks with open files, which the system would close when the process ends. */
+    private final Set<AutoCloseable> withFiles = new LinkedHashSet<>();
 
     private long begun;
     private long flushedBytes;
@@ -185,6 +189,9 @@ public final class SimulatedDatabase implements Database {
     @Override
     public <T> CompletableFuture<T> writeInternal(WriteTask<T> task) {
         CompletableFuture<T> outcome = new CompletableFuture<>();
+        if (task instanceof AutoCloseable open) {
+            withFiles.add(open);
+        }
         host.later(tracked(() -> run(task, outcome)));
         return outcome;
     }
@@ -410,6 +417,7 @@ public final class SimulatedDatabase implements Database {
             return;
         }
         closed = true;
+        withFiles.forEach(Quietly::close);
         try {
             if (writerFailure == null) {
                 setup.closing(connection);
@@ -433,6 +441,7 @@ public final class SimulatedDatabase implements Database {
             return;
         }
         closed = true;
+        withFiles.forEach(Quietly::close);
         try {
             byte[] database = Files.readAllBytes(file);
             byte[] wal = Files.exists(wal()) ? Files.readAllBytes(wal()) : new byte[0];

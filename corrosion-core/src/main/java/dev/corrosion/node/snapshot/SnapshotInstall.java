@@ -36,7 +36,7 @@ import org.slf4j.LoggerFactory;
  * Replaces the content of the database with a snapshot, on the writer thread, after transferring the versions that
  * it lacks and saving the rows that must be left out.
  */
-public final class SnapshotInstall implements WriteTask<LocalChangesTransfer.Result> {
+public final class SnapshotInstall implements WriteTask<LocalChangesTransfer.Result>, AutoCloseable {
 
     private static final Logger log = LoggerFactory.getLogger(SnapshotInstall.class);
 
@@ -75,9 +75,10 @@ public final class SnapshotInstall implements WriteTask<LocalChangesTransfer.Res
         } catch (SQLException e) {
             return CompletableFuture.failedFuture(e);
         }
-        CompletableFuture<LocalChangesTransfer.Result> installed = context.database()
-                .writeInternal(new SnapshotInstall(copy, file, schema, context, horizons, leftOut, listener));
-        installed.whenComplete((done, failure) -> copy.close());
+        SnapshotInstall install = new SnapshotInstall(copy, file, schema, context, horizons, leftOut, listener);
+        CompletableFuture<LocalChangesTransfer.Result> installed =
+                context.database().writeInternal(install);
+        installed.whenComplete((done, failure) -> install.close());
         return installed;
     }
 
@@ -99,6 +100,11 @@ public final class SnapshotInstall implements WriteTask<LocalChangesTransfer.Res
         this.leftOut = leftOut;
         this.clock = context.clock();
         this.listener = listener;
+    }
+
+    @Override
+    public void close() {
+        copy.close();
     }
 
     @Override

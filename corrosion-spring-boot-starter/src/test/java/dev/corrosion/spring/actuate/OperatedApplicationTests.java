@@ -116,7 +116,9 @@ class OperatedApplicationTests {
             assertThat(get(context, "corrosion/backups")).contains("\"next\":null", "\"backups\":[]");
             assertThat(send(context, "POST", "corrosion/backup", "{}").body()).contains("\"started\":true");
             await().untilAsserted(() -> assertThat(get(context, "corrosion/backups"))
-                    .contains("\"runningPercent\":null", backups + "/corrosion-"));
+                    .contains(
+                            "\"runningPercent\":null",
+                            backups.resolve("corrosion-").toString().replace("\\", "\\\\")));
         }
         try (ConfigurableApplicationContext context = run("--management.endpoint.corrosion.access=unrestricted")) {
             assertThat(send(context, "POST", "corrosion/backup", "{}").body())

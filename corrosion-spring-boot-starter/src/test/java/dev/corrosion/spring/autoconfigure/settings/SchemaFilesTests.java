@@ -68,7 +68,9 @@ class SchemaFilesTests {
 
     private List<SchemaSource> read(List<String> locations) throws IOException {
         try (URLClassLoader loader = new URLClassLoader(classPath.toArray(URL[]::new), null)) {
-            return new SchemaFiles(new PathMatchingResourcePatternResolver(loader)).read(locations);
+            PathMatchingResourcePatternResolver resolver = new PathMatchingResourcePatternResolver(loader);
+            resolver.setUseCaches(false); // they would keep the jars open
+            return new SchemaFiles(resolver).read(locations);
         }
     }
 
