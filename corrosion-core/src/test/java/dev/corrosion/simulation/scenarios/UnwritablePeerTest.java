@@ -73,7 +73,7 @@ class UnwritablePeerTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void joinsAlthoughItsSourceStalls(boolean earlierRelease) {
-        World world = newWorld();
+        World world = newWorld(1);
         try {
             Machine source = world.machines.get(0);
             Machine healthy = world.machines.get(1);
@@ -107,7 +107,7 @@ class UnwritablePeerTest {
 
     @Test
     void takesVersionsFromOnlyMemberIfThatCannotWrite() {
-        World world = newWorld();
+        World world = newWorld(1);
         try {
             Machine source = world.machines.get(0);
             fill(world, source);
@@ -126,7 +126,32 @@ class UnwritablePeerTest {
         }
     }
 
-    private World newWorld() {
+    /** The seeds decide which member the new node meets first. */
+    @ParameterizedTest
+    @ValueSource(ints = {1, 4})
+    void joinsBySnapshotOfHealthyMember(int seed) {
+        World world = newWorld(seed);
+        try {
+            Machine stalled = world.machines.get(0);
+            Machine healthy = world.machines.get(1);
+            Machine joining = world.machines.get(2);
+            stalled.start();
+            fill(world, healthy);
+            stalled.stallDisk();
+            world.write(healthy, "UPDATE account SET owner = 'y'");
+            world.run(Duration.ofSeconds(30));
+            joining.start();
+
+            assertJoins(world, joining, 3);
+            assertThat(joining.process().node().status().counters()).containsEntry("corrosion.snapshots.installed", 1L);
+            assertThat(joining.process().node().query("SELECT id FROM account WHERE owner = 'y'"))
+                    .hasSize(ROWS);
+        } finally {
+            world.close();
+        }
+    }
+
+    private World newWorld(int seed) {
         Settings settings = new Settings(
                 3,
                 1,
@@ -140,7 +165,7 @@ class UnwritablePeerTest {
                 0,
                 CorrosionOptions.DEFAULT_MAX_BYTES_PER_SECOND,
                 0);
-        return new World(1, settings, directory, PlantedBug.NONE, null);
+        return new World(seed, settings, directory, PlantedBug.NONE, null);
     }
 
     private static void fill(World world, Machine machine) {
