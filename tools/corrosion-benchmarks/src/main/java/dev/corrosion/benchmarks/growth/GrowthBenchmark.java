@@ -15,7 +15,8 @@ import java.util.List;
 public final class GrowthBenchmark {
 
     public static final String HELP = """
-            growth: imports rows of 500 bytes with random keys into two agents, adds a third, updates a fifth of the rows and deletes them.
+            growth: imports rows of 500 bytes with random keys into two agents, adds a third, deletes 1000 rows and 5000,
+            updates 200000 and deletes them, and makes a backup. No statement changes more than a fifth of the rows.
 
               --corrosion PATH  bin/corrosion of an unpacked distribution (required)
               --rows N          rows, which are imported in transactions of 1000 (default 100000)
@@ -68,11 +69,13 @@ public final class GrowthBenchmark {
     }
 
     private void measureAll(Programs programs) throws IOException, InterruptedException {
-        String schema = "--corrosion.schema.locations="
-                + Path.of(programs.file("growth.sql", SCHEMA)).toUri();
+        Path schemaFile = Path.of(programs.file("growth.sql", SCHEMA));
+        String schema = "--corrosion.schema.locations=" + schemaFile.toUri();
         Step addAgent = () -> agents.add(Agent.connect(programs.node(List.of(corrosion.toString(), "agent"), schema)));
         String imported = "EXISTS (SELECT 1 FROM fleet WHERE n = " + (rows - 1) + ")";
-        int fifth = rows / 5;
+        int small = Math.min(1000, rows / 5);
+        int medium = Math.min(5000, rows / 5);
+        int large = Math.min(200_000, rows / 5);
         addAgent.run();
         addAgent.run();
 
@@ -83,17 +86,17 @@ public final class GrowthBenchmark {
                 rows,
                 agents.get(1).client().status().databaseBytes() / 1_000_000);
         measure("join", addAgent, imported);
+        measureDelete("small delete", large, small);
+        measureDelete("medium delete", large + small, medium);
         measure(
                 "update",
-                () -> write("UPDATE fleet SET state = 'stopped' WHERE n < ?", fifth),
+                () -> write("UPDATE fleet SET state = 'stopped' WHERE n < ?", large),
                 "EXISTS (SELECT 1 FROM fleet WHERE n = 0 AND state = 'stopped')");
-        measure(
-                "delete",
-                () -> write("DELETE FROM fleet WHERE n < ?", fifth),
-                "NOT EXISTS (SELECT 1 FROM fleet WHERE n = 0)");
+        measureDelete("delete", 0, large);
+        measure("backup", () -> agents.get(0).client().backup(schemaFile.resolveSibling("backup.db")), imported);
 
         for (Agent agent : agents) {
-            agent.await("(SELECT count(*) FROM fleet) = " + (rows - fifth));
+            agent.await("(SELECT count(*) FROM fleet) = " + (rows - small - medium - large));
         }
         report.line(
                 "peak memory",
@@ -101,6 +104,13 @@ public final class GrowthBenchmark {
                 agents.stream()
                         .map(agent -> agent.program().peakResidentBytes() >> 20)
                         .toArray());
+    }
+
+    private void measureDelete(String name, int first, int count) throws IOException, InterruptedException {
+        measure(
+                name,
+                () -> write("DELETE FROM fleet WHERE n >= ? AND n < ?", first, first + count),
+                "NOT EXISTS (SELECT 1 FROM fleet WHERE n = " + first + ")");
     }
 
     private void importRows() {
