@@ -2,6 +2,8 @@ package dev.corrosion.query;
 
 import dev.corrosion.query.plan.FromTable;
 import dev.corrosion.query.plan.KeyColumn;
+import dev.corrosion.query.rows.ChangedRows;
+import dev.corrosion.query.rows.Keys;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,5 +1,6 @@
 package dev.corrosion.query;
 
+import dev.corrosion.query.rows.Cause;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;

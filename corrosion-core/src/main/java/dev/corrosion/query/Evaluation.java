@@ -6,8 +6,11 @@ import dev.corrosion.SubscriptionEvent;
 import dev.corrosion.query.plan.GroupPlan;
 import dev.corrosion.query.plan.KeyedPlan;
 import dev.corrosion.query.plan.Plan;
-import dev.corrosion.query.plan.QueryAnalysis;
 import dev.corrosion.query.plan.RerunPlan;
+import dev.corrosion.query.routing.RoutedQuery;
+import dev.corrosion.query.rows.Cause;
+import dev.corrosion.query.rows.ChangedRows;
+import dev.corrosion.query.rows.WrittenRow;
 import dev.corrosion.store.sqlite.ResultBytes;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -22,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>For one thread at a time.
  */
-public final class Evaluation {
+public final class Evaluation implements RoutedQuery {
 
     private final QueryEngine engine;
     private final Statement query;
@@ -41,7 +44,7 @@ public final class Evaluation {
         this.analysis = analysis;
         this.plan = analysis.plan();
         this.run = run;
-        this.maxKeys = plan instanceof RerunPlan ? 0 : KeyedRows.MAX_TRACED;
+        this.maxKeys = plan instanceof RerunPlan ? 0 : ChangedRows.MAX_TRACED;
     }
 
     public QueryAnalysis analysis() {
@@ -63,18 +66,18 @@ public final class Evaluation {
         return plan instanceof RerunPlan;
     }
 
-    /** Returns the number of different changed rows beyond which the whole query runs. Any thread. */
+    @Override
     public int maxKeys() {
         return maxKeys;
     }
 
-    /** Returns the same for rows that may repeat. Finding that out takes about a microsecond for each. */
+    @Override
     public long maxTraced() {
         return reruns() ? 0 : Math.max(maxKeys, completeNanos / 1000);
     }
 
-    /** Returns about how long the whole query takes. Any thread. */
-    long completeNanos() {
+    @Override
+    public long completeNanos() {
         return completeNanos;
     }
 
@@ -238,7 +241,7 @@ public final class Evaluation {
         return run.lists().restore(analysis.sql());
     }
 
-    /** Returns the parameters of the query as SQLite stores them. */
+    @Override
     public List<@Nullable Object> parameters() {
         return run.parameters();
     }

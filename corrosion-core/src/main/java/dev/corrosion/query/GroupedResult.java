@@ -2,6 +2,8 @@ package dev.corrosion.query;
 
 import dev.corrosion.query.plan.Collation;
 import dev.corrosion.query.plan.GroupPlan;
+import dev.corrosion.query.rows.Cause;
+import dev.corrosion.query.rows.ChangedRows;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;

@@ -1,5 +1,7 @@
 package dev.corrosion.query;
 
+import dev.corrosion.query.rows.Cause;
+import dev.corrosion.query.rows.ChangedRows;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;

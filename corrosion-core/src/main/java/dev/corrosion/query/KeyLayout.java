@@ -3,6 +3,7 @@ package dev.corrosion.query;
 import dev.corrosion.query.plan.FromTable;
 import dev.corrosion.query.plan.KeyColumn;
 import dev.corrosion.query.plan.KeyedPlan;
+import dev.corrosion.query.rows.Keys;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

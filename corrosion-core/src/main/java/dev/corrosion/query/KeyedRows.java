@@ -3,6 +3,8 @@ package dev.corrosion.query;
 import dev.corrosion.query.GroupMembership.Member;
 import dev.corrosion.query.plan.FromTable;
 import dev.corrosion.query.plan.KeyedPlan;
+import dev.corrosion.query.rows.Cause;
+import dev.corrosion.query.rows.ChangedRows;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -28,11 +30,6 @@ final class KeyedRows<E> {
 
     /** Number of changed keys that are looked up individually, however long that takes. */
     private static final int ALWAYS_BY_KEY = 4;
-
-    /**
-     * Number of changed keys up to which each change of the result gets its own cause; beyond, only up to a fraction of the stored rows.
-     */
-    static final int MAX_TRACED = 500;
 
     /** Rows that cost as much as starting a statement. */
     private static final int STATEMENT_ROWS = 50;
@@ -149,7 +146,7 @@ final class KeyedRows<E> {
     }
 
     int maxKeys() {
-        return Math.max(MAX_TRACED, groups.size() / PART);
+        return Math.max(ChangedRows.MAX_TRACED, groups.size() / PART);
     }
 
     /** Returns the positions of the tables, the required ones first. */

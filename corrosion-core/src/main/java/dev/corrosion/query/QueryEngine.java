@@ -6,9 +6,11 @@ import dev.corrosion.SubscriptionPlan;
 import dev.corrosion.internal.BoundedMap;
 import dev.corrosion.memory.HeapFullException;
 import dev.corrosion.memory.HeapMeter;
+import dev.corrosion.query.plan.CompiledQuery;
 import dev.corrosion.query.plan.DatabaseSchema;
 import dev.corrosion.query.plan.LongLists;
-import dev.corrosion.query.plan.QueryAnalysis;
+import dev.corrosion.query.routing.QueryRouter;
+import dev.corrosion.query.rows.StatementCache;
 import dev.corrosion.sql.SqlTokenizer;
 import dev.corrosion.store.sqlite.PreparedStatements;
 import dev.corrosion.store.sqlite.ResultBytes;
@@ -142,13 +144,13 @@ public final class QueryEngine {
         } catch (HeapFullException e) {
             throw e;
         } catch (CorrosionException e) {
-            QueryAnalysis.check(connection, query.sql()); // fails with the position in the user's own text
+            CompiledQuery.check(connection, query.sql()); // fails with the position in the user's own text
             throw e;
         }
     }
 
-    StatementCache statements() {
-        return statements;
+    public <Q> QueryRouter<Q> newRouter() {
+        return new QueryRouter<>(statements);
     }
 
     /** Returns the schema as seen by the connection. */

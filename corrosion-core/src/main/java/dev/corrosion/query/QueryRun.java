@@ -4,6 +4,8 @@ import dev.corrosion.memory.Heap;
 import dev.corrosion.memory.HeapFullException;
 import dev.corrosion.memory.HeapMeter;
 import dev.corrosion.query.plan.LongLists;
+import dev.corrosion.query.rows.Keys;
+import dev.corrosion.query.rows.StatementCache;
 import dev.corrosion.sql.SqlValues;
 import dev.corrosion.store.sqlite.ResultBytes;
 import java.sql.Connection;

@@ -3,6 +3,8 @@ package dev.corrosion.query;
 import dev.corrosion.Row;
 import dev.corrosion.query.plan.ReadSet;
 import dev.corrosion.query.plan.RerunPlan;
+import dev.corrosion.query.rows.Cause;
+import dev.corrosion.query.rows.ChangedRows;
 import java.nio.ByteBuffer;
 import java.sql.Connection;
 import java.sql.SQLException;

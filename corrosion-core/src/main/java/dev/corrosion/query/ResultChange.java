@@ -2,6 +2,7 @@ package dev.corrosion.query;
 
 import dev.corrosion.Row;
 import dev.corrosion.SubscriptionEvent;
+import dev.corrosion.query.rows.Cause;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,21 +1,4 @@
-/**
- * Incremental maintenance of query results: the maintained result with its changes, and the routing
- * of changed rows to the affected queries.
- *
- * <p>Routing does not depend on how a result is maintained:
- *
- * <ol>
- *   <li>{@code TableUses} finds for each use of a table what must hold if adding one row there changes the result: equalities with
- *       constants, and with the rows of other uses. What it cannot prove, it leaves out.
- *   <li>{@code RowConditions} makes one condition for each table of that. Queries with the same conditions form a {@code QueryGroup},
- *       which indexes them by their constants.
- *   <li>{@code GroupMatcher} tests each written row with its former and its new values, and looks up the rows of other uses. A query
- *       gets references to shared rows, and only as many as it can use, so memory does not grow with rows times queries.
- * </ol>
- *
- * <p>Any set of transactions can be seen as adding and removing one row at a time. Each state on that way has only rows of the first or the
- * last state. So no change is missed if lookups find the rows of both, as when a message and its membership are deleted together.
- */
+/** Incremental maintenance of query results: the maintained result with its changes. */
 @Internal
 @NullMarked
 package dev.corrosion.query;

@@ -1,9 +1,9 @@
 package dev.corrosion.subscription;
 
 import dev.corrosion.crdt.TouchedRow;
-import dev.corrosion.query.Cause;
-import dev.corrosion.query.ChangedRows;
-import dev.corrosion.query.WrittenRow;
+import dev.corrosion.query.rows.Cause;
+import dev.corrosion.query.rows.ChangedRows;
+import dev.corrosion.query.rows.WrittenRow;
 import dev.corrosion.sql.SqlNames;
 import java.util.ArrayList;
 import java.util.HashMap;

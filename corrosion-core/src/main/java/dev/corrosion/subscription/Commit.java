@@ -2,9 +2,9 @@ package dev.corrosion.subscription;
 
 import dev.corrosion.crdt.TouchedRow;
 import dev.corrosion.memory.HeapMeter;
-import dev.corrosion.query.Cause;
-import dev.corrosion.query.RoutedColumns;
-import dev.corrosion.query.WrittenRow;
+import dev.corrosion.query.routing.RoutedColumns;
+import dev.corrosion.query.rows.Cause;
+import dev.corrosion.query.rows.WrittenRow;
 import dev.corrosion.sql.SqlNames;
 import dev.corrosion.store.Database;
 import java.util.ArrayList;

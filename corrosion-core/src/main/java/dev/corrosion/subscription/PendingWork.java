@@ -1,6 +1,6 @@
 package dev.corrosion.subscription;
 
-import dev.corrosion.query.ChangedRows;
+import dev.corrosion.query.rows.ChangedRows;
 import java.util.ArrayList;
 import java.util.List;
 

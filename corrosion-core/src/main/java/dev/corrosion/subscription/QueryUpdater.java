@@ -1,11 +1,11 @@
 package dev.corrosion.subscription;
 
 import dev.corrosion.ActorId;
-import dev.corrosion.query.ChangedRows;
-import dev.corrosion.query.QueryRouter;
-import dev.corrosion.query.RoutedColumns;
-import dev.corrosion.query.WrittenRow;
 import dev.corrosion.query.plan.ReadSet;
+import dev.corrosion.query.routing.QueryRouter;
+import dev.corrosion.query.routing.RoutedColumns;
+import dev.corrosion.query.rows.ChangedRows;
+import dev.corrosion.query.rows.WrittenRow;
 import dev.corrosion.store.sqlite.DatabaseClosedException;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -112,7 +112,7 @@ final class QueryUpdater {
         this.dropped = dropped;
         this.engine = engine;
         this.requireObserved = requireObserved;
-        this.router = new QueryRouter<>(engine.queries());
+        this.router = engine.queries().newRouter();
         this.feed = new ChangeFeed(engine.clock());
         this.workers = new UpdateWorkers(queue, executor, engine, this::step);
     }

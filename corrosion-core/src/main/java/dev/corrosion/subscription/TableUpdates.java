@@ -2,7 +2,7 @@ package dev.corrosion.subscription;
 
 import dev.corrosion.TableUpdate;
 import dev.corrosion.crdt.TouchedRow;
-import dev.corrosion.query.Cause;
+import dev.corrosion.query.rows.Cause;
 import dev.corrosion.sql.SqlNames;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

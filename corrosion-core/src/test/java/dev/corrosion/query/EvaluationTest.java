@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.corrosion.ActorId;
 import dev.corrosion.Row;
 import dev.corrosion.SubscriptionEvent;
+import dev.corrosion.query.rows.Cause;
+import dev.corrosion.query.rows.ChangedRows;
 import dev.corrosion.store.sqlite.Statements;
 import java.sql.Connection;
 import java.sql.DriverManager;

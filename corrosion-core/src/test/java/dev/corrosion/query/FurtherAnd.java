@@ -1,6 +1,9 @@
 package dev.corrosion.query;
 
 import dev.corrosion.Statement;
+import dev.corrosion.query.routing.QueryRouter;
+import dev.corrosion.query.rows.ChangedRows;
+import dev.corrosion.query.rows.WrittenRow;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.HashMap;
@@ -19,7 +22,7 @@ final class FurtherAnd {
 
     FurtherAnd(QueryEngine engine) {
         this.engine = engine;
-        this.router = new QueryRouter<>(engine);
+        this.router = engine.newRouter();
     }
 
     void add(Connection connection, Evaluation query) throws SQLException {

@@ -2,6 +2,10 @@ package dev.corrosion.query;
 
 import dev.corrosion.query.OracleSchema.OracleColumn;
 import dev.corrosion.query.OracleSchema.OracleTable;
+import dev.corrosion.query.rows.Cause;
+import dev.corrosion.query.rows.ChangedRows;
+import dev.corrosion.query.rows.Keys;
+import dev.corrosion.query.rows.WrittenRow;
 import dev.corrosion.sql.SqlValues;
 import java.nio.ByteBuffer;
 import java.sql.Connection;

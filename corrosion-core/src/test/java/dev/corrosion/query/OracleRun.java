@@ -6,6 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.corrosion.ActorId;
 import dev.corrosion.Row;
 import dev.corrosion.query.OracleQueries.OracleQuery;
+import dev.corrosion.query.routing.QueryRouter;
+import dev.corrosion.query.rows.Cause;
+import dev.corrosion.query.rows.ChangedRows;
+import dev.corrosion.query.rows.WrittenRow;
 import dev.corrosion.sql.SqlValues;
 import dev.corrosion.store.sqlite.Statements;
 import java.sql.Connection;
@@ -65,7 +69,7 @@ final class OracleRun implements AutoCloseable {
     private long clock;
 
     private final QueryEngine engine = new QueryEngine(MAX_ROWS, () -> clock++);
-    private final QueryRouter<TrackedQuery> router = new QueryRouter<>(engine);
+    private final QueryRouter<TrackedQuery> router = engine.newRouter();
     private final List<TrackedQuery> tracked = new ArrayList<>();
     private final Map<Integer, Integer> tiers = new TreeMap<>();
     private final List<String> history = new ArrayList<>();

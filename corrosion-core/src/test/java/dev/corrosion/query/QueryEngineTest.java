@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.corrosion.CorrosionException;
-import dev.corrosion.query.plan.QueryAnalysis;
 import dev.corrosion.query.plan.ReadSet;
+import dev.corrosion.query.rows.ChangedRows;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;

@@ -2,6 +2,7 @@ package dev.corrosion.query;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.corrosion.query.rows.ChangedRows;
 import dev.corrosion.store.Database;
 import dev.corrosion.store.DatabaseOptions;
 import java.nio.file.Path;

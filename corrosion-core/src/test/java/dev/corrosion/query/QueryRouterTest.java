@@ -8,6 +8,10 @@ import dev.corrosion.ActorId;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.Row;
 import dev.corrosion.SubscriptionEvent;
+import dev.corrosion.query.routing.QueryRouter;
+import dev.corrosion.query.rows.Cause;
+import dev.corrosion.query.rows.ChangedRows;
+import dev.corrosion.query.rows.WrittenRow;
 import dev.corrosion.sql.PlainSql;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -31,7 +35,7 @@ class QueryRouterTest {
     private static final Cause SECOND = new Cause(new ActorId(new UUID(0, 1)), 2);
 
     private final QueryEngine engine = new QueryEngine(1000);
-    private final QueryRouter<Evaluation> router = new QueryRouter<>(engine);
+    private final QueryRouter<Evaluation> router = engine.newRouter();
     private Connection connection;
 
     /** Rows before the statements that have not been routed, by their key. */

@@ -3,6 +3,9 @@ package dev.corrosion.query;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.corrosion.Statement;
+import dev.corrosion.query.routing.QueryRouter;
+import dev.corrosion.query.rows.ChangedRows;
+import dev.corrosion.query.rows.WrittenRow;
 import dev.corrosion.sql.PlainSql;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -25,7 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class WrittenRowRoutingTest {
 
     private final QueryEngine engine = new QueryEngine(1000);
-    private final QueryRouter<Evaluation> router = new QueryRouter<>(engine);
+    private final QueryRouter<Evaluation> router = engine.newRouter();
     private Connection connection;
 
     @BeforeEach

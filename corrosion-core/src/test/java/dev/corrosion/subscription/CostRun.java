@@ -5,13 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.sun.management.ThreadMXBean;
 import dev.corrosion.ActorId;
 import dev.corrosion.Statement;
-import dev.corrosion.query.Cause;
-import dev.corrosion.query.ChangedRows;
 import dev.corrosion.query.Evaluation;
 import dev.corrosion.query.QueryEngine;
-import dev.corrosion.query.QueryRouter;
 import dev.corrosion.query.ResultChange;
-import dev.corrosion.query.WrittenRow;
+import dev.corrosion.query.routing.QueryRouter;
+import dev.corrosion.query.rows.Cause;
+import dev.corrosion.query.rows.ChangedRows;
+import dev.corrosion.query.rows.WrittenRow;
 import dev.corrosion.sql.PlainSql;
 import dev.corrosion.store.sqlite.Statements;
 import java.lang.management.ManagementFactory;
@@ -49,7 +49,7 @@ final class CostRun implements AutoCloseable {
 
     private final Connection connection = DriverManager.getConnection("jdbc:sqlite::memory:");
     private final QueryEngine engine = new QueryEngine(1_000_000, () -> ++this.instructions * NANOS_PER_INSTRUCTION);
-    private final QueryRouter<Evaluation> router = new QueryRouter<>(engine);
+    private final QueryRouter<Evaluation> router = engine.newRouter();
     private final Map<Evaluation, String> texts = new LinkedHashMap<>();
     private final Map<Evaluation, PendingWork> waiting = new LinkedHashMap<>();
     private final CostWorkload workload;

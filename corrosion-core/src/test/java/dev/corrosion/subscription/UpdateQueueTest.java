@@ -2,7 +2,7 @@ package dev.corrosion.subscription;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.corrosion.query.ChangedRows;
+import dev.corrosion.query.rows.ChangedRows;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Collectors;

@@ -22,7 +22,7 @@ import dev.corrosion.protocol.Wire;
 import dev.corrosion.protocol.broadcast.Changes;
 import dev.corrosion.protocol.broadcast.VersionId;
 import dev.corrosion.protocol.broadcast.VersionPart;
-import dev.corrosion.query.Cause;
+import dev.corrosion.query.rows.Cause;
 import dev.corrosion.sql.SqlConsumer;
 import dev.corrosion.store.sqlite.PreparedStatements;
 import dev.corrosion.subscription.Commit;

@@ -21,7 +21,7 @@ import dev.corrosion.node.runtime.NodeContext;
 import dev.corrosion.node.runtime.NodeCounters;
 import dev.corrosion.node.security.WriteGuard;
 import dev.corrosion.protocol.broadcast.VersionPart;
-import dev.corrosion.query.Cause;
+import dev.corrosion.query.rows.Cause;
 import dev.corrosion.sql.GeneratedIds;
 import dev.corrosion.sql.SkipTriggers;
 import dev.corrosion.sql.SqliteMessages;

@@ -11,11 +11,11 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Detects aggregate functions. */
-final class Aggregates {
+public final class Aggregates {
 
     private Aggregates() {}
 
-    static boolean is(Function_callContext call, DatabaseSchema catalog) {
+    public static boolean is(Function_callContext call, DatabaseSchema catalog) {
         return catalog.isAggregate(Expressions.functionName(call), call.expr().size());
     }
 
@@ -46,12 +46,12 @@ final class Aggregates {
                         .flatMap(Aggregates::tokens);
     }
 
-    static boolean isIn(ParseTree part, DatabaseSchema catalog) {
+    public static boolean isIn(ParseTree part, DatabaseSchema catalog) {
         return ParsedSelect.all(part, Function_callContext.class).stream().anyMatch(call -> is(call, catalog));
     }
 
     /** Returns whether a text contains the name of a function that is an aggregate with some number of arguments. */
-    static boolean isIn(String text, DatabaseSchema catalog) {
+    public static boolean isIn(String text, DatabaseSchema catalog) {
         List<SqlToken> tokens = SqlTokenizer.tokenize(text);
         for (int i = 0; i + 1 < tokens.size(); i++) {
             String name = SqlNames.lower(tokens.get(i).name());

@@ -14,7 +14,7 @@ import java.util.Set;
  *
  * @param collations the COLLATE clauses after the term
  */
-record BareTerm(ParserRuleContext core, String collations) {
+public record BareTerm(ParserRuleContext core, String collations) {
 
     private static final Set<String> LOOKED_THROUGH = Set.of("likely", "unlikely", "likelihood");
 
@@ -41,7 +41,7 @@ record BareTerm(ParserRuleContext core, String collations) {
         return collations.isEmpty() ? expression : "(" + expression + ")" + collations;
     }
 
-    static boolean isLookedThrough(Function_callContext call) {
+    public static boolean isLookedThrough(Function_callContext call) {
         return LOOKED_THROUGH.contains(Expressions.functionName(call));
     }
 }

@@ -86,7 +86,7 @@ public final class DatabaseSchema {
         return version;
     }
 
-    boolean differsOnlyInTriggers(DatabaseSchema other) {
+    public boolean differsOnlyInTriggers(DatabaseSchema other) {
         return definitions.equals(other.definitions);
     }
 
@@ -106,16 +106,16 @@ public final class DatabaseSchema {
     }
 
     /** Returns the text of a view, or null. */
-    @Nullable String view(String name) {
+    public @Nullable String view(String name) {
         return views.get(SqlNames.lower(name));
     }
 
-    Optional<Table> table(String name) {
+    public Optional<Table> table(String name) {
         return Optional.ofNullable(tables.get(SqlNames.lower(name)));
     }
 
     /** Returns the collation of a column; empty if it is not built in. */
-    Optional<Collation> collation(Connection connection, Table table, Column column) throws SQLException {
+    public Optional<Collation> collation(Connection connection, Table table, Column column) throws SQLException {
         List<String> key = List.of(table.name(), column.name());
         Optional<Collation> known = collations.get(key);
         if (known == null) {

@@ -23,12 +23,12 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /** Analyses expressions in the syntax tree of a query. */
-final class Expressions {
+public final class Expressions {
 
     private Expressions() {}
 
     /** Returns the expression without enclosing parentheses and pass-through rules. */
-    static ParserRuleContext unwrap(ParserRuleContext expression) {
+    public static ParserRuleContext unwrap(ParserRuleContext expression) {
         ParserRuleContext at = expression;
         while (true) {
             if (at instanceof Expr_predicateContext part) {
@@ -63,16 +63,16 @@ final class Expressions {
     }
 
     /** Returns the unquoted name of a column without its table. */
-    static String columnName(Primary_columnContext column) {
+    public static String columnName(Primary_columnContext column) {
         return unquote(column.column.getText());
     }
 
-    static String unquote(String name) {
+    public static String unquote(String name) {
         SqlToken token = SqlTokenizer.tokenize(name).get(0);
         return token.kind() == Kind.LITERAL ? SqlNames.textOf(name) : token.name();
     }
 
-    static String functionName(Function_callContext call) {
+    public static String functionName(Function_callContext call) {
         return SqlNames.lower(unquote(call.function_name().getText()));
     }
 
@@ -126,11 +126,11 @@ final class Expressions {
     }
 
     /** Returns whether a name is TRUE or FALSE, which are literals unless a column has that name. */
-    static boolean isTruth(@Nullable String name) {
+    public static boolean isTruth(@Nullable String name) {
         return SqlNames.same("true", name) || SqlNames.same("false", name);
     }
 
-    static boolean isRowid(String name) {
+    public static boolean isRowid(String name) {
         return name.equalsIgnoreCase("rowid") || name.equalsIgnoreCase("oid") || name.equalsIgnoreCase("_rowid_");
     }
 
@@ -142,7 +142,7 @@ final class Expressions {
     record ResolvedColumn(int source, Column column) {}
 
     /** Returns whether an unwrapped expression is a parameter, or a literal with an optional minus. */
-    static boolean isConstant(ParserRuleContext value) {
+    public static boolean isConstant(ParserRuleContext value) {
         return value instanceof Primary_parameterContext
                 || value instanceof Primary_literalContext
                 || (value instanceof Relation_signContext sign

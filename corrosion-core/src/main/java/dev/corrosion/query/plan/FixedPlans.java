@@ -7,14 +7,14 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Makes from the parts of a {@link FixedQuery} the plan that the parser would find in its text. */
-final class FixedPlans {
+public final class FixedPlans {
 
     private final Connection connection;
     private final FixedQuery query;
     private final List<FromTable> sources = new ArrayList<>();
 
     /** @throws NotFollowed if a table is a view or has no key */
-    FixedPlans(Connection connection, DatabaseSchema catalog, FixedQuery query) {
+    public FixedPlans(Connection connection, DatabaseSchema catalog, FixedQuery query) {
         this.connection = connection;
         this.query = query;
         for (FixedQuery.Source source : query.tables()) {
@@ -60,22 +60,6 @@ final class FixedPlans {
                 copied);
     }
 
-    /** Returns the uses of the tables. Only the first has conditions, since the text of a join needs the parser. */
-    List<TableUse> uses() throws SQLException {
-        List<TableUse> uses = new ArrayList<>();
-        sources.forEach(source -> uses.add(new TableUse(source.table())));
-        TableUse first = uses.get(0);
-        for (int i = 0; i < query.equal().size(); i++) {
-            first.restrict(Facts.of(new Facts.Equal(
-                    first,
-                    new Equality(
-                            column(query.equal().get(i)),
-                            collation(query.equalColumn(i)),
-                            List.of(new Equality.Constant(null, i + 1))))));
-        }
-        return uses;
-    }
-
     /** See {@link KeyedPlan#copied}. */
     private List<Column> copied(List<String> columns) {
         if (sources.size() > 1 || !query.equal().isEmpty() || !query.items().equals(String.join(", ", columns))) {
@@ -87,11 +71,16 @@ final class FixedPlans {
         return exact ? copied : List.of();
     }
 
-    private Column column(String name) {
+    public List<FromTable> sources() {
+        return List.copyOf(sources);
+    }
+
+    /** Returns a column of the first table. */
+    public Column column(String name) {
         return sources.get(0).table().column(name).orElseThrow(() -> new NotFollowed(name + " is not a column"));
     }
 
-    private Collation collation(String expression) throws SQLException {
+    public Collation collation(String expression) throws SQLException {
         return SortOrder.collations(connection, query.from(), List.of(expression))
                 .orElseThrow(() -> new NotFollowed(expression + " has a collation of the application"))
                 .get(0);

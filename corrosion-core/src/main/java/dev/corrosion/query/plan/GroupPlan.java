@@ -109,7 +109,7 @@ public record GroupPlan(
     }
 
     /** Returns whether indexes find the rows of a statement. */
-    static boolean isSearched(Connection connection, String sql) throws SQLException {
+    public static boolean isSearched(Connection connection, String sql) throws SQLException {
         return PlainSql.list(connection, "EXPLAIN QUERY PLAN " + sql, step -> step.getString("detail")).stream()
                 .noneMatch(detail -> detail.startsWith("SCAN"));
     }

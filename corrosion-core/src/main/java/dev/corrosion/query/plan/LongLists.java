@@ -19,9 +19,12 @@ public record LongLists(String shortSql, Map<String, String> lists) {
     /** Stands for the items that are left out. */
     private static final String GAP = ",/*corrosion:list*/";
 
+    /** Maximum number of values of an IN that are read one by one. */
+    public static final int MAX_VALUES = 1000;
+
     /** Shortens a query whose parameters have the form {@code ?1}. */
     public static LongLists of(String sql) {
-        if (sql.length() < Equality.MAX_VALUES || isShortened(sql)) {
+        if (sql.length() < MAX_VALUES || isShortened(sql)) {
             return new LongLists(sql, Map.of());
         }
         List<SqlToken> tokens = SqlTokenizer.tokenize(sql);
@@ -58,7 +61,7 @@ public record LongLists(String shortSql, Map<String, String> lists) {
             } else if (token.is("(") || token.is(")")) {
                 depth += token.is("(") ? 1 : -1;
                 if (depth == 0) {
-                    return count > Equality.MAX_VALUES ? i : 0;
+                    return count > MAX_VALUES ? i : 0;
                 }
             } else if (!token.is(",")) {
                 return 0;

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * Syntax tree of a query. It only serves to choose a plan: SQLite decides what the text means, and every piece that is
  * executed is a piece of the original text.
  */
-record ParsedSelect(String sql, ParseContext tree) {
+public record ParsedSelect(String sql, ParseContext tree) {
 
     /** Maximum length of a parsed text, in characters. */
     static final int MAX_LENGTH = 64 * 1024;
@@ -30,7 +30,7 @@ record ParsedSelect(String sql, ParseContext tree) {
     static final int MAX_DEPTH = 64;
 
     /** @throws NotFollowed if the grammar does not cover the syntax */
-    static ParsedSelect parse(String sql) {
+    public static ParsedSelect parse(String sql) {
         if (sql.length() > MAX_LENGTH || depth(sql) > MAX_DEPTH) {
             throw new NotFollowed("it is very long or deeply nested");
         }
@@ -49,13 +49,13 @@ record ParsedSelect(String sql, ParseContext tree) {
     }
 
     /** Returns the original text of a part. The parser counts code points. */
-    String text(ParserRuleContext part) {
+    public String text(ParserRuleContext part) {
         int from = sql.offsetByCodePoints(0, part.getStart().getStartIndex());
         return sql.substring(from, sql.offsetByCodePoints(0, part.getStop().getStopIndex() + 1));
     }
 
     /** Returns all nodes of a type within a part, including the part itself. */
-    static <T extends ParserRuleContext> List<T> all(ParseTree within, Class<T> kind) {
+    public static <T extends ParserRuleContext> List<T> all(ParseTree within, Class<T> kind) {
         List<T> found = new ArrayList<>();
         collect(within, kind, found);
         return found;

@@ -14,25 +14,24 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the result columns that show by what a plan identifies its rows. */
-final class ResultKey {
+public final class ResultKey {
     private ResultKey() {}
 
-    static SubscriptionPlan.@Nullable Key of(Connection connection, DatabaseSchema catalog, QueryAnalysis analysis)
-            throws SQLException {
-        KeyedPlan rows = analysis.plan().rowsFollowed();
+    public static SubscriptionPlan.@Nullable Key of(
+            Connection connection, DatabaseSchema catalog, CompiledQuery query, Plan plan) throws SQLException {
+        KeyedPlan rows = plan.rowsFollowed();
         if (rows == null) {
-            List<Integer> columns = analysis.rerun().keyColumns();
+            List<Integer> columns = query.rerun().keyColumns();
             return columns.isEmpty() ? null : new SubscriptionPlan.Key(columns);
         }
         // SQLite decides whether two expressions are the same: they compile to the same program.
         List<Program> outputs = new ArrayList<>();
-        SelectParts parts = SelectParts.of(connection, catalog, ParsedSelect.parse(analysis.sql()));
+        SelectParts parts = SelectParts.of(connection, catalog, ParsedSelect.parse(query.sql()));
         for (SelectParts.Output output : parts.outputs()) {
             outputs.add(Program.of(connection, "SELECT " + output.expression() + " FROM " + rows.from()));
         }
         List<Integer> columns = new ArrayList<>();
-        for (String expression :
-                analysis.plan() instanceof GroupPlan groups ? groups.expressions() : varyingKeys(parts)) {
+        for (String expression : plan instanceof GroupPlan groups ? groups.expressions() : varyingKeys(parts)) {
             columns.add(outputs.indexOf(Program.of(connection, "SELECT " + expression + " FROM " + rows.from())));
         }
         return columns.contains(-1) ? null : new SubscriptionPlan.Key(List.copyOf(columns));

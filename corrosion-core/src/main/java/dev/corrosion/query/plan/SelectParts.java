@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * @param conjuncts conditions joined by AND in the WHERE clause, if SQLite reads it the same way; otherwise the whole
  *     clause; empty without one
  */
-record SelectParts(
+public record SelectParts(
         ParsedSelect parsed,
         Select_stmtContext statement,
         Select_coreContext core,
@@ -99,7 +99,7 @@ record SelectParts(
                 .orElse(0);
     }
 
-    Set<String> aliases() {
+    public Set<String> aliases() {
         return aliases(core);
     }
 
@@ -139,7 +139,7 @@ record SelectParts(
         }
     }
 
-    static Set<String> aliases(Select_coreContext core) {
+    public static Set<String> aliases(Select_coreContext core) {
         Set<String> aliases = new HashSet<>();
         for (Result_columnContext column : core.result_column()) {
             String alias = alias(column);
@@ -150,7 +150,7 @@ record SelectParts(
         return aliases;
     }
 
-    static @Nullable String alias(Result_columnContext column) {
+    public static @Nullable String alias(Result_columnContext column) {
         if (column.alias() != null) {
             return Expressions.unquote(column.alias().getText());
         }

@@ -1,4 +1,4 @@
-package dev.corrosion.query;
+package dev.corrosion.query.rows;
 
 import dev.corrosion.query.plan.KeyColumn;
 import java.nio.ByteBuffer;
@@ -10,12 +10,12 @@ import org.jspecify.annotations.Nullable;
  * Keys as objects that are equal if SQLite considers them equal: the canonical value of a single column, or a list of
  * them.
  */
-final class Keys {
+public final class Keys {
 
     private Keys() {}
 
     /** Returns the object for a key; null if it contains NULL or a text that cannot be compared exactly. */
-    static @Nullable Object canonical(List<KeyColumn> columns, List<? extends @Nullable Object> values) {
+    public static @Nullable Object canonical(List<KeyColumn> columns, List<? extends @Nullable Object> values) {
         if (columns.size() != values.size()) {
             throw new IllegalArgumentException("a key of " + columns.size() + " columns cannot have " + values.size());
         }
@@ -29,7 +29,7 @@ final class Keys {
     }
 
     /** Returns the object for a key that is only stored: NULLs and inexact texts remain unchanged. */
-    static Object of(List<KeyColumn> columns, List<? extends @Nullable Object> values) {
+    public static Object of(List<KeyColumn> columns, List<? extends @Nullable Object> values) {
         if (columns.size() == 1) {
             Object value = columns.get(0).collation().canonical(values.get(0));
             return value == null ? Absent.KEY : value;
@@ -42,7 +42,7 @@ final class Keys {
     }
 
     /** Returns whether rows can be looked up with this key. */
-    static boolean isExact(List<KeyColumn> columns, Object key) {
+    public static boolean isExact(List<KeyColumn> columns, Object key) {
         if (columns.size() == 1) {
             return key != Absent.KEY && columns.get(0).collation().isExact(key);
         }
@@ -57,12 +57,12 @@ final class Keys {
     }
 
     /** Returns the values for a lookup. */
-    static List<?> values(List<KeyColumn> columns, Object key) {
+    public static List<?> values(List<KeyColumn> columns, Object key) {
         return columns.size() == 1 ? List.of(key) : (List<?>) key;
     }
 
     /** Returns the value in a form that can be bound to a statement. */
-    static @Nullable Object bindable(@Nullable Object canonical) {
+    public static @Nullable Object bindable(@Nullable Object canonical) {
         if (canonical instanceof ByteBuffer buffer) {
             byte[] bytes = new byte[buffer.remaining()];
             buffer.duplicate().get(bytes);

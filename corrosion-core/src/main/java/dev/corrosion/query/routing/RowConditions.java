@@ -1,5 +1,10 @@
-package dev.corrosion.query.plan;
+package dev.corrosion.query.routing;
 
+import dev.corrosion.query.plan.Collation;
+import dev.corrosion.query.plan.Column;
+import dev.corrosion.query.plan.GroupPlan;
+import dev.corrosion.query.plan.ReadSet;
+import dev.corrosion.query.plan.Table;
 import dev.corrosion.sql.Affinity;
 import java.sql.Connection;
 import java.sql.SQLException;

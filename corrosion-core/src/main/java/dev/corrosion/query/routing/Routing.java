@@ -1,8 +1,16 @@
-package dev.corrosion.query.plan;
+package dev.corrosion.query.routing;
 
+import dev.corrosion.query.plan.Column;
+import dev.corrosion.query.plan.DatabaseSchema;
+import dev.corrosion.query.plan.FixedPlans;
+import dev.corrosion.query.plan.NotFollowed;
+import dev.corrosion.query.plan.ParsedSelect;
+import dev.corrosion.query.plan.ReadSet;
+import dev.corrosion.query.plan.Table;
 import dev.corrosion.sql.FixedQuery;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -29,7 +37,7 @@ public record Routing(ReadSet readSet, Shape shape, List<Equality> slots, String
     public record Route(Table table, RowCondition condition) {}
 
     /** @param fixed the parts of the query; null to parse its text */
-    static Routing of(
+    public static Routing of(
             Connection connection,
             DatabaseSchema catalog,
             @Nullable FixedQuery fixed,
@@ -40,7 +48,7 @@ public record Routing(ReadSet readSet, Shape shape, List<Equality> slots, String
         try {
             uses = fixed == null
                     ? TableUses.of(connection, catalog, text.get())
-                    : new FixedPlans(connection, catalog, fixed).uses();
+                    : uses(fixed, new FixedPlans(connection, catalog, fixed));
         } catch (NotFollowed e) {
             return new Routing(
                     read,
@@ -71,8 +79,24 @@ public record Routing(ReadSet readSet, Shape shape, List<Equality> slots, String
                 "no equality restricts all its uses of the table");
     }
 
+    /** Returns the uses of the tables. Only the first has conditions, since the text of a join needs the parser. */
+    private static List<TableUse> uses(FixedQuery query, FixedPlans parts) throws SQLException {
+        List<TableUse> uses = new ArrayList<>();
+        parts.sources().forEach(source -> uses.add(new TableUse(source.table())));
+        TableUse first = uses.get(0);
+        for (int i = 0; i < query.equal().size(); i++) {
+            first.restrict(Facts.of(new Facts.Equal(
+                    first,
+                    new Equality(
+                            parts.column(query.equal().get(i)),
+                            parts.collation(query.equalColumn(i)),
+                            List.of(new Equality.Constant(null, i + 1))))));
+        }
+        return uses;
+    }
+
     /** Says for each table whether its writes are routed; completes "writes are ...". */
-    Map<String, String> describe(boolean hasParameters) {
+    public Map<String, String> describe(boolean hasParameters) {
         Map<String, String> all = new TreeMap<>();
         for (String table : readSet.tables()) {
             Route route = shape.routes().get(table);

@@ -1,8 +1,10 @@
-package dev.corrosion.query;
+package dev.corrosion.query.routing;
 
 import dev.corrosion.query.plan.Column;
-import dev.corrosion.query.plan.Routing;
 import dev.corrosion.query.plan.Table;
+import dev.corrosion.query.rows.ChangedRows;
+import dev.corrosion.query.rows.StatementCache;
+import dev.corrosion.query.rows.WrittenRow;
 import dev.corrosion.sql.SqlNames;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -33,10 +35,10 @@ public final class QueryRouter<Q> {
         }
     }
 
-    private record Registration<Q>(QueryGroup<Q> group, int number) {}
+    private record Registration<Q>(QueryIndex<Q> index, int number) {}
 
     private final StatementCache statements;
-    private final Map<Routing.Shape, QueryGroup<Q>> groups = new LinkedHashMap<>();
+    private final Map<Routing.Shape, QueryIndex<Q>> indexes = new LinkedHashMap<>();
     private final Map<Q, Registration<Q>> registered = new HashMap<>();
 
     /** Number of conditions that read each column, by table. */
@@ -45,30 +47,30 @@ public final class QueryRouter<Q> {
     private final Map<String, RoutedColumns> columns = new ConcurrentHashMap<>();
     private long skippedLookups;
 
-    public QueryRouter(QueryEngine engine) {
-        this.statements = engine.statements();
+    public QueryRouter(StatementCache statements) {
+        this.statements = statements;
     }
 
     /** Starts routing changes to a query, in place of its earlier registration. */
-    public void register(Q query, Routing routing, Evaluation evaluation) {
+    public void register(Q query, Routing routing, RoutedQuery evaluation) {
         unregister(query);
-        QueryGroup<Q> group = groups.computeIfAbsent(routing.shape(), QueryGroup::new);
-        if (group.numbers().isEmpty()) {
-            group.eachColumn((table, read) -> count(table, read, 1));
+        QueryIndex<Q> index = indexes.computeIfAbsent(routing.shape(), QueryIndex::new);
+        if (index.numbers().isEmpty()) {
+            index.eachColumn((table, read) -> count(table, read, 1));
         }
         registered.put(
-                query, new Registration<>(group, group.add(new QueryGroup.Member<>(query, routing, evaluation))));
+                query, new Registration<>(index, index.add(new QueryIndex.Member<>(query, routing, evaluation))));
     }
 
     /** Stops routing changes to a query; does nothing if it is not registered. */
     public void unregister(Q query) {
         Registration<Q> registration = registered.remove(query);
         if (registration != null) {
-            QueryGroup<Q> group = registration.group();
-            group.remove(registration.number());
-            if (group.numbers().isEmpty()) {
-                groups.remove(group.shape());
-                group.eachColumn((table, read) -> count(table, read, -1));
+            QueryIndex<Q> index = registration.index();
+            index.remove(registration.number());
+            if (index.numbers().isEmpty()) {
+                indexes.remove(index.shape());
+                index.eachColumn((table, read) -> count(table, read, -1));
             }
         }
     }
@@ -139,18 +141,18 @@ public final class QueryRouter<Q> {
         }
         List<RowVersions> versions = new ArrayList<>(rows.size());
         rows.forEach(row -> versions.add(new RowVersions(row, columns.get(row.table()), snapshot)));
-        for (QueryGroup<Q> group : groups.values()) {
-            if (!changed.touches(group.readSet())) {
+        for (QueryIndex<Q> index : indexes.values()) {
+            if (!changed.touches(index.readSet())) {
                 continue;
             }
-            ChangedRows read = changed.only(group.readSet());
-            if (hasConditions(group, changed)) {
-                GroupMatcher<Q> matcher = new GroupMatcher<>(group, versions, statements, snapshot);
+            ChangedRows read = changed.only(index.readSet());
+            if (hasConditions(index, changed)) {
+                RowMatcher<Q> matcher = new RowMatcher<>(index, versions, statements, snapshot);
                 matcher.route(read, routed::put);
                 skippedLookups += matcher.skippedLookups();
             } else {
                 List<ChangedRows> all = List.of(read);
-                group.members()
+                index.members()
                         .filter(member -> read.touches(member.routing().readSet()))
                         .forEach(member -> routed.put(member.query(), all));
             }
@@ -159,11 +161,11 @@ public final class QueryRouter<Q> {
     }
 
     /** Returns whether all changes of what the queries read are single rows of tables with a condition. */
-    private static boolean hasConditions(QueryGroup<?> group, ChangedRows changed) {
+    private static boolean hasConditions(QueryIndex<?> index, ChangedRows changed) {
         for (String name : changed.tables()) {
             ChangedRows.Table table = Objects.requireNonNull(changed.table(name));
-            if (group.readSet().reads(name, table.columns())
-                    && (table.all() || !group.shape().routes().containsKey(name))) {
+            if (index.readSet().reads(name, table.columns())
+                    && (table.all() || !index.shape().routes().containsKey(name))) {
                 return false;
             }
         }

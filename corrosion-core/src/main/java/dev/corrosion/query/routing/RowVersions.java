@@ -1,7 +1,9 @@
-package dev.corrosion.query;
+package dev.corrosion.query.routing;
 
 import dev.corrosion.query.plan.Column;
-import dev.corrosion.query.plan.ColumnLookup;
+import dev.corrosion.query.rows.ChangedRows;
+import dev.corrosion.query.rows.Keys;
+import dev.corrosion.query.rows.WrittenRow;
 import dev.corrosion.sql.SqlNames;
 import java.sql.Connection;
 import java.sql.SQLException;

@@ -1,4 +1,4 @@
-package dev.corrosion.query.plan;
+package dev.corrosion.query.routing;
 
 import dev.corrosion.query.grammar.SQLiteParser.ExprContext;
 import dev.corrosion.query.grammar.SQLiteParser.Expr_andContext;
@@ -19,6 +19,12 @@ import dev.corrosion.query.grammar.SQLiteParser.Primary_subqueryContext;
 import dev.corrosion.query.grammar.SQLiteParser.Select_stmtContext;
 import dev.corrosion.query.grammar.SQLiteParser.SubqueryContext;
 import dev.corrosion.query.grammar.SQLiteParser.Values_clauseContext;
+import dev.corrosion.query.plan.Aggregates;
+import dev.corrosion.query.plan.DatabaseSchema;
+import dev.corrosion.query.plan.Expressions;
+import dev.corrosion.query.plan.LongLists;
+import dev.corrosion.query.plan.NotFollowed;
+import dev.corrosion.query.plan.ParsedSelect;
 import dev.corrosion.shaded.antlr.ParserRuleContext;
 import dev.corrosion.shaded.antlr.tree.ParseTree;
 import dev.corrosion.sql.Nesting;
@@ -158,7 +164,7 @@ final class ExpressionFacts {
     /** Returns the rows of a VALUES that has nothing but parameters and literals; otherwise none. */
     private List<List<Operand>> constantRows(Select_stmtContext select) throws SQLException {
         Values_clauseContext values = select.select_term(0).values_clause();
-        if (values == null || select.getChildCount() > 1 || values.nested().size() > Equality.MAX_VALUES) {
+        if (values == null || select.getChildCount() > 1 || values.nested().size() > LongLists.MAX_VALUES) {
             return List.of();
         }
         List<List<Operand>> rows = new ArrayList<>();
@@ -176,7 +182,7 @@ final class ExpressionFacts {
     }
 
     private Facts inList(List<Operand> left, In_listContext list) throws SQLException {
-        if (list.expr().size() > Equality.MAX_VALUES) {
+        if (list.expr().size() > LongLists.MAX_VALUES) {
             visit(list);
             return Facts.NONE;
         }

@@ -1,4 +1,4 @@
-package dev.corrosion.query;
+package dev.corrosion.query.rows;
 
 import dev.corrosion.ActorId;
 

@@ -1,11 +1,9 @@
-package dev.corrosion.query;
+package dev.corrosion.query.routing;
 
 import dev.corrosion.query.plan.Column;
-import dev.corrosion.query.plan.Equality;
 import dev.corrosion.query.plan.ReadSet;
-import dev.corrosion.query.plan.Routing;
-import dev.corrosion.query.plan.RowCondition;
 import dev.corrosion.query.plan.Table;
+import dev.corrosion.query.rows.WrittenRow;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashMap;
@@ -23,21 +21,21 @@ import org.jspecify.annotations.Nullable;
  * Queries whose conditions differ only in their constants, indexed by these. Each has a number, so that a set of them is a bit set, and
  * a condition that thousands meet is as cheap as a narrow one. Not thread-safe.
  */
-final class QueryGroup<Q> {
+final class QueryIndex<Q> {
 
-    record Member<Q>(Q query, Routing routing, Evaluation evaluation) {}
+    record Member<Q>(Q query, Routing routing, RoutedQuery evaluation) {}
 
     private final Routing.Shape shape;
     private final ReadSet readSet;
     private final Map<String, RowCondition> conditions = new HashMap<>();
     private final List<@Nullable Member<Q>> members = new ArrayList<>();
     private final BitSet numbers = new BitSet();
-    private final List<EqualityIndex> indexes = new ArrayList<>();
+    private final List<EqualityIndex> bySlot = new ArrayList<>();
 
     /** The queries that read a column, by table and column. */
     private final Map<List<String>, BitSet> readers = new HashMap<>();
 
-    QueryGroup(Routing.Shape shape) {
+    QueryIndex(Routing.Shape shape) {
         this.shape = shape;
         this.readSet = new ReadSet(
                 shape.tables().stream().collect(Collectors.toMap(table -> table, table -> new HashSet<>())),
@@ -45,7 +43,7 @@ final class QueryGroup<Q> {
         FactoredConditions factored = new FactoredConditions();
         shape.routes().forEach((table, route) -> conditions.put(table, factored.of(route.condition())));
         for (int i = 0; i < shape.slots(); i++) {
-            indexes.add(new EqualityIndex());
+            bySlot.add(new EqualityIndex());
         }
     }
 
@@ -92,8 +90,8 @@ final class QueryGroup<Q> {
         return found;
     }
 
-    EqualityIndex index(int slot) {
-        return indexes.get(slot);
+    EqualityIndex slot(int slot) {
+        return bySlot.get(slot);
     }
 
     /** Returns the number of the query. */
@@ -123,7 +121,7 @@ final class QueryGroup<Q> {
         });
         List<Equality> slots = member.routing().slots();
         for (int i = 0; i < slots.size(); i++) {
-            index(i).set(number, slots.get(i).values(member.evaluation().parameters()), present);
+            slot(i).set(number, slots.get(i).values(member.evaluation().parameters()), present);
         }
     }
 

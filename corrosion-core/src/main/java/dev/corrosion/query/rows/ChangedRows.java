@@ -1,4 +1,4 @@
-package dev.corrosion.query;
+package dev.corrosion.query.rows;
 
 import dev.corrosion.query.plan.ReadSet;
 import dev.corrosion.sql.SqlNames;
@@ -23,6 +23,11 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ChangedRows {
 
+    /**
+     * Number of changed keys up to which each change of the result gets its own cause; beyond, only up to a fraction of the stored rows.
+     */
+    public static final int MAX_TRACED = 500;
+
     /** No changes. */
     public static final ChangedRows NONE = new Builder().build();
 
@@ -33,7 +38,7 @@ public final class ChangedRows {
      * @param cause last transaction that changed the row
      * @param order higher for later changes of the same {@link ChangedRows}
      */
-    record Key(List<@Nullable Object> key, @Nullable Cause cause, int order) {}
+    public record Key(List<@Nullable Object> key, @Nullable Cause cause, int order) {}
 
     /**
      * Changes of a table.
@@ -44,7 +49,7 @@ public final class ChangedRows {
      *     were added or deleted
      * @param last last transaction
      */
-    record Table(
+    public record Table(
             List<Key> keys,
             boolean all,
             @Nullable Set<String> columns,
@@ -116,18 +121,18 @@ public final class ChangedRows {
     }
 
     /** Returns the changes of the tables that a query reads. */
-    ChangedRows only(ReadSet read) {
+    public ChangedRows only(ReadSet read) {
         Map<String, Table> some = new LinkedHashMap<>(tables);
         some.keySet().removeIf(table -> !read.reads(table, null));
         return new ChangedRows(some);
     }
 
-    @Nullable Table table(String name) {
+    public @Nullable Table table(String name) {
         return tables.get(name);
     }
 
     /** Returns the last transaction that changed one of these tables, or null. */
-    @Nullable Cause last(Iterable<String> names) {
+    public @Nullable Cause last(Iterable<String> names) {
         Table last = null;
         for (String name : names) {
             Table table = tables.get(name);
@@ -149,7 +154,7 @@ public final class ChangedRows {
     }
 
     /** Returns the last transaction that changed what a query reads, or null. */
-    @Nullable Cause last(ReadSet read) {
+    public @Nullable Cause last(ReadSet read) {
         List<String> names = new ArrayList<>();
         tables.forEach((name, table) -> {
             // A change of the schema can be noticed later than the rows of its commit.
@@ -165,7 +170,7 @@ public final class ChangedRows {
         return of(List.of(this, later));
     }
 
-    static ChangedRows of(WrittenRow row) {
+    public static ChangedRows of(WrittenRow row) {
         Key key = new Key(row.key(), row.cause(), 1);
         return new ChangedRows(
                 Collections.singletonMap(row.table(), new Table(List.of(key), false, row.columns(), row.cause(), 1)));
@@ -179,7 +184,7 @@ public final class ChangedRows {
         Builder all = new Builder();
         parts.forEach(all::addAll);
         // Each query combines its own parts, and repeated keys matter only if they make it run as a whole.
-        return all.build(parts.stream().mapToLong(ChangedRows::size).sum() > KeyedRows.MAX_TRACED);
+        return all.build(parts.stream().mapToLong(ChangedRows::size).sum() > MAX_TRACED);
     }
 
     /** Collects changes in order. Not thread-safe. */

@@ -1,9 +1,11 @@
-package dev.corrosion.query;
+package dev.corrosion.query.routing;
 
 import dev.corrosion.internal.BoundedMap;
 import dev.corrosion.query.plan.Collation;
 import dev.corrosion.query.plan.Column;
-import dev.corrosion.query.plan.RowCondition;
+import dev.corrosion.query.rows.ChangedRows;
+import dev.corrosion.query.rows.Keys;
+import dev.corrosion.query.rows.StatementCache;
 import dev.corrosion.sql.SqlNames;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -23,7 +25,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the queries of one group whose conditions the rows of one step meet. A join is followed backwards, to the rows of the snapshot
+ * Finds the queries of one {@link QueryIndex} whose conditions the rows of one step meet. A join is followed backwards, to the rows of the snapshot
  * and to the former values of changed rows.
  *
  * <p>Conditions on the row itself are always tested. Each join has a budget, in about microseconds. Beyond it, rows are taken to meet
@@ -31,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Methods do not change the sets of queries that they get, and may return them.
  */
-final class GroupMatcher<Q> {
+final class RowMatcher<Q> {
 
     private static final long BASE_BUDGET = 2000;
     private static final long QUERY_COST = 100;
@@ -72,7 +74,7 @@ final class GroupMatcher<Q> {
         private boolean countedAll;
     }
 
-    private final QueryGroup<Q> group;
+    private final QueryIndex<Q> index;
     private final int size;
     private final List<RowVersions> rows;
     private final StatementCache statements;
@@ -82,10 +84,9 @@ final class GroupMatcher<Q> {
     private long spent;
     private int skippedLookups;
 
-    GroupMatcher(
-            QueryGroup<Q> group, List<RowVersions> rows, StatementCache statements, Supplier<Connection> snapshot) {
-        this.group = group;
-        this.size = group.numbers().cardinality();
+    RowMatcher(QueryIndex<Q> index, List<RowVersions> rows, StatementCache statements, Supplier<Connection> snapshot) {
+        this.index = index;
+        this.size = index.numbers().cardinality();
         this.rows = rows;
         this.statements = statements;
         this.snapshot = snapshot;
@@ -95,27 +96,27 @@ final class GroupMatcher<Q> {
      * Passes on the changes of each query that has some. A query that has more rows than it can use takes no part in the remaining ones.
      * The last row comes first, since such a query names the transaction of that row.
      *
-     * @param read all changes of the tables of the group
+     * @param read all changes of the tables of the queries
      */
     void route(ChangedRows read, BiConsumer<Q, List<ChangedRows>> routed) throws SQLException {
-        BitSet open = (BitSet) group.numbers().clone();
+        BitSet open = (BitSet) index.numbers().clone();
         Map<Integer, List<ChangedRows>> matched = new HashMap<>();
         int tested = 0;
         for (int i = rows.size() - 1; i >= 0 && !open.isEmpty(); i--) {
             RowVersions row = rows.get(i);
-            RowCondition condition = group.condition(row.row().table());
+            RowCondition condition = index.condition(row.row().table());
             if (condition == null) {
                 continue;
             }
             tested++;
-            BitSet readers = group.readers(row.row(), open);
+            BitSet readers = index.readers(row.row(), open);
             BitSet found = new BitSet();
             found.or(match(condition, row.before(), readers, Long.MAX_VALUE));
             found.or(match(condition, row.after(), readers, Long.MAX_VALUE));
             for (int number = found.nextSetBit(0); number >= 0; number = found.nextSetBit(number + 1)) {
                 List<ChangedRows> own = matched.computeIfAbsent(number, first -> new ArrayList<>(1));
                 own.add(row.changed());
-                QueryGroup.Member<Q> member = group.member(number);
+                QueryIndex.Member<Q> member = index.member(number);
                 int maxKeys = member.evaluation().maxKeys();
                 if (own.size() > maxKeys) {
                     open.clear(number);
@@ -131,7 +132,7 @@ final class GroupMatcher<Q> {
             List<ChangedRows> own = query.getValue();
             Collections.reverse(own);
             routed.accept(
-                    group.member(query.getKey()).query(),
+                    index.member(query.getKey()).query(),
                     own.size() == tested && own.size() >= read.size() ? List.of(read) : own);
         }
     }
@@ -156,7 +157,7 @@ final class GroupMatcher<Q> {
                 return new BitSet();
             }
             return equal.collation().isExact(value)
-                    ? group.index(equal.slot()).find(equal.collation().canonical(value), candidates)
+                    ? index.slot(equal.slot()).find(equal.collation().canonical(value), candidates)
                     : candidates;
         }
         if (condition instanceof RowCondition.Truth truth) {
@@ -164,7 +165,7 @@ final class GroupMatcher<Q> {
             return !RowVersions.ABSENT.equals(value) && truth.mayHold(value) ? candidates : new BitSet();
         }
         if (condition instanceof RowCondition.SlotIs slot) {
-            return group.index(slot.slot()).find(slot.value(), candidates);
+            return index.slot(slot.slot()).find(slot.value(), candidates);
         }
         if (condition instanceof RowCondition.Joined joined) {
             return follow(joined, row, candidates, ceiling);
@@ -232,10 +233,10 @@ final class GroupMatcher<Q> {
         if (!Objects.equals(
                         rows.get(0).row().cause(),
                         rows.get(rows.size() - 1).row().cause())
-                && group.members().anyMatch(member -> member.evaluation().maxKeys() > 0)) {
+                && index.members().anyMatch(member -> member.evaluation().maxKeys() > 0)) {
             return forRows;
         }
-        long runs = group.members()
+        long runs = index.members()
                 .mapToLong(member -> Math.max(QUERY_COST, member.evaluation().completeNanos() / 1000))
                 .sum();
         return Math.min(forRows, BASE_BUDGET + runs);
@@ -258,7 +259,7 @@ final class GroupMatcher<Q> {
         List<RowVersions.Version> former = partners.former.getOrDefault(values, List.of());
         long search = LOOKUP_COST + (join.indexed() ? 0 : scanCost(join, partners, budget));
         if (!spend(partners, search + former.size() + partners.unknown.size(), ceiling)) {
-            return group.numbers();
+            return index.numbers();
         }
         Set<Map<String, @Nullable Object>> current = new LinkedHashSet<>();
         try (ResultSet row = statements
@@ -267,7 +268,7 @@ final class GroupMatcher<Q> {
                 .executeQuery()) {
             while (row.next()) {
                 if (!spend(partners, ROW_COST, ceiling)) {
-                    return group.numbers();
+                    return index.numbers();
                 }
                 current.add(join.lookup().values(row));
             }
@@ -276,8 +277,8 @@ final class GroupMatcher<Q> {
         versions.addAll(partners.unknown);
         current.forEach(row -> versions.add(column -> row.get(SqlNames.lower(column.name()))));
         BitSet found = new BitSet();
-        for (int i = 0; i < versions.size() && !found.equals(group.numbers()); i++) {
-            found.or(match(join.partner(), versions.get(i), group.numbers(), ceiling));
+        for (int i = 0; i < versions.size() && !found.equals(index.numbers()); i++) {
+            found.or(match(join.partner(), versions.get(i), index.numbers(), ceiling));
         }
         return found;
     }

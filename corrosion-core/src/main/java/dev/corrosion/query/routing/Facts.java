@@ -1,4 +1,4 @@
-package dev.corrosion.query.plan;
+package dev.corrosion.query.routing;
 
 import java.util.ArrayList;
 import java.util.Collection;

@@ -1,5 +1,7 @@
-package dev.corrosion.query.plan;
+package dev.corrosion.query.routing;
 
+import dev.corrosion.query.plan.Collation;
+import dev.corrosion.query.plan.Column;
 import dev.corrosion.sql.Affinity;
 import java.util.List;
 import java.util.Objects;

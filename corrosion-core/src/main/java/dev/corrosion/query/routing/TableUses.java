@@ -1,4 +1,4 @@
-package dev.corrosion.query.plan;
+package dev.corrosion.query.routing;
 
 import dev.corrosion.query.grammar.SQLiteParser.Column_aliasContext;
 import dev.corrosion.query.grammar.SQLiteParser.Common_tableContext;
@@ -23,6 +23,14 @@ import dev.corrosion.query.grammar.SQLiteParser.Select_termContext;
 import dev.corrosion.query.grammar.SQLiteParser.SubqueryContext;
 import dev.corrosion.query.grammar.SQLiteParser.Table_functionContext;
 import dev.corrosion.query.grammar.SQLiteParser.Table_or_subqueryContext;
+import dev.corrosion.query.plan.BareTerm;
+import dev.corrosion.query.plan.Column;
+import dev.corrosion.query.plan.DatabaseSchema;
+import dev.corrosion.query.plan.Expressions;
+import dev.corrosion.query.plan.NotFollowed;
+import dev.corrosion.query.plan.ParsedSelect;
+import dev.corrosion.query.plan.SelectParts;
+import dev.corrosion.query.plan.Table;
 import dev.corrosion.shaded.antlr.ParserRuleContext;
 import dev.corrosion.sql.SqlNames;
 import dev.corrosion.sql.SqlToken;

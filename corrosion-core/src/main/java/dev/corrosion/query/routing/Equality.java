@@ -1,5 +1,7 @@
-package dev.corrosion.query.plan;
+package dev.corrosion.query.routing;
 
+import dev.corrosion.query.plan.Collation;
+import dev.corrosion.query.plan.Column;
 import dev.corrosion.sql.Affinity;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,15 +14,12 @@ import org.jspecify.annotations.Nullable;
  *
  * @param collation collation of the comparison
  */
-public record Equality(Column column, Collation collation, List<Constant> constants) {
+record Equality(Column column, Collation collation, List<Constant> constants) {
 
     private static final Pattern INTEGER = Pattern.compile("[+-]?[0-9]{1,18}");
 
     /** Includes all texts that SQLite converts to a number. */
     private static final Pattern NUMBER = Pattern.compile("(?s)\\s*+[+-]?[0-9.]++([eE][+-]?[0-9]*+)?\\s*+(\\x00.*)?");
-
-    /** Maximum number of values of an IN that are read one by one; see {@link LongLists}. */
-    static final int MAX_VALUES = 1000;
 
     /**
      * A constant.

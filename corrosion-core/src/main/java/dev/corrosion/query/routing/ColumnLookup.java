@@ -1,5 +1,8 @@
-package dev.corrosion.query.plan;
+package dev.corrosion.query.routing;
 
+import dev.corrosion.query.plan.Collation;
+import dev.corrosion.query.plan.Column;
+import dev.corrosion.query.plan.Table;
 import dev.corrosion.sql.SqlNames;
 import dev.corrosion.sql.SqlValues;
 import java.sql.ResultSet;
@@ -15,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param by columns that must equal the parameters
  */
-public record ColumnLookup(Table table, List<Column> by, List<Column> selected, String sql) {
+record ColumnLookup(Table table, List<Column> by, List<Column> selected, String sql) {
 
     /** Stands for a value that is not known. It is not {@link Collation#isExact exact}, so it meets every condition. */
     public static final String UNKNOWN = "\uFFFD";

@@ -1,4 +1,4 @@
-package dev.corrosion.query;
+package dev.corrosion.query.routing;
 
 import java.util.BitSet;
 import java.util.HashMap;
@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /** Index of the numbers of queries by the values that these require in one column. Not thread-safe. */
 final class EqualityIndex {
 
-    /** Queries of one value that are kept in an array, since a bit set has a bit for each query of the group. */
+    /** Queries of one value that are kept in an array, since a bit set has a bit for each query of the {@link QueryIndex}. */
     private static final int FEW = 64;
 
     private final Map<@Nullable Object, int[]> rare = new HashMap<>();

@@ -1,4 +1,4 @@
-package dev.corrosion.query;
+package dev.corrosion.query.rows;
 
 import dev.corrosion.query.plan.Column;
 import dev.corrosion.sql.Affinity;
@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  *     or deleted, or they are unknown
  * @param values written values by lower-case column name, before the conversion by the affinity of the column; missing
  *     ones are unknown
- * @param former values of the {@link RoutedColumns} before the commit; empty if the row did not exist, and null if they were not read
+ * @param former values of the columns by which the row is routed, before the commit; empty if the row did not exist, and null if they were not read
  * @param gone whether the row was deleted
  */
 public record WrittenRow(
@@ -30,7 +30,7 @@ public record WrittenRow(
         @Nullable Cause cause) {
 
     /** Returns whether the value of a column is known, and is sure to be stored as it is. */
-    boolean knows(Column column) {
+    public boolean knows(Column column) {
         String name = SqlNames.lower(column.name());
         Object value = values.get(name);
         Affinity affinity = column.affinity();

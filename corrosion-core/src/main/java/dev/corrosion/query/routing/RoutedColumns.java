@@ -1,8 +1,8 @@
-package dev.corrosion.query;
+package dev.corrosion.query.routing;
 
 import dev.corrosion.query.plan.Column;
-import dev.corrosion.query.plan.ColumnLookup;
 import dev.corrosion.query.plan.Table;
+import dev.corrosion.query.rows.StatementCache;
 import dev.corrosion.sql.SqlNames;
 import java.sql.Connection;
 import java.sql.ResultSet;

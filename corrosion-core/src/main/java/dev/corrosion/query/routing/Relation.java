@@ -1,5 +1,6 @@
-package dev.corrosion.query.plan;
+package dev.corrosion.query.routing;
 
+import dev.corrosion.query.plan.Expressions;
 import dev.corrosion.sql.SqlNames;
 import java.util.List;
 import java.util.Objects;

@@ -1,5 +1,6 @@
-package dev.corrosion.query.plan;
+package dev.corrosion.query.routing;
 
+import dev.corrosion.query.plan.Expressions;
 import dev.corrosion.sql.SqlNames;
 import java.util.ArrayList;
 import java.util.HashSet;

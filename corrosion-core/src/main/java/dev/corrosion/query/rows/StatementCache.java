@@ -1,4 +1,4 @@
-package dev.corrosion.query;
+package dev.corrosion.query.rows;
 
 import dev.corrosion.store.sqlite.PreparedStatements;
 import java.sql.Connection;
@@ -12,10 +12,10 @@ import java.util.List;
  * Prepared statements of the connections that evaluations run on: queries with the same text share them, whatever their
  * parameters. Thread-safe, as long as each connection is used by one thread at a time.
  */
-final class StatementCache {
+public final class StatementCache {
 
     /** Statements kept for one connection. */
-    static final int STATEMENTS = 128;
+    public static final int STATEMENTS = 128;
 
     /** A statement with a long list takes megabytes, so few of these are kept. */
     private static final int LARGE_STATEMENTS = 2;
@@ -31,12 +31,12 @@ final class StatementCache {
     private final List<Entry> entries = new ArrayList<>();
 
     /** The statement for this SQL; do not close it, only its results. */
-    PreparedStatement get(Connection connection, String sql) throws SQLException {
+    public PreparedStatement get(Connection connection, String sql) throws SQLException {
         Entry entry = entry(connection);
         return (sql.length() > LARGE_LENGTH ? entry.large() : entry.statements()).get(sql);
     }
 
-    PreparedStatements of(Connection connection) throws SQLException {
+    public PreparedStatements of(Connection connection) throws SQLException {
         return entry(connection).statements();
     }
 

@@ -1,11 +1,13 @@
-package dev.corrosion.query.plan;
+package dev.corrosion.query.routing;
 
+import dev.corrosion.query.plan.Collation;
+import dev.corrosion.query.plan.Column;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Condition that a row of a table must meet to affect a query. A slot is a position in {@link Routing#slots}. */
-public sealed interface RowCondition {
+sealed interface RowCondition {
 
     /** The column has one of the values of a slot. */
     record Equal(Column column, Collation collation, int slot) implements RowCondition {}

@@ -1,9 +1,8 @@
-package dev.corrosion.query;
+package dev.corrosion.query.routing;
 
-import dev.corrosion.query.plan.RowCondition;
-import dev.corrosion.query.plan.RowCondition.And;
-import dev.corrosion.query.plan.RowCondition.Joined;
-import dev.corrosion.query.plan.RowCondition.Or;
+import dev.corrosion.query.routing.RowCondition.And;
+import dev.corrosion.query.routing.RowCondition.Joined;
+import dev.corrosion.query.routing.RowCondition.Or;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collection;

@@ -1,0 +1,71 @@
+package dev.corrosion.query.plan;
+
+import dev.corrosion.Statement;
+import dev.corrosion.sql.PlainSql;
+import dev.corrosion.sql.SqlNames;
+import dev.corrosion.store.sqlite.Statements;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSetMetaData;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** What SQLite's compiler says about a query, without the grammar. */
+public record CompiledQuery(String sql, List<String> columns, ReadSet readSet, RerunPlan rerun, boolean readsDates) {
+
+    public static CompiledQuery of(Connection connection, DatabaseSchema schema, Statement query) throws SQLException {
+        // EXPLAIN uses the schema that the connection has read last. Only reading a table makes SQLite look for a newer
+        // one.
+        PlainSql.number(connection, "SELECT count(*) FROM sqlite_schema");
+        Program program = new SqlCheck(connection, query.sql()).compile();
+        ReferencedNames names = ReferencedNames.of(query.sql(), schema);
+        Determinism determinism = new Determinism(query.sql(), program);
+        determinism.require(names.texts());
+        String sql = Statements.requireQuery(query).sql();
+        ReadSet readSet = ReadSet.of(program, schema, names);
+        List<String> columns = new ArrayList<>();
+        Map<String, Integer> origins = new HashMap<>();
+        try (PreparedStatement prepared = connection.prepareStatement(sql)) {
+            ResultSetMetaData metaData = prepared.getMetaData();
+            for (int i = 1; i <= metaData.getColumnCount(); i++) {
+                columns.add(metaData.getColumnLabel(i));
+                String table = metaData.getTableName(i);
+                if (table != null && !table.isEmpty()) {
+                    origins.putIfAbsent(SqlNames.lower(table + "." + metaData.getColumnLabel(i)), i - 1);
+                }
+            }
+        }
+        RerunPlan rerun =
+                new RerunPlan(sql, List.copyOf(columns), keyColumns(schema, readSet, origins), "it always works");
+        return new CompiledQuery(sql, List.copyOf(columns), readSet, rerun, determinism.readsDates());
+    }
+
+    /** Refuses a text that is not one query that SQLite accepts. */
+    public static void check(Connection connection, String sql) {
+        new SqlCheck(connection, sql).compile();
+    }
+
+    /** Returns the result columns that contain the keys of all tables read; empty if one is missing. */
+    private static List<Integer> keyColumns(DatabaseSchema schema, ReadSet readSet, Map<String, Integer> origins) {
+        List<Integer> found = new ArrayList<>();
+        for (String table : readSet.tables()) {
+            for (KeyColumn key : schema.table(table).map(Table::key).orElse(List.of())) {
+                Integer column = origins.get(SqlNames.lower(table + "." + key.name()));
+                if (column == null) {
+                    return List.of();
+                }
+                found.add(column);
+            }
+        }
+        return List.copyOf(found);
+    }
+
+    /** Returns whether one of these parameters is the text {@code now}, which a function of the query may take for the current time. */
+    public boolean readsClock(List<@Nullable Object> parameters) {
+        return readsDates && parameters.stream().anyMatch(value -> value != null && Determinism.isNow(value));
+    }
+}
