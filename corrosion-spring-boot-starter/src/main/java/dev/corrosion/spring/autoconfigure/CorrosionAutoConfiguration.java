@@ -100,10 +100,10 @@ public final class CorrosionAutoConfiguration {
             ObjectProvider<SslBundles> bundles,
             ObjectProvider<CorrosionSchema> contributedSchema,
             ObjectProvider<CorrosionOptionsCustomizer> customizers,
-            ObjectProvider<DevelopmentMode> modes) {
+            ObjectProvider<DefaultOpener> openers) {
         PropertyNames.warnOfUnknown(environment);
         // An application that opens the node or finds its seed nodes itself has a cluster of its own.
-        DevelopmentMode development = connection instanceof SeedProperties ? modes.getIfAvailable() : null;
+        DefaultOpener opener = connection instanceof SeedProperties ? openers.getIfAvailable() : null;
         return options(
                 properties,
                 connection,
@@ -112,7 +112,7 @@ public final class CorrosionAutoConfiguration {
                 bundles,
                 contributedSchema,
                 customizers,
-                development != null ? development::complete : CorrosionOptions.Builder::build);
+                opener != null ? opener.development()::complete : CorrosionOptions.Builder::build);
     }
 
     private static CorrosionOptions options(
@@ -181,9 +181,9 @@ public final class CorrosionAutoConfiguration {
 
     @Bean
     @ConditionalOnMissingBean({Corrosion.class, CorrosionOpener.class})
-    DevelopmentMode corrosionOpener(Environment environment) {
+    DefaultOpener corrosionOpener(Environment environment) {
         OnLocalNodeCondition.requireNode();
-        return new DevelopmentMode(Binder.get(environment));
+        return new DefaultOpener(new DevelopmentMode(Binder.get(environment)));
     }
 
     @Bean

@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
 import org.springframework.boot.context.properties.bind.Binder;
 
 /** Lets applications on one machine form a cluster if nothing says where their nodes run or whom they trust. */
-final class DevelopmentMode implements CorrosionOpener {
+final class DevelopmentMode {
 
     static final String PROPERTY = "corrosion.development-mode";
 
@@ -77,17 +77,14 @@ final class DevelopmentMode implements CorrosionOpener {
                 .toList();
     }
 
-    /** Opens a node, in this mode if the options were completed for it. */
-    @Override
-    public Corrosion open(CorrosionOptions options) {
+    /** Returns whether {@link #complete} has chosen this mode for the options. */
+    boolean hasCompleted(CorrosionOptions options) {
+        return options.database().equals(database);
+    }
+
+    /** Opens a node in this mode, and lists it for the other applications. */
+    Corrosion open(CorrosionOptions options) {
         Path file = options.database();
-        if (!file.equals(database)) {
-            // With an empty registry, a node does not return to the members that it remembers.
-            return DataDirectories.isShared(file)
-                            && options.cluster().bootstrap().isEmpty()
-                    ? new NodeProvider().open(options, new Nobody())
-                    : Corrosion.open(options);
-        }
         if (staysInWorkingDirectory()) {
             log.warn(
                     "Development mode: this application finds only those in the same working directory, because the database in {} was not created in this mode. Set {}=true to share its data with your other applications on this machine, or false to run alone",
@@ -148,20 +145,5 @@ final class DevelopmentMode implements CorrosionOpener {
         String user = DataDirectories.fileName(System.getProperty("user.name"));
         return new LocalNodes(
                 Path.of(System.getProperty("java.io.tmpdir"), "corrosion-development-" + user), group, file);
-    }
-
-    /** Registry of a node that runs alone. It needs no temporary directory. */
-    private static final class Nobody implements SeedRegistry {
-
-        @Override
-        public void register(InetSocketAddress address) {}
-
-        @Override
-        public List<InetSocketAddress> addresses() {
-            return List.of();
-        }
-
-        @Override
-        public void close() {}
     }
 }
