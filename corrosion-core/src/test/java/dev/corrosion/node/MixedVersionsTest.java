@@ -1,5 +1,12 @@
 package dev.corrosion.node;
 
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import java.time.Duration;
+import dev.corrosion.build.FailingDisk;
+import dev.corrosion.internal.NodeInternals;
+import java.util.concurrent.Callable;
+import java.util.concurrent.Future;
 import static dev.corrosion.node.TestCluster.SECRET;
 import static dev.corrosion.node.TestCluster.add;
 import static dev.corrosion.node.TestCluster.awaitMembers;
@@ -83,6 +90,28 @@ class MixedVersionsTest {
         return node.query(Statement.of("SELECT software FROM corrosion_members ORDER BY name")).stream()
                 .map(row -> row.getString("software"))
                 .toList();
+    }
+
+    /** An earlier version fetches nothing from a node that has left, so leaving early would lose the last writes. */
+    @Test
+    @Tag("long")
+    void lastWriteOutlastsPauseOfDiskAmongEarlierVersions() {
+        Corrosion a = cluster.start("a", SECRET);
+        Corrosion b = start("b", Software.UNANNOUNCED);
+        awaitMembers(a, 1);
+        CompletableFuture<Boolean> written = new CompletableFuture<>();
+        Supplier<Boolean> lastWrite = () -> NodeInternals.of(a).unlessDiskStalls(true, () -> {
+            add(a, "last");
+            return true;
+        });
+
+        FailingDisk.whileStalled(a, () -> {
+            Future<Boolean> waiting = written.completeAsync(lastWrite, task -> new Thread(task).start());
+            await().during(Duration.ofSeconds(5)).failFast("the node has given up", (Callable<Boolean>) waiting::isDone).until(() -> !waiting.isDone());
+        });
+
+        assertThat(written.join()).isTrue();
+        awaitSame(a, b);
     }
 
     @Test

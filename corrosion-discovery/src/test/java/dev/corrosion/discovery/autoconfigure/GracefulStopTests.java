@@ -168,6 +168,31 @@ class GracefulStopTests {
     }
 
     @Test
+    @Tag("long")
+    void waitsForListenerWhileItsDiskPauses() {
+        ConfigurableApplicationContext server = run(
+                "server",
+                WebApplicationType.SERVLET,
+                "corrosion.discovery.deregister-delay=0",
+                "spring.main.sources=" + WritingListener.class.getName());
+        WritingListener listener = server.getBean(WritingListener.class);
+        await().until(() -> listener.called);
+        CompletableFuture<Boolean> writtenBeforeDraining = new CompletableFuture<>();
+        server.getBean(App.class).beforeDraining = () -> writtenBeforeDraining.complete(listener.written);
+        Corrosion node = server.getBean(Corrosion.class);
+        Thread stop = new Thread(server::close);
+
+        FailingDisk.whileStalled(node, () -> {
+            listener.stalled.complete(node);
+            stop.start();
+            await().during(Duration.ofSeconds(6)).until(stop::isAlive);
+        });
+
+        await().until(() -> !stop.isAlive());
+        assertThat(writtenBeforeDraining).isCompletedWithValue(true);
+    }
+
+    @Test
     void publishesStatusAndRefusalOfTrafficOnceItCanWriteAgain() {
         ConfigurableApplicationContext server = run("server", WebApplicationType.NONE, "corrosion.discovery.port=80");
         Corrosion node = server.getBean(Corrosion.class);
@@ -220,12 +245,14 @@ class GracefulStopTests {
 
         final CompletableFuture<Corrosion> stalled = new CompletableFuture<>();
         volatile boolean called;
+        volatile boolean written;
 
         @CorrosionListener("SELECT service FROM services")
         void onResult(List<String> services) {
             if (!services.isEmpty()) {
                 called = true;
                 stalled.join().write(Statement.of("UPDATE machines SET zone = 'west'"));
+                written = true;
             }
         }
     }
