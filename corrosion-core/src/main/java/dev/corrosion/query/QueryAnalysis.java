@@ -1,10 +1,10 @@
 package dev.corrosion.query;
 
-import dev.corrosion.query.plan.LongLists;
 import dev.corrosion.Statement;
 import dev.corrosion.SubscriptionPlan;
 import dev.corrosion.query.plan.CompiledQuery;
 import dev.corrosion.query.plan.DatabaseSchema;
+import dev.corrosion.query.plan.LongLists;
 import dev.corrosion.query.plan.NotFollowed;
 import dev.corrosion.query.plan.ParsedSelect;
 import dev.corrosion.query.plan.Plan;

@@ -1,12 +1,5 @@
 package dev.corrosion.node;
 
-import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
-import java.time.Duration;
-import dev.corrosion.build.FailingDisk;
-import dev.corrosion.internal.NodeInternals;
-import java.util.concurrent.Callable;
-import java.util.concurrent.Future;
 import static dev.corrosion.node.TestCluster.SECRET;
 import static dev.corrosion.node.TestCluster.add;
 import static dev.corrosion.node.TestCluster.awaitMembers;
@@ -20,8 +13,10 @@ import dev.corrosion.CorrosionOptions;
 import dev.corrosion.Member;
 import dev.corrosion.Row;
 import dev.corrosion.Statement;
+import dev.corrosion.build.FailingDisk;
 import dev.corrosion.feature.Feature;
 import dev.corrosion.feature.Software;
+import dev.corrosion.internal.NodeInternals;
 import dev.corrosion.node.snapshot.SnapshotPolicy;
 import dev.corrosion.protocol.NewerMessages;
 import dev.corrosion.protocol.broadcast.VersionHead;
@@ -33,12 +28,17 @@ import dev.corrosion.transport.quic.TestOptions;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Future;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -107,7 +107,9 @@ class MixedVersionsTest {
 
         FailingDisk.whileStalled(a, () -> {
             Future<Boolean> waiting = written.completeAsync(lastWrite, task -> new Thread(task).start());
-            await().during(Duration.ofSeconds(5)).failFast("the node has given up", (Callable<Boolean>) waiting::isDone).until(() -> !waiting.isDone());
+            await().during(Duration.ofSeconds(5))
+                    .failFast("the node has given up", (Callable<Boolean>) waiting::isDone)
+                    .until(() -> !waiting.isDone());
         });
 
         assertThat(written.join()).isTrue();

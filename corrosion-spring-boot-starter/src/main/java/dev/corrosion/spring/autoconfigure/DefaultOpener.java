@@ -1,18 +1,12 @@
 package dev.corrosion.spring.autoconfigure;
 
-import org.springframework.boot.context.properties.bind.Binder;
-import org.slf4j.LoggerFactory;
-import org.slf4j.Logger;
-import org.jspecify.annotations.Nullable;
-import java.util.stream.Stream;
-import java.util.Objects;
-import java.util.List;
-import java.nio.file.Path;
-import java.net.InetSocketAddress;
-import dev.corrosion.node.NodeProvider;
-import dev.corrosion.internal.SeedRegistry;
-import dev.corrosion.CorrosionOptions;
 import dev.corrosion.Corrosion;
+import dev.corrosion.CorrosionOptions;
+import dev.corrosion.internal.SeedRegistry;
+import dev.corrosion.node.NodeProvider;
+import java.net.InetSocketAddress;
+import java.util.List;
+
 /** Opens the node of each application that has no {@link CorrosionOpener} of its own. */
 record DefaultOpener(DevelopmentMode development) implements CorrosionOpener {
 

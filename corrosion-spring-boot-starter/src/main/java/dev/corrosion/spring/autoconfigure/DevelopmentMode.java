@@ -2,9 +2,7 @@ package dev.corrosion.spring.autoconfigure;
 
 import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionOptions;
-import dev.corrosion.internal.SeedRegistry;
 import dev.corrosion.node.NodeProvider;
-import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
