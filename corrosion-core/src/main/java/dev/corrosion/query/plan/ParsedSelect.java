@@ -29,7 +29,11 @@ public record ParsedSelect(String sql, ParseContext tree) {
     /** Maximum nesting of parentheses, since the parser is recursive. */
     static final int MAX_DEPTH = 64;
 
-    /** @throws NotFollowed if the grammar does not cover the syntax */
+    /**
+     * Parses a query.
+     *
+     * @throws NotFollowed if the grammar does not cover the syntax
+     */
     public static ParsedSelect parse(String sql) {
         if (sql.length() > MAX_LENGTH || depth(sql) > MAX_DEPTH) {
             throw new NotFollowed("it is very long or deeply nested");
