@@ -36,7 +36,11 @@ public record Routing(ReadSet readSet, Shape shape, List<Equality> slots, String
 
     public record Route(Table table, RowCondition condition) {}
 
-    /** @param fixed the parts of the query; null to parse its text */
+    /**
+     * Finds the conditions of a query.
+     *
+     * @param fixed the parts of the query; null to parse its text
+     */
     public static Routing of(
             Connection connection,
             DatabaseSchema catalog,
