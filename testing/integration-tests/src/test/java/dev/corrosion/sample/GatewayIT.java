@@ -7,6 +7,7 @@ import dev.corrosion.build.Capability;
 import dev.corrosion.build.Needs;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -129,6 +130,24 @@ class GatewayIT {
                 assertThat(plain.get("/orders/carts/c1")).hasToString("[{\"item\":\"tea\",\"quantity\":2}]"));
         assertThat(gateway.rows("SELECT name FROM sqlite_schema WHERE name = 'carts'"))
                 .isEmpty();
+    }
+
+    @Test
+    void openCartDoesNotDelayTheStopOfAGateway() throws Exception {
+        SampleNode stopping = SampleNode.start(
+                        directory, "gateway-2", "gateway", SECRET, List.of(gateway.clusterAddress()))
+                .ready();
+        Iterator<String> events;
+        try (stopping) {
+            await().until(() -> stopping.status("/orders/carts/c2") == 200);
+            events = stopping.events("/orders/carts/c2/live")
+                    .filter(line -> line.startsWith("data:"))
+                    .iterator();
+            assertThat(events.next()).isEqualTo("data:[]");
+        }
+
+        assertThat(stopping.log()).contains("Graceful shutdown complete");
+        assertThat(events).isExhausted();
     }
 
     @Test

@@ -141,6 +141,13 @@ public final class SampleNode implements AutoCloseable {
                 .thenApply(HttpResponse::statusCode);
     }
 
+    /** Returns the lines of a stream of server-sent events. */
+    Stream<String> events(String path) throws IOException, InterruptedException {
+        HttpRequest request =
+                request(path).header("Accept", "text/event-stream").build();
+        return http.send(request, HttpResponse.BodyHandlers.ofLines()).body();
+    }
+
     public int status(String path) {
         return statusOfGet(path).join();
     }
