@@ -1,5 +1,7 @@
 import { byId, call, h } from './dom.js';
 
+const TIMEOUT_MILLIS = 10_000;
+
 let source;
 let retry;
 let followed;
@@ -26,9 +28,11 @@ function follow(customer) {
 
 async function put({ customer, product, quantity }) {
   try {
-    await call('PUT', `${path(customer.value)}/${product.value}`, { quantity: quantity.valueAsNumber });
+    await call('PUT', `${path(customer.value)}/${product.value}`, { quantity: quantity.valueAsNumber }, AbortSignal.timeout(TIMEOUT_MILLIS));
   } catch (e) {
-    say('Failed to change the cart: ' + e.message);
+    say(e.name === 'TimeoutError'
+      ? 'The change got no answer. If this page is open three times or more, close a tab: a browser allows only six connections to a server.'
+      : 'Failed to change the cart: ' + e.message);
   }
 }
 

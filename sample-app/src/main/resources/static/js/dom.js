@@ -26,9 +26,10 @@ export const millis = value => value == null ? '–' : (value < 10 ? value.toFix
 export const state = name => h('span', { className: 'state ' + name.toLowerCase(), textContent: name });
 
 /** Sends a request to this node and returns the response. Throws an error with the message of the node if it fails. */
-export async function call(method, path, body) {
+export async function call(method, path, body, signal) {
   const response = await fetch(path, {
     method,
+    signal,
     cache: 'no-store', // otherwise the browser makes requests for the same address wait for each other
     headers: body ? { 'Content-Type': 'application/json' } : {},
     body: body && JSON.stringify(body)

@@ -5,7 +5,8 @@
 export async function stream(path, { token, body, signal, onLine }) {
   const response = await fetch(path, {
     method: 'POST',
-    credentials: 'omit', // such requests have their own six connections, so two pages with a cart do not use up all
+    // Requests without cookies have their own six connections, which leaves room for two pages with a cart. A proxy may need its cookie.
+    credentials: ['127.0.0.1', 'localhost'].includes(location.hostname) ? 'omit' : 'same-origin',
     headers: { 'Content-Type': 'application/json', Authorization: 'Bearer ' + token },
     body: JSON.stringify(body),
     signal

@@ -163,10 +163,22 @@ class PageBrowserIT {
             cart(second, customer, "tea", "#cart-put");
             await().until(() -> second.text("#cart-items").equals("2 tea"));
             assertThat(second.browserErrors()).isEmpty();
+            assertThirdCartNamesTheLimitOfConnections();
         }
 
         await().until(() -> texts("#cart-items li").equals(List.of("2 tea")));
         tab.screenshot(TARGET.resolve("page-cart.png"));
+    }
+
+    private static void assertThirdCartNamesTheLimitOfConnections() {
+        try (Tab third = chromium.open()) {
+            third.navigate(nodes.get(0).url());
+            await().until(() -> third.text("#sql-status").startsWith("Live:"));
+            cart(third, "guest", "tea", "#cart-open");
+            await().until(() -> third.text("#cart-items").equals("2 cocoa"));
+            cart(third, "guest", "tea", "#cart-put");
+            await().until(() -> third.text("#cart-result").contains("close a tab"));
+        }
     }
 
     private static void cart(Tab page, String customer, String item, String button) {
