@@ -96,7 +96,7 @@ class MixedVersionsTest {
     @Test
     @Tag("long")
     void lastWriteOutlastsPauseOfDiskAmongEarlierVersions() {
-        Corrosion a = cluster.start("a", SECRET);
+        Corrosion a = start("a", Software.current()); // with TestHost, a pause of 2 s would count as a stall
         Corrosion b = start("b", Software.UNANNOUNCED);
         awaitMembers(a, 1);
         CompletableFuture<Boolean> written = new CompletableFuture<>();
