@@ -204,7 +204,8 @@ final class Checkpointer {
             statement.execute("PRAGMA busy_timeout = " + FOREIGN_READERS_MILLIS);
             complete = false;
             note(() -> setup.checkpointing(connection));
-            // Increments the change counter in the file's header, which identifies older copies of the file.
+            // Raises the change counter in the file's header above that of the start, which identifies copies from
+            // before it.
             note(() -> ConnectionFactory.rewriteHeader(statement));
             try (ResultSet row = statement.executeQuery("PRAGMA wal_checkpoint(" + mode + ")")) {
                 boolean ended = row.next() && row.getInt(1) == 0;

@@ -286,7 +286,6 @@ final class SqliteDatabase implements Database {
         if (writerFailure().isPresent()) {
             return; // the files may be damaged, and stay as they are
         }
-        files.checkpointing(true);
         try (Statement statement = connection.createStatement()) {
             statement.execute("PRAGMA wal_checkpoint(PASSIVE)");
             writer.submit(
@@ -297,8 +296,12 @@ final class SqliteDatabase implements Database {
                             WriteLane.MAINTENANCE,
                             null)
                     .join();
-        } finally {
-            files.checkpointing(false);
+        } catch (SQLException e) {
+            if (SqlErrors.isFatal(e)) {
+                throw e;
+            }
+            // A copy to another disk is complete although this one is full. The writer repeats the checkpoint.
+            log.warn("Failed to checkpoint the WAL {} after a copy: {}", wal(file), SqlErrors.explain(e));
         }
     }
 

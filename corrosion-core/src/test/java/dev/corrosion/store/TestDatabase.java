@@ -68,6 +68,22 @@ public final class TestDatabase implements AutoCloseable, ConnectionSetup {
         }
     }
 
+    /** Executes statements on the writer thread. Each is a transaction of its own, so they may include VACUUM. */
+    public void execute(String statements) {
+        database.writeInternal(new WriteTask<Long>() {
+                    @Override
+                    public Long run(Connection connection) throws SQLException {
+                        return TestDatabase.run(connection, statements);
+                    }
+
+                    @Override
+                    public boolean replacesContent() {
+                        return true;
+                    }
+                })
+                .join();
+    }
+
     /** Returns a task that inserts this value, and records its run and its notification after the COMMIT. */
     public WriteTask<Integer> insert(int value) {
         return new WriteTask<>() {

@@ -28,9 +28,6 @@ public interface FileGuard extends AutoCloseable {
      */
     default void committed(Connection writer) {}
 
-    /** Announces the begin or end of a checkpoint on another thread. */
-    default void checkpointing(boolean running) {}
-
     /** Called after each checkpoint, on the writer thread. */
     default void checkpointed() {}
 

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * File of an open database, without its WAL. Detects that another file has its name, or that another database was
  * written into it. Only checkpoints change the file, and those of the node are reported to this class. Writer thread
- * only, except {@link #state} and {@link #checkpointing(boolean)}.
+ * only, except {@link #state}.
  */
 final class MainFile {
 
@@ -38,7 +38,8 @@ final class MainFile {
     private static final int WAL_FORMAT = 2;
     private static final int CHANGE_COUNTER = 24;
     private static final int PAGES = 28;
-    private static final int AFTER_FREE_LIST = 40;
+    private static final int SCHEMA_COOKIE = 40;
+    private static final int AUTO_VACUUM = 52;
     private static final ByteBuffer MAGIC = ByteBuffer.wrap("SQLite format 3".getBytes(StandardCharsets.US_ASCII));
 
     private static final int HEADER_LOOKS = 50;
@@ -53,9 +54,6 @@ final class MainFile {
     private volatile FileTime written;
     private volatile long bytes;
     private ByteBuffer header;
-
-    /** Whether a checkpoint of the node may be writing, which does not always increment the change counter. */
-    private volatile boolean checkpointing;
 
     /**
      * Records the current state of the file.
@@ -109,10 +107,6 @@ final class MainFile {
         }
     }
 
-    void checkpointing(boolean running) {
-        checkpointing = running;
-    }
-
     /** Records the state after a checkpoint of the node. */
     void checkpointed() throws IOException {
         BasicFileAttributes now = attributes();
@@ -124,19 +118,27 @@ final class MainFile {
     }
 
     /**
-     * Returns whether the file, after another program has written to it, may still be this database. An older copy has
-     * a lower change counter, since {@code Checkpointer} increments it each time; a copy written by SQLite is not in
-     * WAL mode.
+     * Returns whether the file, after it was written, may still be this database. The WAL is discarded if not, so that needs a header
+     * which no checkpoint can have written: one of an older copy, or of a copy by SQLite, which is not in WAL mode.
+     *
+     * <p>In WAL mode, the change counter never falls, but may stay the same for as long as the writer is open. The schema cookie rises
+     * with each change of the schema, and when the content is replaced. Otherwise only auto-vacuum makes a database smaller.
      */
     private boolean isSameDatabase() throws IOException {
-        int leastIncrement = checkpointing ? 0 : 1;
         ByteBuffer now = readHeader();
         if (now.remaining() < HEADER_BYTES || now.get(WRITE_FORMAT) != WAL_FORMAT) {
             return false;
         }
-        return header.remaining() < HEADER_BYTES // everything was still in the WAL
-                || differsOnlyInAllocation(now)
-                || now.getInt(CHANGE_COUNTER) - header.getInt(CHANGE_COUNTER) >= leastIncrement;
+        if (header.remaining() < HEADER_BYTES) {
+            return true; // everything was still in the WAL
+        }
+        for (int counter : new int[] {CHANGE_COUNTER, SCHEMA_COOKIE}) {
+            int increment = now.getInt(counter) - header.getInt(counter);
+            if (increment != 0) {
+                return increment > 0;
+            }
+        }
+        return now.getInt(PAGES) >= header.getInt(PAGES) || header.getInt(AUTO_VACUUM) != 0;
     }
 
     /** Returns whether the file is no database. It waits a moment, since a file that is being overwritten is empty at first. */
@@ -150,14 +152,6 @@ final class MainFile {
             LockSupport.parkNanos(LOOK_NANOS);
         }
         return true;
-    }
-
-    /** The counter stays the same between two checkpoints of another program, while pages are added or freed. */
-    private boolean differsOnlyInAllocation(ByteBuffer now) {
-        int rest = HEADER_BYTES - AFTER_FREE_LIST;
-        return now.getInt(PAGES) >= header.getInt(PAGES)
-                && now.slice(0, PAGES).equals(header.slice(0, PAGES))
-                && now.slice(AFTER_FREE_LIST, rest).equals(header.slice(AFTER_FREE_LIST, rest));
     }
 
     private ByteBuffer readHeader() throws IOException {

@@ -223,11 +223,6 @@ final class PosixFileGuard implements FileGuard {
     }
 
     @Override
-    public void checkpointing(boolean running) {
-        main.checkpointing(running);
-    }
-
-    @Override
     public void checkpointed() {
         try {
             main.checkpointed();

@@ -69,11 +69,6 @@ final class WindowsFileGuard implements FileGuard {
     }
 
     @Override
-    public void checkpointing(boolean running) {
-        main.checkpointing(running);
-    }
-
-    @Override
     public void checkpointed() {
         try {
             main.checkpointed();

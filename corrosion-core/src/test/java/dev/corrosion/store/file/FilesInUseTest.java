@@ -9,6 +9,7 @@ import dev.corrosion.build.Capability;
 import dev.corrosion.build.Needs;
 import dev.corrosion.internal.FileMode;
 import dev.corrosion.store.TestDatabase;
+import dev.corrosion.store.sqlite.CopyProgress;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -27,6 +28,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.io.TempDirFactory;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Acknowledged writes survive a crash, whatever applications, tools and people do with the files meanwhile. */
 @Tag("medium")
@@ -122,6 +126,51 @@ class FilesInUseTest {
 
             assertThat(test.values()).containsExactly(1L, 2L, 3L, 4L, 5L);
         }
+    }
+
+    /** VACUUM stands for the installation of a snapshot, which also replaces the content with fewer pages. */
+    @ParameterizedTest
+    @CsvSource({
+        "NONE, CREATE TABLE added (a)",
+        "NONE, DROP TABLE large",
+        "NONE, DELETE FROM large; VACUUM",
+        "FULL, DELETE FROM large"
+    })
+    void survivesChangesOfTheHeaderBetweenCheckpointsOfAnotherProgram(String autoVacuum, String change)
+            throws Exception {
+        Files.createDirectories(Objects.requireNonNull(file.getParent()));
+        try (Connection creator = DriverManager.getConnection("jdbc:sqlite:" + file)) {
+            TestDatabase.run(creator, "PRAGMA auto_vacuum = " + autoVacuum + "; CREATE TABLE t (a PRIMARY KEY)");
+        }
+        try (TestDatabase test = new TestDatabase(file);
+                Connection other = DriverManager.getConnection("jdbc:sqlite:" + file);
+                Statement checkpoint = other.createStatement()) {
+            test.execute("INSERT INTO large (bytes) VALUES (zeroblob(100000))");
+            checkpoint.execute("PRAGMA wal_checkpoint(PASSIVE)");
+            test.database.write(test.insert(1)).join();
+
+            test.execute(change);
+            checkpoint.execute("PRAGMA wal_checkpoint(PASSIVE)");
+            test.database.write(test.insert(2)).join();
+        }
+        requireRows(2);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"CREATE TABLE added (a)", "INSERT INTO large (bytes) VALUES (zeroblob(100000))"})
+    void keepsAnOlderCopyWithTheSameChangeCounter(String change) throws Exception {
+        try (TestDatabase test = new TestDatabase(file)) {
+            test.database.write(test.insert(1)).join();
+            test.database.copy(directory.resolve("first"), CopyProgress.NONE); // ends with a checkpoint
+            byte[] older = Files.readAllBytes(file);
+            test.execute(change);
+            test.database.write(test.insert(2)).join();
+            test.database.copy(directory.resolve("second"), CopyProgress.NONE);
+
+            Files.write(file, older);
+            requireEnd(test, "another database was copied over the file");
+        }
+        requireRows(1);
     }
 
     @Tag("long")
