@@ -11,6 +11,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import dev.corrosion.spring.CorrosionDatabases;
+import dev.corrosion.spring.CorrosionTemplate;
 import dev.corrosion.spring.SchemaReloader;
 import dev.corrosion.spring.actuate.CorrosionHealthIndicator;
 import dev.corrosion.spring.actuate.CorrosionMetrics;
@@ -22,6 +24,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
@@ -33,8 +36,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.beans.factory.DisposableBean;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.config.DestructionAwareBeanPostProcessor;
 import org.springframework.boot.health.contributor.CompositeHealthContributor;
 import org.springframework.context.ConfigurableApplicationContext;
+import reactor.core.publisher.Mono;
 
 /** Applications whose tables are in a named database. */
 @Tag("medium")
@@ -83,6 +90,80 @@ class NamedDatabaseTests {
         assertThat(cluster.bystander.status().tables()).doesNotContain("orders");
         assertThat(directory.resolve("billing-1/databases/billing-eu/corrosion.db"))
                 .exists();
+    }
+
+    @Test
+    void heldDatabaseStaysOpenUntilItsTemplateHasFinishedItsCalls() throws IOException {
+        Files.writeString(
+                Files.createDirectories(directory.resolve("schema/archive")).resolve("orders.sql"), ORDERS);
+        ConfigurableApplicationContext shop = cluster.start(
+                "shop-1",
+                "",
+                context -> {
+                    context.registerBean(Archive.class);
+                    context.registerBean(WriteAtClose.class);
+                },
+                "corrosion.database.held[0].name=archive");
+        CorrosionTemplate archive = shop.getBean(Archive.class).template;
+        await().until(() -> archive.corrosion().unavailable().isEmpty());
+        WriteAtClose closing = shop.getBean(WriteAtClose.class);
+        closing.write = archive.execute("INSERT INTO orders (item) VALUES ('tea')");
+
+        shop.close();
+
+        assertThat(closing.result).succeedsWithin(Duration.ofMinutes(2));
+    }
+
+    @Test
+    void beanThatLooksTheTemplateUpCanWriteAtItsEndBesideHeldDatabase() {
+        ConfigurableApplicationContext shop = cluster.start(
+                "shop-1",
+                ORDERS,
+                context -> context.registerBean(LastOrder.class),
+                "corrosion.database.held[0].name=archive");
+        LastOrder last = shop.getBean(LastOrder.class);
+
+        shop.close();
+
+        assertThat(last.written).isTrue();
+    }
+
+    /** Has no dependency that Spring knows, so only the order of creation keeps the template open for it. */
+    static final class LastOrder implements DisposableBean {
+        private final CorrosionTemplate template;
+        boolean written;
+
+        LastOrder(ObjectProvider<CorrosionTemplate> templates) {
+            template = templates.getObject();
+        }
+
+        @Override
+        public void destroy() {
+            template.execute("INSERT INTO orders (item) VALUES ('tea')").block();
+            written = true;
+        }
+    }
+
+    /** Asks for the template before the databases. */
+    static final class Archive {
+        final CorrosionTemplate template;
+
+        Archive(CorrosionTemplate global, CorrosionDatabases databases) {
+            template = global.forDatabase(databases.named().get("archive"));
+        }
+    }
+
+    /** Begins a write at the last moment at which the template accepts one. */
+    static final class WriteAtClose implements DestructionAwareBeanPostProcessor {
+        Mono<?> write = Mono.empty();
+        CompletableFuture<?> result;
+
+        @Override
+        public void postProcessBeforeDestruction(Object bean, String name) {
+            if (bean instanceof CorrosionTemplate) {
+                result = write.toFuture();
+            }
+        }
     }
 
     @Test
