@@ -13,6 +13,8 @@ import io.netty.channel.EventLoopGroup;
 import io.netty.channel.socket.nio.NioDatagramChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import java.net.InetSocketAddress;
+import java.util.Collections;
+import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -54,10 +56,13 @@ public final class DnsServer implements AutoCloseable {
             BooleanSupplier conclusive,
             DnsServerOptions options,
             ResponseCounts counts) {
-        return Threads.onOwnThread("corrosion-bind", () -> bind(zones, available, conclusive, options, counts));
+        List<Integer> ports = Collections.nCopies(options.port() == 0 ? MAX_ATTEMPTS : 1, options.port());
+        return Threads.onOwnThread("corrosion-bind", () -> bind(ports, zones, available, conclusive, options, counts));
     }
 
-    private static DnsServer bind(
+    /** Starts the server on the first of the ports that is free for both TCP and UDP. */
+    static DnsServer bind(
+            List<Integer> ports,
             Supplier<Zone> zones,
             BooleanSupplier available,
             BooleanSupplier conclusive,
@@ -79,11 +84,10 @@ public final class DnsServer implements AutoCloseable {
                 .option(ChannelOption.SO_RCVBUF, RECEIVE_BUFFER_BYTES)
                 .handler(new UdpHandler(options, responder, forwarder));
         ChannelFuture last = null;
-        for (int i = 0; i < (options.port() == 0 ? MAX_ATTEMPTS : 1); i++) {
-            last = tcp.bind(new InetSocketAddress(options.address(), options.port()))
-                    .awaitUninterruptibly();
+        for (int port : ports) {
+            last = tcp.bind(new InetSocketAddress(options.address(), port)).awaitUninterruptibly();
             if (!last.isSuccess()) {
-                break;
+                continue;
             }
             Channel listener = last.channel();
             last = udp.bind(listener.localAddress()).awaitUninterruptibly();

@@ -5,6 +5,7 @@ import dev.corrosion.dns.message.QueryReader;
 import dev.corrosion.dns.server.Responder.Limits;
 import dev.corrosion.internal.Errors;
 import io.netty.buffer.ByteBuf;
+import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.channel.socket.DatagramPacket;
@@ -15,6 +16,7 @@ import org.slf4j.LoggerFactory;
 
 /** Answers queries that arrive by UDP. */
 @SuppressWarnings("FutureReturnValueIgnored") // packets may be lost
+@ChannelHandler.Sharable // each attempt to bind a port has its own channel
 final class UdpHandler extends SimpleChannelInboundHandler<DatagramPacket> {
 
     private static final Logger log = LoggerFactory.getLogger(UdpHandler.class);

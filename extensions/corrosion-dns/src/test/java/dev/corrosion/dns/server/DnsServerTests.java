@@ -222,6 +222,22 @@ class DnsServerTests {
         assertThat(client(server).tcp("A", "example.com").get(0).code()).isEqualTo("Refused");
     }
 
+    /** For port 0, the system selects a free TCP port, which may be taken for UDP. */
+    @Test
+    void triesAnotherPortIfUdpIsTaken() throws Exception {
+        DatagramSocket taken = opened(new DatagramSocket(0, InetAddress.getLoopbackAddress()));
+        List<Integer> ports = List.of(taken.getLocalPort(), 0, 0, 0, 0, 0);
+        DnsServerOptions options = TestServers.options(0, TestServers.NEVER, "127.0.0.0/8");
+
+        DnsServer server = opened(
+                DnsServer.bind(ports, catalogue.follower::zone, () -> true, () -> true, options, new ResponseCounts()));
+
+        assertThat(server.address().getPort()).isNotEqualTo(taken.getLocalPort());
+        assertThat(client(server).ask("A", "node-0.node.consul").answers()).hasSize(1);
+        assertThat(client(server).tcp("A", "node-0.node.consul").get(0).answers())
+                .hasSize(1);
+    }
+
     /** On a thread of a servlet container, it would keep the classes of a WAR after its end. */
     @Test
     void serverLeavesNoThreadLocalOfNetty() throws Exception {
