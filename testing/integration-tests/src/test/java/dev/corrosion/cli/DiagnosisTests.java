@@ -94,6 +94,8 @@ class DiagnosisTests {
                 List.of(),
                 List.of(console.onPortOfApi()));
         server = HttpServer.start(api, HttpServerOptions.of("127.0.0.1", 0));
+        // The first connection loads classes, which takes longer on a busy machine than the command line waits.
+        connect(OPERATOR).close();
     }
 
     @AfterEach

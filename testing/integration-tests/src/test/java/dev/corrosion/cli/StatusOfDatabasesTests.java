@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionOptions;
 import dev.corrosion.Statement;
+import dev.corrosion.client.ClientOptions;
+import dev.corrosion.client.CorrosionClient;
 import dev.corrosion.http.HttpApi;
 import dev.corrosion.http.HttpApiLimits;
 import dev.corrosion.http.HttpApiOptions;
@@ -49,7 +51,10 @@ class StatusOfDatabasesTests {
                         name,
                         global.actorId().toString()));
             }
-            String agent = "--agent=http://127.0.0.1:" + server.address().getPort();
+            String address = "http://127.0.0.1:" + server.address().getPort();
+            String agent = "--agent=" + address;
+            // The first connection loads classes, which takes longer on a busy machine than the command line waits.
+            CorrosionClient.connect(ClientOptions.of(List.of(address))).close();
 
             assertThat(run("status", agent))
                     .startsWith("3 ")

@@ -29,9 +29,8 @@ class DatabaseOptionTests {
             String agent = "--agent=127.0.0.1:" + server.address().getPort();
             String insert = "INSERT INTO todo (id) VALUES (1)";
 
-            assertThat(TestAgent.runWithoutAgent("exec", agent, "--database=shop", insert)
-                            .status())
-                    .isZero();
+            TestAgent.Result result = TestAgent.runWithoutAgent("exec", agent, "--database=shop", insert);
+            assertThat(result.status()).as(result.err()).isZero();
             assertThat(global.run("exec", "--database=shop", insert).err()).contains("does not hold the database shop");
             assertThat(global.run("reload", "--database=shop").err()).contains("does not hold the database shop");
             assertThat(global.run("exec", "--database=a/b", insert).err()).contains("is not the name of a database");

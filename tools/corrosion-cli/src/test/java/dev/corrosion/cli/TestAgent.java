@@ -3,6 +3,8 @@ package dev.corrosion.cli;
 import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionOptions;
 import dev.corrosion.Statement;
+import dev.corrosion.client.ClientOptions;
+import dev.corrosion.client.CorrosionClient;
 import dev.corrosion.discovery.CatalogTables;
 import dev.corrosion.http.HttpApi;
 import dev.corrosion.http.HttpApiOptions;
@@ -28,6 +30,8 @@ public final class TestAgent implements AutoCloseable {
                 profile TEXT NOT NULL DEFAULT '', key TEXT NOT NULL, value TEXT, format TEXT NOT NULL DEFAULT 'value',
                 PRIMARY KEY (namespace, application, profile, key));
             """;
+
+    private static boolean classesLoaded;
 
     public final Corrosion node;
     public final Path database;
@@ -95,6 +99,24 @@ public final class TestAgent implements AutoCloseable {
         api = new HttpApi(node, options);
         server = HttpServer.start(api, HttpServerOptions.of("127.0.0.1", 0));
         port = server.address().getPort();
+        loadClasses(node);
+    }
+
+    /**
+     * Makes the first connection of the JVM with the long timeout of the client. That connection loads the classes of client and
+     * server, which takes longer on a busy machine than the command line waits.
+     */
+    private static synchronized void loadClasses(Corrosion node) {
+        if (classesLoaded) {
+            return;
+        }
+        try (HttpApi open = new HttpApi(node, HttpApiOptions.DEFAULT);
+                HttpServer server = HttpServer.start(open, HttpServerOptions.of("127.0.0.1", 0))) {
+            String address = "127.0.0.1:" + server.address().getPort();
+            CorrosionClient.connectForDiagnostics(ClientOptions.of(List.of(address)))
+                    .close();
+        }
+        classesLoaded = true;
     }
 
     /**
