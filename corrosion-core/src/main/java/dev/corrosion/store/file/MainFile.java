@@ -1,5 +1,6 @@
 package dev.corrosion.store.file;
 
+import dev.corrosion.sql.PlainSql;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -10,6 +11,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileTime;
 import java.sql.Connection;
+import java.sql.SQLException;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -55,6 +57,12 @@ final class MainFile {
     private volatile long bytes;
     private ByteBuffer header;
 
+    /** Pages of the database after the last commit. Known only with auto-vacuum. */
+    private long pages;
+
+    /** The fewest pages to which auto-vacuum has shrunk the database since it was opened. */
+    private long shrunkTo = Long.MAX_VALUE;
+
     /**
      * Records the current state of the file.
      *
@@ -99,11 +107,26 @@ final class MainFile {
         if (state == State.MISSING || state == State.REPLACED) {
             throw FileLossHandler.saveCopy(writer, file, state);
         }
+        if (header.remaining() == HEADER_BYTES && header.getInt(AUTO_VACUUM) != 0) {
+            recordPages(writer);
+        }
         if (state == State.WRITTEN) {
-            if (!isSameDatabase()) {
+            if (!isSameDatabase(writer)) {
                 throw staysWithoutHeader() ? FileLossHandler.keepWal(file) : FileLossHandler.discardWal(file);
             }
             checkpointed();
+        }
+    }
+
+    private void recordPages(Connection writer) {
+        try {
+            long now = PlainSql.number(writer, "PRAGMA page_count");
+            if (now < Math.max(pages, header.getInt(PAGES))) {
+                shrunkTo = Math.min(shrunkTo, now);
+            }
+            pages = now;
+        } catch (SQLException e) {
+            shrunkTo = 0; // an unknown size is no reason to discard the WAL
         }
     }
 
@@ -122,9 +145,10 @@ final class MainFile {
      * which no checkpoint can have written: one of an older copy, or of a copy by SQLite, which is not in WAL mode.
      *
      * <p>In WAL mode, the change counter never falls, but may stay the same for as long as the writer is open. The schema cookie rises
-     * with each change of the schema, and when the content is replaced. Otherwise only auto-vacuum makes a database smaller.
+     * with each change of the schema, and when the content is replaced. Otherwise only auto-vacuum makes a database smaller. A checkpoint
+     * writes the header of a commit, so its cookie is not above the writer's, and its size is one that the database has had.
      */
-    private boolean isSameDatabase() throws IOException {
+    private boolean isSameDatabase(Connection writer) throws IOException {
         ByteBuffer now = readHeader();
         if (now.remaining() < HEADER_BYTES || now.get(WRITE_FORMAT) != WAL_FORMAT) {
             return false;
@@ -132,13 +156,24 @@ final class MainFile {
         if (header.remaining() < HEADER_BYTES) {
             return true; // everything was still in the WAL
         }
-        for (int counter : new int[] {CHANGE_COUNTER, SCHEMA_COOKIE}) {
-            int increment = now.getInt(counter) - header.getInt(counter);
-            if (increment != 0) {
-                return increment > 0;
-            }
+        int changes = now.getInt(CHANGE_COUNTER) - header.getInt(CHANGE_COUNTER);
+        if (changes != 0) {
+            return changes > 0;
         }
-        return now.getInt(PAGES) >= header.getInt(PAGES) || header.getInt(AUTO_VACUUM) != 0;
+        int schemaChanges = now.getInt(SCHEMA_COOKIE) - header.getInt(SCHEMA_COOKIE);
+        if (schemaChanges != 0) {
+            return schemaChanges > 0 && hasReached(writer, now.getInt(SCHEMA_COOKIE));
+        }
+        return now.getInt(PAGES) >= Math.min(header.getInt(PAGES), shrunkTo);
+    }
+
+    /** Returns whether the writer, which reads the header from the WAL or its cache, has this schema cookie or a later one. */
+    private static boolean hasReached(Connection writer, int cookie) {
+        try {
+            return (int) PlainSql.number(writer, "PRAGMA schema_version") - cookie >= 0;
+        } catch (SQLException e) {
+            return true; // an unknown cookie is no reason to discard the WAL
+        }
     }
 
     /** Returns whether the file is no database. It waits a moment, since a file that is being overwritten is empty at first. */

@@ -8,6 +8,7 @@ import dev.corrosion.CorrosionException;
 import dev.corrosion.build.Capability;
 import dev.corrosion.build.Needs;
 import dev.corrosion.internal.FileMode;
+import dev.corrosion.sql.PlainSql;
 import dev.corrosion.store.TestDatabase;
 import dev.corrosion.store.sqlite.CopyProgress;
 import java.io.IOException;
@@ -22,6 +23,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.List;
 import java.util.Objects;
+import java.util.Random;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -30,7 +32,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.io.TempDirFactory;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Acknowledged writes survive a crash, whatever applications, tools and people do with the files meanwhile. */
 @Tag("medium")
@@ -62,6 +63,13 @@ class FilesInUseTest {
                 Statement statement = connection.createStatement();
                 ResultSet row = statement.executeQuery("SELECT count(*) FROM t")) {
             return row.getLong(1);
+        }
+    }
+
+    private void create(String autoVacuum) throws IOException, SQLException {
+        Files.createDirectories(Objects.requireNonNull(file.getParent()));
+        try (Connection creator = DriverManager.getConnection("jdbc:sqlite:" + file)) {
+            TestDatabase.run(creator, "PRAGMA auto_vacuum = " + autoVacuum + "; CREATE TABLE t (a PRIMARY KEY)");
         }
     }
 
@@ -138,10 +146,7 @@ class FilesInUseTest {
     })
     void survivesChangesOfTheHeaderBetweenCheckpointsOfAnotherProgram(String autoVacuum, String change)
             throws Exception {
-        Files.createDirectories(Objects.requireNonNull(file.getParent()));
-        try (Connection creator = DriverManager.getConnection("jdbc:sqlite:" + file)) {
-            TestDatabase.run(creator, "PRAGMA auto_vacuum = " + autoVacuum + "; CREATE TABLE t (a PRIMARY KEY)");
-        }
+        create(autoVacuum);
         try (TestDatabase test = new TestDatabase(file);
                 Connection other = DriverManager.getConnection("jdbc:sqlite:" + file);
                 Statement checkpoint = other.createStatement()) {
@@ -156,9 +161,84 @@ class FilesInUseTest {
         requireRows(2);
     }
 
+    /** The file has the size of an earlier commit, which is smaller than both its last size and the current database. */
+    @Test
+    void survivesGrowthAfterAutoVacuumAndCheckpointOfAnotherProgram() throws Exception {
+        create("FULL");
+        String grow = "INSERT INTO large (bytes) VALUES (zeroblob(100000))";
+        try (TestDatabase test = new TestDatabase(file);
+                Connection other = DriverManager.getConnection("jdbc:sqlite:" + file);
+                Statement checkpoint = other.createStatement()) {
+            test.execute(grow);
+            checkpoint.execute("PRAGMA wal_checkpoint(PASSIVE)");
+            test.database.write(test.insert(1)).join();
+
+            test.execute("DELETE FROM large");
+            checkpoint.execute("PRAGMA wal_checkpoint(PASSIVE)");
+            test.execute(grow);
+            test.database.write(test.insert(2)).join();
+        }
+        requireRows(2);
+    }
+
+    /** The reader holds checkpoints back, so that they also write the headers of earlier commits. */
     @ParameterizedTest
-    @ValueSource(strings = {"CREATE TABLE added (a)", "INSERT INTO large (bytes) VALUES (zeroblob(100000))"})
-    void keepsAnOlderCopyWithTheSameChangeCounter(String change) throws Exception {
+    @CsvSource({"NONE, 1", "FULL, 2", "FULL, 3", "INCREMENTAL, 4"})
+    void survivesRandomCommitsAndCheckpointsOfAnotherProgram(String autoVacuum, long seed) throws Exception {
+        create(autoVacuum);
+        Random random = new Random(seed);
+        int rows = 0;
+        try (TestDatabase test = new TestDatabase(file);
+                Connection other = DriverManager.getConnection("jdbc:sqlite:" + file);
+                Connection reader = DriverManager.getConnection("jdbc:sqlite:" + file)) {
+            reader.setAutoCommit(false);
+            for (int step = 0; step < 300; step++) {
+                switch (random.nextInt(12)) {
+                    case 0, 1, 2 ->
+                        test.execute("INSERT INTO large (bytes) VALUES (zeroblob(" + random.nextInt(50_000) + "))");
+                    case 3 -> test.execute("DELETE FROM large WHERE rowid % 3 <> " + random.nextInt(3));
+                    case 4 -> test.execute("PRAGMA incremental_vacuum");
+                    case 5 -> test.execute(random.nextInt(4) == 0 ? "VACUUM" : "CREATE TABLE added" + step + " (a)");
+                    case 6 -> PlainSql.number(reader, "SELECT count(*) FROM t");
+                    case 7 -> reader.rollback();
+                    case 8, 9, 10 -> PlainSql.number(other, "PRAGMA wal_checkpoint(PASSIVE)");
+                    default -> test.database.write(test.insert(++rows)).join();
+                }
+            }
+        }
+        requireRows(rows);
+    }
+
+    @Test
+    void keepsAnotherDatabaseWithTheSameChangeCounterAndMoreSchemaChanges() throws Exception {
+        Path other = directory.resolve("other.db");
+        try (TestDatabase test = new TestDatabase(other)) {
+            test.execute("CREATE TABLE added (a)");
+            test.database.write(test.insert(1)).join();
+        }
+        try (TestDatabase test = new TestDatabase(file)) {
+            test.database.write(test.insert(7)).join();
+            test.database.copy(directory.resolve("copy"), CopyProgress.NONE); // ends with a checkpoint
+            byte[] content = Files.readAllBytes(other);
+            // The change counter, and its copy that makes the size in the header valid.
+            for (int offset : new int[] {24, 92}) {
+                System.arraycopy(Files.readAllBytes(file), offset, content, offset, Integer.BYTES);
+            }
+
+            Files.write(file, content);
+            requireEnd(test, "another database was copied over the file");
+        }
+        requireRows(1);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "NONE, CREATE TABLE added (a)",
+        "NONE, INSERT INTO large (bytes) VALUES (zeroblob(100000))",
+        "FULL, INSERT INTO large (bytes) VALUES (zeroblob(100000))"
+    })
+    void keepsAnOlderCopyWithTheSameChangeCounter(String autoVacuum, String change) throws Exception {
+        create(autoVacuum);
         try (TestDatabase test = new TestDatabase(file)) {
             test.database.write(test.insert(1)).join();
             test.database.copy(directory.resolve("first"), CopyProgress.NONE); // ends with a checkpoint
