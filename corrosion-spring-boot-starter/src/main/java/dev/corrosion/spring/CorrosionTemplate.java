@@ -333,7 +333,6 @@ public final class CorrosionTemplate implements AutoCloseable {
     /**
      * Returns the template for one of the application's {@link CorrosionDatabases}, with the conversions and observations of
      * this one. It is closed with this one, but has its own threads, so that a busy database does not delay another.
-     * If you declare the template as a bean yourself, let it depend on {@link CorrosionDatabases}, so that it is closed before them.
      */
     public CorrosionTemplate forDatabase(Corrosion database) {
         if (database.equals(corrosion)) {
@@ -341,6 +340,15 @@ public final class CorrosionTemplate implements AutoCloseable {
         }
         return otherDatabases.computeIfAbsent(
                 database, other -> new CorrosionTemplate(other, liveStreams, conversions, observations));
+    }
+
+    /** Closes the template that {@link #forDatabase} has returned for a database, if there is one. */
+    @Internal
+    public void closeTemplateOf(Corrosion database) {
+        CorrosionTemplate other = otherDatabases.get(database);
+        if (other != null) {
+            other.close();
+        }
     }
 
     /** Returns the underlying node. */

@@ -264,11 +264,7 @@ public final class CorrosionAutoConfiguration {
             Corrosion corrosion,
             LiveStreams liveStreams,
             CorrosionConversions conversions,
-            ObjectProvider<ObservationRegistry> observations,
-            ObjectProvider<NamedDatabases> named) {
-        // Spring closes beans in reverse order, and the template must finish the calls of forDatabase before a held
-        // database closes.
-        named.getIfAvailable();
+            ObjectProvider<ObservationRegistry> observations) {
         ObservationRegistry registry = observations.getIfUnique(() -> ObservationRegistry.NOOP);
         return new CorrosionTemplate(corrosion, liveStreams, conversions, new StatementObservations(registry));
     }

@@ -11,6 +11,7 @@ import dev.corrosion.named.NamedDatabase;
 import dev.corrosion.named.NamedDatabaseException;
 import dev.corrosion.named.NamedNode;
 import dev.corrosion.spring.CorrosionDatabases;
+import dev.corrosion.spring.CorrosionTemplate;
 import dev.corrosion.spring.autoconfigure.databases.DatabaseProperties;
 import dev.corrosion.spring.autoconfigure.lifecycle.RestartableCorrosion;
 import dev.corrosion.spring.autoconfigure.settings.BundleCertificates;
@@ -21,10 +22,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.ssl.SslBundles;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -38,8 +41,16 @@ final class NamedDatabases implements AutoCloseable {
     private final Map<String, Corrosion> opened = new LinkedHashMap<>();
     private final Map<String, NamedNode> nodes = new ConcurrentHashMap<>();
 
+    /** Called for each database before any is closed. */
+    private final Consumer<Corrosion> closing;
+
     NamedDatabases(Corrosion global) {
+        this(global, database -> {});
+    }
+
+    private NamedDatabases(Corrosion global, Consumer<Corrosion> closing) {
         this.global = global;
+        this.closing = closing;
     }
 
     /** Opens a node for each named database, or none. */
@@ -56,7 +67,8 @@ final class NamedDatabases implements AutoCloseable {
         CorrosionProperties.Readiness readiness = properties.readiness();
         boolean failsAlone =
                 readiness.failOnTimeout() && readiness.waitFor() != CorrosionProperties.Readiness.WaitFor.NOTHING;
-        NamedDatabases databases = new NamedDatabases(global);
+        NamedDatabases databases =
+                new NamedDatabases(global, database -> finishCalls(context.getBeanFactory(), database));
         try {
             for (DatabaseProperties.Held held : named.all()) {
                 String name = held.name();
@@ -93,6 +105,15 @@ final class NamedDatabases implements AutoCloseable {
         } catch (RuntimeException e) {
             databases.close();
             throw e;
+        }
+    }
+
+    /** Spring may close a held database before the template bean, whose calls by {@code forDatabase} would then fail. */
+    private static void finishCalls(ConfigurableListableBeanFactory beans, Corrosion database) {
+        for (String name : beans.getBeanNamesForType(CorrosionTemplate.class, false, false)) {
+            if (beans.containsSingleton(name) && beans.getSingleton(name) instanceof CorrosionTemplate template) {
+                template.closeTemplateOf(database);
+            }
         }
     }
 
@@ -167,6 +188,10 @@ final class NamedDatabases implements AutoCloseable {
 
     @Override
     public void close() {
-        opened.values().forEach(Corrosion::close);
+        try {
+            opened.values().forEach(closing);
+        } finally {
+            opened.values().forEach(Corrosion::close);
+        }
     }
 }

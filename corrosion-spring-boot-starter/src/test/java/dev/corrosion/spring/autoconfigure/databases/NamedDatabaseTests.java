@@ -40,7 +40,11 @@ import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.DestructionAwareBeanPostProcessor;
 import org.springframework.boot.health.contributor.CompositeHealthContributor;
+import org.springframework.boot.ssl.DefaultSslBundleRegistry;
+import org.springframework.boot.ssl.SslBundle;
+import org.springframework.boot.ssl.SslBundles;
 import org.springframework.context.ConfigurableApplicationContext;
+import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /** Applications whose tables are in a named database. */
@@ -107,7 +111,10 @@ class NamedDatabaseTests {
         CorrosionTemplate archive = shop.getBean(Archive.class).template;
         await().until(() -> archive.corrosion().unavailable().isEmpty());
         WriteAtClose closing = shop.getBean(WriteAtClose.class);
-        closing.write = archive.execute("INSERT INTO orders (item) VALUES ('tea')");
+        int writes = 500;
+        closing.write = Flux.range(0, writes)
+                .flatMap(i -> archive.execute("INSERT INTO orders (item) VALUES ('tea')"), writes)
+                .then();
 
         shop.close();
 
@@ -126,6 +133,25 @@ class NamedDatabaseTests {
         shop.close();
 
         assertThat(last.written).isTrue();
+    }
+
+    /** The bean of the held databases needs the SSL bundles, so the template must not need that bean. */
+    @Test
+    void sslBundlesCanComeFromTheTemplateBesideHeldDatabase() {
+        ConfigurableApplicationContext shop = cluster.start(
+                "shop-1",
+                ORDERS,
+                context -> context.registerBean(StoredBundles.class),
+                "corrosion.database.held[0].name=archive");
+
+        assertThat(shop.getBean(SslBundles.class).getBundleNames()).contains("stored");
+    }
+
+    static final class StoredBundles extends DefaultSslBundleRegistry {
+        StoredBundles(CorrosionTemplate template) {
+            template.execute("INSERT INTO orders (item) VALUES ('certificate')").block();
+            registerBundle("stored", SslBundle.systemDefault());
+        }
     }
 
     /** Has no dependency that Spring knows, so only the order of creation keeps the template open for it. */
@@ -153,14 +179,14 @@ class NamedDatabaseTests {
         }
     }
 
-    /** Begins a write at the last moment at which the template accepts one. */
+    /** Begins a write at the last moment at which both the template and the held database are open. */
     static final class WriteAtClose implements DestructionAwareBeanPostProcessor {
         Mono<?> write = Mono.empty();
         CompletableFuture<?> result;
 
         @Override
         public void postProcessBeforeDestruction(Object bean, String name) {
-            if (bean instanceof CorrosionTemplate) {
+            if (result == null && (bean instanceof CorrosionTemplate || name.equals("corrosionNamedDatabases"))) {
                 result = write.toFuture();
             }
         }
