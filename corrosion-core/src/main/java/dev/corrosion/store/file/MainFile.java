@@ -57,11 +57,16 @@ final class MainFile {
     private volatile long bytes;
     private ByteBuffer header;
 
-    /** Pages of the database after the last commit. Known only with auto-vacuum. */
+    /** Pages of the database at the last two checks. 0 if unknown; only a database with auto-vacuum is asked. */
     private long pages;
 
-    /** The fewest pages to which auto-vacuum has shrunk the database since it was opened. */
-    private long shrunkTo = Long.MAX_VALUE;
+    private long previousPages;
+
+    /**
+     * The fewest pages that the next checkpoint can write into the header. A checkpoint writes the header that is the latest at its
+     * start, or none, and the next one cannot have started before the check that precedes a change of the header.
+     */
+    private long fewestPages;
 
     /**
      * Records the current state of the file.
@@ -107,9 +112,9 @@ final class MainFile {
         if (state == State.MISSING || state == State.REPLACED) {
             throw FileLossHandler.saveCopy(writer, file, state);
         }
-        if (header.remaining() == HEADER_BYTES && header.getInt(AUTO_VACUUM) != 0) {
-            recordPages(writer);
-        }
+        previousPages = pages;
+        pages = hasAutoVacuum() ? countPages(writer) : 0;
+        fewestPages = Math.min(fewestPages, pages);
         if (state == State.WRITTEN) {
             if (!isSameDatabase(writer)) {
                 throw staysWithoutHeader() ? FileLossHandler.keepWal(file) : FileLossHandler.discardWal(file);
@@ -118,15 +123,15 @@ final class MainFile {
         }
     }
 
-    private void recordPages(Connection writer) {
+    private boolean hasAutoVacuum() {
+        return header.remaining() == HEADER_BYTES && header.getInt(AUTO_VACUUM) != 0;
+    }
+
+    private static long countPages(Connection writer) {
         try {
-            long now = PlainSql.number(writer, "PRAGMA page_count");
-            if (now < Math.max(pages, header.getInt(PAGES))) {
-                shrunkTo = Math.min(shrunkTo, now);
-            }
-            pages = now;
+            return PlainSql.number(writer, "PRAGMA page_count");
         } catch (SQLException e) {
-            shrunkTo = 0; // an unknown size is no reason to discard the WAL
+            return 0; // an unknown size is no reason to discard the WAL
         }
     }
 
@@ -136,7 +141,11 @@ final class MainFile {
         if (Objects.equals(key, now.fileKey())) {
             written = now.lastModifiedTime();
             bytes = now.size();
+            ByteBuffer before = header;
             header = readHeader();
+            if (!header.equals(before)) {
+                fewestPages = Math.min(previousPages, pages);
+            }
         }
     }
 
@@ -146,7 +155,7 @@ final class MainFile {
      *
      * <p>In WAL mode, the change counter never falls, but may stay the same for as long as the writer is open. The schema cookie rises
      * with each change of the schema, and when the content is replaced. Otherwise only auto-vacuum makes a database smaller. A checkpoint
-     * writes the header of a commit, so its cookie is not above the writer's, and its size is one that the database has had.
+     * writes the header of a commit, so its cookie is not above the writer's, and its size is a recent one.
      */
     private boolean isSameDatabase(Connection writer) throws IOException {
         ByteBuffer now = readHeader();
@@ -164,7 +173,7 @@ final class MainFile {
         if (schemaChanges != 0) {
             return schemaChanges > 0 && hasReached(writer, now.getInt(SCHEMA_COOKIE));
         }
-        return now.getInt(PAGES) >= Math.min(header.getInt(PAGES), shrunkTo);
+        return now.getInt(PAGES) >= header.getInt(PAGES) || (hasAutoVacuum() && now.getInt(PAGES) >= fewestPages);
     }
 
     /** Returns whether the writer, which reads the header from the WAL or its cache, has this schema cookie or a later one. */

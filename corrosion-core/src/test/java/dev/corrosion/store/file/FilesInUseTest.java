@@ -32,10 +32,13 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.io.TempDirFactory;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Acknowledged writes survive a crash, whatever applications, tools and people do with the files meanwhile. */
 @Tag("medium")
 class FilesInUseTest {
+
+    private static final String VACUUM_TO_AUTO = "PRAGMA auto_vacuum = FULL; VACUUM";
 
     private final Path directory;
     private final Path file;
@@ -162,16 +165,18 @@ class FilesInUseTest {
     }
 
     /** The file has the size of an earlier commit, which is smaller than both its last size and the current database. */
-    @Test
-    void survivesGrowthAfterAutoVacuumAndCheckpointOfAnotherProgram() throws Exception {
-        create("FULL");
+    @ParameterizedTest
+    @ValueSource(strings = {"NONE", "FULL"})
+    void survivesGrowthAfterAutoVacuumAndCheckpointOfAnotherProgram(String atStart) throws Exception {
+        create(atStart);
         String grow = "INSERT INTO large (bytes) VALUES (zeroblob(100000))";
         try (TestDatabase test = new TestDatabase(file);
                 Connection other = DriverManager.getConnection("jdbc:sqlite:" + file);
                 Statement checkpoint = other.createStatement()) {
-            test.execute(grow);
-            checkpoint.execute("PRAGMA wal_checkpoint(PASSIVE)");
             test.database.write(test.insert(1)).join();
+            test.execute(grow);
+            test.execute(VACUUM_TO_AUTO);
+            checkpoint.execute("PRAGMA wal_checkpoint(PASSIVE)");
 
             test.execute("DELETE FROM large");
             checkpoint.execute("PRAGMA wal_checkpoint(PASSIVE)");
@@ -181,7 +186,7 @@ class FilesInUseTest {
         requireRows(2);
     }
 
-    /** The reader holds checkpoints back, so that they also write the headers of earlier commits. */
+    /** The reader makes some checkpoints partial. A VACUUM may turn auto-vacuum on, as the snapshot of another node can. */
     @ParameterizedTest
     @CsvSource({"NONE, 1", "FULL, 2", "FULL, 3", "INCREMENTAL, 4"})
     void survivesRandomCommitsAndCheckpointsOfAnotherProgram(String autoVacuum, long seed) throws Exception {
@@ -198,7 +203,8 @@ class FilesInUseTest {
                         test.execute("INSERT INTO large (bytes) VALUES (zeroblob(" + random.nextInt(50_000) + "))");
                     case 3 -> test.execute("DELETE FROM large WHERE rowid % 3 <> " + random.nextInt(3));
                     case 4 -> test.execute("PRAGMA incremental_vacuum");
-                    case 5 -> test.execute(random.nextInt(4) == 0 ? "VACUUM" : "CREATE TABLE added" + step + " (a)");
+                    case 5 ->
+                        test.execute(random.nextInt(4) == 0 ? VACUUM_TO_AUTO : "CREATE TABLE added" + step + " (a)");
                     case 6 -> PlainSql.number(reader, "SELECT count(*) FROM t");
                     case 7 -> reader.rollback();
                     case 8, 9, 10 -> PlainSql.number(other, "PRAGMA wal_checkpoint(PASSIVE)");
@@ -240,6 +246,8 @@ class FilesInUseTest {
     void keepsAnOlderCopyWithTheSameChangeCounter(String autoVacuum, String change) throws Exception {
         create(autoVacuum);
         try (TestDatabase test = new TestDatabase(file)) {
+            test.execute("INSERT INTO large (bytes) VALUES (zeroblob(20000))");
+            test.execute("DELETE FROM large");
             test.database.write(test.insert(1)).join();
             test.database.copy(directory.resolve("first"), CopyProgress.NONE); // ends with a checkpoint
             byte[] older = Files.readAllBytes(file);
