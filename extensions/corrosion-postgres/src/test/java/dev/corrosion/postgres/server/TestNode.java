@@ -67,7 +67,7 @@ final class TestNode implements AutoCloseable {
     Connection connect(String... settings) throws SQLException {
         Properties properties = new Properties();
         properties.setProperty("user", "test");
-        properties.setProperty("socketTimeout", "20");
+        properties.setProperty("socketTimeout", "120");
         for (int i = 0; i < settings.length; i += 2) {
             properties.setProperty(settings[i], settings[i + 1]);
         }
