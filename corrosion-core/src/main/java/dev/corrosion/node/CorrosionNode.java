@@ -255,6 +255,11 @@ final class CorrosionNode implements Corrosion, NodeInternals, SpooledRows.Sourc
     }
 
     @Override
+    public boolean hasDamagedRows() {
+        return parts.damage().isDamaged();
+    }
+
+    @Override
     public WriteResult write(Statement... statements) {
         return Futures.join(submit(List.of(statements)));
     }

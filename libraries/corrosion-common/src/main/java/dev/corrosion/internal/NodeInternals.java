@@ -155,6 +155,11 @@ public interface NodeInternals {
         return false;
     }
 
+    /** Returns whether the node has found damaged rows, and therefore refuses all writes until it is opened again. */
+    default boolean hasDamagedRows() {
+        return false;
+    }
+
     /** Serves the reader for as long as the result has a subscriber. The result emits nothing. */
     default Flux<Void> followPeers(PeerRowsReader reader) {
         return Flux.never();

@@ -90,7 +90,7 @@ public final class NamedNode {
         return knowsMembers.map(skipsAbsent -> {
             // A node that has a copy does not wait for holders that are known to be absent.
             Map<String, Member> members = Holders.byId(global.status().members());
-            List<String> sources = holders.all().stream()
+            List<String> sources = listedHolders().stream()
                     .filter(entry -> holders.counts(entry) && (isNew || holders.isOther(entry)))
                     .filter(entry -> !skipsAbsent || Holders.isRunning(entry, members))
                     .limit(MAX_NAMED)
@@ -104,9 +104,36 @@ public final class NamedNode {
         });
     }
 
-    /** Completes when the node answers. After a failure, close the node and call {@link #abandon}. */
+    /** A node that has a copy needs no other holder to start. It finds the others when the global database has healed. */
+    private List<Holders.Entry> listedHolders() {
+        try {
+            return holders.all();
+        } catch (CorrosionException e) {
+            if (isNew || !global.syncState().damaged()) {
+                throw e;
+            }
+            return List.of();
+        }
+    }
+
+    /**
+     * Completes when the node answers, or when damage keeps it from deciding about its tables. After a failure, close the node and call
+     * {@link #abandon}.
+     */
     public Mono<Void> start(Corrosion node) {
-        return Mono.defer(() -> holders.follow(node, !isNew)).then(prepare(node));
+        return Mono.defer(() -> holders.follow(node, !isNew))
+                .then(prepare(node).onErrorResume(e -> waitsToHeal(node, e), e -> {
+                    failed(node, e);
+                    prepareInBackground(node);
+                    return Mono.empty();
+                }));
+    }
+
+    /** A damaged node must stay open to heal. It refuses writes, so the application cannot fill a table before the decision about it. */
+    private boolean waitsToHeal(Corrosion node, Throwable failure) {
+        return !isNew
+                && !(failure instanceof NamedDatabaseException)
+                && NodeInternals.of(node).hasDamagedRows();
     }
 
     /** Completes when the node is listed. It then gets the data in the background, and tries again after a failure. */

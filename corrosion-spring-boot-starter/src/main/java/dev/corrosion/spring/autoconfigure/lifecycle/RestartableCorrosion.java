@@ -196,6 +196,11 @@ public final class RestartableCorrosion
     }
 
     @Override
+    public boolean hasDamagedRows() {
+        return NodeInternals.of(node).hasDamagedRows();
+    }
+
+    @Override
     public synchronized void stop() {
         if (!endsForGood.getAsBoolean()) {
             named.forEach(RestartableCorrosion::stop);

@@ -20,10 +20,16 @@ import dev.corrosion.spring.actuate.DatabasesEndpoint;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.sql.Connection;
+import java.sql.DriverManager;
 import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -282,6 +288,64 @@ class NamedDatabaseTests {
         cluster.stop(first);
 
         assertThat(items(cluster.start("shop-2", ORDERS, SHOP))).containsExactly("tea");
+    }
+
+    @Test
+    void holderWithDamagedRecordsOfMovesStartsAndHealsWhenAnotherReturns() throws Exception {
+        ConfigurableApplicationContext first = cluster.start("shop-1", ORDERS, SHOP);
+        write(first, "INSERT INTO orders (item) VALUES ('tea')");
+        cluster.awaitKnown(first);
+        cluster.stop(cluster.start("shop-2", ORDERS, SHOP));
+        write(first, "INSERT INTO orders (item) VALUES ('unreplicated')");
+        cluster.stop(first);
+        zeroRootPage(directory.resolve("shop-1/databases/shop/corrosion.db"), "named_database_moves");
+
+        ConfigurableApplicationContext damaged = cluster.start("shop-1", ORDERS, SHOP, IMPATIENT);
+
+        assertThat(own(damaged).syncState().stopsRollout()).isTrue();
+        assertThatThrownBy(() -> write(damaged, "INSERT INTO orders (item) VALUES ('refused')"))
+                .hasMessageContaining("damaged");
+
+        ConfigurableApplicationContext second = cluster.start("shop-2", ORDERS, SHOP, IMPATIENT);
+
+        await().ignoreExceptions().until(() -> own(damaged).syncState().isReady());
+        assertThat(items(damaged)).containsExactly("tea", "unreplicated");
+        await().until(() -> items(second).equals(items(damaged)));
+    }
+
+    @Test
+    void holderWithDamagedListOfHoldersServesItsOwnDatabase() throws Exception {
+        ConfigurableApplicationContext first = cluster.start("shop-1", ORDERS, SHOP);
+        write(first, "INSERT INTO orders (item) VALUES ('tea')");
+        cluster.stop(first);
+        cluster.bystander.close();
+        zeroRootPage(directory.resolve("shop-1/corrosion.db"), "named_database_holders");
+
+        ConfigurableApplicationContext damaged = cluster.start("shop-1", ORDERS, SHOP, IMPATIENT);
+
+        assertThat(global(damaged).syncState().damaged()).isTrue();
+        assertThat(items(damaged)).containsExactly("tea");
+        assertThat(own(damaged).syncState().isCurrent())
+                .as("may destroy data without knowing the other holders")
+                .isFalse();
+    }
+
+    private static void zeroRootPage(Path file, String table) throws IOException, SQLException {
+        String sql = "SELECT rootpage - 1, page_size FROM sqlite_schema, pragma_page_size WHERE name = ?";
+        long offset;
+        ByteBuffer zeros;
+        try (Connection connection = DriverManager.getConnection("jdbc:sqlite:" + file);
+                PreparedStatement select = connection.prepareStatement(sql)) {
+            select.setString(1, table);
+            try (ResultSet page = select.executeQuery()) {
+                assertThat(page.next()).isTrue();
+                offset = page.getLong(1) * page.getInt(2);
+                zeros = ByteBuffer.allocate(page.getInt(2));
+            }
+        }
+        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
+            channel.write(zeros, offset);
+        }
     }
 
     @Test
