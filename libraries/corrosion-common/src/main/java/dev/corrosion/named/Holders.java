@@ -144,6 +144,18 @@ final class Holders implements SeedRegistry {
         return global.query(select()).stream().map(Entry::of).toList();
     }
 
+    /** Returns no entries if damage of the global database makes them unreadable. An empty result is therefore no evidence. */
+    List<Entry> allUnlessDamaged() {
+        try {
+            return all();
+        } catch (CorrosionException e) {
+            if (!global.syncState().damaged()) {
+                throw e;
+            }
+            return List.of();
+        }
+    }
+
     /** Returns whether a holder has the data, whether or not it is running. */
     boolean counts(Entry entry) {
         return entry.hasData() && !database.forgotten().contains(entry.id());
@@ -401,7 +413,7 @@ final class Holders implements SeedRegistry {
 
     @Override
     public List<InetSocketAddress> lookUp() {
-        return node == null ? addresses(all(), byId(global.status().members())) : running;
+        return node == null ? addresses(allUnlessDamaged(), byId(global.status().members())) : running;
     }
 
     @Override

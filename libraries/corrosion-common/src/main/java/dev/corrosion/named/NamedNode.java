@@ -90,30 +90,19 @@ public final class NamedNode {
         return knowsMembers.map(skipsAbsent -> {
             // A node that has a copy does not wait for holders that are known to be absent.
             Map<String, Member> members = Holders.byId(global.status().members());
-            List<String> sources = listedHolders().stream()
-                    .filter(entry -> holders.counts(entry) && (isNew || holders.isOther(entry)))
-                    .filter(entry -> !skipsAbsent || Holders.isRunning(entry, members))
-                    .limit(MAX_NAMED)
-                    .map(Holders.Entry::address)
-                    .toList();
+            List<String> sources = (isNew ? holders.all() : holders.allUnlessDamaged())
+                    .stream()
+                            .filter(entry -> holders.counts(entry) && (isNew || holders.isOther(entry)))
+                            .filter(entry -> !skipsAbsent || Holders.isRunning(entry, members))
+                            .limit(MAX_NAMED)
+                            .map(Holders.Entry::address)
+                            .toList();
             markIncomplete(isNew);
             return builder.bootstrap(waits ? sources : List.of())
                     .waitForSync(
                             isNew ? FOREVER : Objects.requireNonNullElse(configured.waitForSync(), database.patience()))
                     .build();
         });
-    }
-
-    /** A node that has a copy needs no other holder to start. It finds the others when the global database has healed. */
-    private List<Holders.Entry> listedHolders() {
-        try {
-            return holders.all();
-        } catch (CorrosionException e) {
-            if (isNew || !global.syncState().damaged()) {
-                throw e;
-            }
-            return List.of();
-        }
     }
 
     /**
@@ -179,7 +168,11 @@ public final class NamedNode {
     private void failed(Corrosion node, Throwable failure) {
         String reason = String.valueOf(failure.getMessage());
         if (!holders.preparing().equals(Optional.of(reason))) {
-            log.warn("Clients of database {} are refused: {}", database.name(), reason);
+            if (NodeInternals.of(node).hasDamagedRows()) {
+                log.warn("Database {} cannot prepare its tables until it has healed: {}", database.name(), reason);
+            } else {
+                log.warn("Clients of database {} are refused: {}", database.name(), reason);
+            }
         }
         holders.preparing(reason);
         // A joining node shows a reason of its own.

@@ -325,6 +325,7 @@ class NamedDatabaseTests {
 
         assertThat(global(damaged).syncState().damaged()).isTrue();
         assertThat(items(damaged)).containsExactly("tea");
+        assertThat(own(damaged).status().warnings()).noneMatch(text -> text.contains("restart the node"));
         assertThat(own(damaged).syncState().isCurrent())
                 .as("may destroy data without knowing the other holders")
                 .isFalse();
