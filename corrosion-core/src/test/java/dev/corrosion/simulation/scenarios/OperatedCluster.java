@@ -175,6 +175,9 @@ final class OperatedCluster {
 
     /** Does what the schedule does when a backup is due. */
     void backUpOnSchedule(NodeRun process) {
+        if (process.database().isDamaged()) {
+            return; // a real node checks its backup, and discards a damaged one
+        }
         BackupStep step = BackupStep.of(process.node().syncState(), BackupStep.PATIENCE);
         if (step != BackupStep.WAIT) {
             backUp(process);
