@@ -18,7 +18,7 @@ import org.springframework.util.ReflectionUtils;
 
 /**
  * Runtime hints for native images: the schema files in their default location, the version of the build, the service
- * provider that {@code Corrosion.open} loads, the messages to an agent, and the JDBC interfaces for which connections create proxies. Libraries
+ * provider that {@code Corrosion.open} loads, the messages to an agent, a field of Spring's transactions, and the JDBC interfaces for which connections create proxies. Libraries
  * provide their own hints. Types to which rows are mapped are registered for listeners; for the template, register them
  * with {@code @RegisterReflectionForBinding}.
  */
@@ -44,6 +44,11 @@ final class CorrosionRuntimeHints implements RuntimeHintsRegistrar {
                     .registerType(
                             type, MemberCategory.INVOKE_DECLARED_CONSTRUCTORS, MemberCategory.INVOKE_DECLARED_METHODS);
         }
+        hints.reflection()
+                .registerTypeIfPresent(
+                        classLoader,
+                        "org.springframework.transaction.support.TransactionSynchronizationManager",
+                        type -> type.withField("synchronizations"));
         for (Class<?> type : PROXY_INTERFACES) {
             hints.proxies().registerJdkProxy(type);
             ReflectionUtils.doWithMethods(

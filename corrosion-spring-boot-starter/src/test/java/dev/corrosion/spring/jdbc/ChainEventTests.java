@@ -1,0 +1,186 @@
+package dev.corrosion.spring.jdbc;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.springframework.transaction.TransactionDefinition.PROPAGATION_REQUIRES_NEW;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.jspecify.annotations.NullUnmarked;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.springframework.context.annotation.AnnotationConfigApplicationContext;
+import org.springframework.core.annotation.Order;
+import org.springframework.transaction.event.TransactionPhase;
+import org.springframework.transaction.event.TransactionalEventListener;
+import org.springframework.transaction.event.TransactionalEventListenerFactory;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Schedulers;
+
+/** Listeners hear the events of a chain and those of its method in the order of their publication. */
+@NullUnmarked
+class ChainEventTests extends TransactionFixture {
+
+    private static final Mono<?> REMOTE = Mono.empty().hide().subscribeOn(Schedulers.parallel());
+
+    private final AnnotationConfigApplicationContext context =
+            new AnnotationConfigApplicationContext(TransactionalEventListenerFactory.class, Listeners.class);
+    private final Listeners heard = context.getBean(Listeners.class);
+
+    static class Listeners {
+
+        final List<String> beforeCommit = new ArrayList<>();
+        final List<String> afterCommit = new ArrayList<>();
+        final List<String> afterRollback = new ArrayList<>();
+
+        @Order(1)
+        @TransactionalEventListener(phase = TransactionPhase.BEFORE_COMMIT)
+        void beforeCommit(String event) {
+            beforeCommit.add(event);
+        }
+
+        @TransactionalEventListener
+        void afterCommit(String event) {
+            afterCommit.add(event);
+        }
+
+        @Order(2)
+        @TransactionalEventListener(phase = TransactionPhase.AFTER_ROLLBACK)
+        void afterRollback(String event) {
+            afterRollback.add(event);
+        }
+    }
+
+    @AfterEach
+    void close() {
+        context.close();
+    }
+
+    private Mono<?> published(String event) {
+        return template.execute("INSERT INTO numbered (text) VALUES (?)", event)
+                .doOnNext(result -> context.publishEvent(event));
+    }
+
+    @Test
+    void eachWayToBlockKeepsTheOrderInEachPhase() {
+        List<Consumer<Mono<?>>> ways = List.of(
+                mono -> REMOTE.then(mono).block(),
+                mono -> REMOTE.then(mono).block(FOR_EVER),
+                mono -> REMOTE.then(mono).flux().blockFirst(),
+                mono -> REMOTE.then(mono).flux().blockLast(),
+                mono -> mono.block(FOR_EVER),
+                mono -> REMOTE.then(template.queryOne(Long.class, "SELECT 1"))
+                        .doOnNext(one -> REMOTE.then(mono).block())
+                        .block());
+
+        for (Consumer<Mono<?>> way : ways) {
+            Runnable method = () -> {
+                context.publishEvent("ordered");
+                way.accept(published("created"));
+                context.publishEvent("paid");
+                way.accept(published("sent"));
+            };
+            committed(method);
+            rolledBack(method);
+
+            assertThat(List.of(heard.afterCommit, heard.beforeCommit, heard.afterRollback))
+                    .allSatisfy(events -> assertThat(events).containsExactly("ordered", "created", "paid", "sent"))
+                    .allSatisfy(List::clear);
+        }
+    }
+
+    @Test
+    void anOperatorThatOutlastsItsBlockKeepsTheOrder() {
+        CompletableFuture<Boolean> created = new CompletableFuture<>();
+        CompletableFuture<Boolean> paid = new CompletableFuture<>();
+        Mono<?> slow = REMOTE.then(published("created")).doOnNext(result -> {
+            created.complete(true);
+            paid.join();
+            context.publishEvent("sent");
+        });
+
+        committed(() -> {
+            Mono.firstWithSignal(slow, Mono.fromFuture(created).publishOn(Schedulers.parallel()))
+                    .block();
+            context.publishEvent("paid");
+            paid.complete(true);
+        });
+
+        assertThat(heard.afterCommit).containsExactly("created", "paid", "sent");
+        assertThat(heard.beforeCommit).containsExactlyInAnyOrder("created", "paid", "sent");
+    }
+
+    @Test
+    void innerTransactionsKeepTheOrderAndTheirOwnEvents() {
+        committed(() -> {
+            REMOTE.then(published("created"))
+                    .doOnNext(result -> {
+                        within(PROPAGATION_REQUIRES_NEW, () -> context.publishEvent("inner of chain"));
+                        context.publishEvent("checked");
+                    })
+                    .block();
+            within(PROPAGATION_REQUIRES_NEW, () -> context.publishEvent("inner of method"));
+            REMOTE.then(published("packed")).block();
+            context.publishEvent("paid");
+        });
+
+        assertThat(heard.afterCommit)
+                .containsExactly("inner of chain", "inner of method", "created", "checked", "packed", "paid");
+    }
+
+    @Test
+    void aSynchronizationThatTheChainAndTheMethodRegisterRunsOnce() {
+        List<String> phases = new ArrayList<>();
+        Runnable register = register(new TransactionSynchronization() {
+            @Override
+            public void beforeCommit(boolean readOnly) {
+                phases.add("before");
+            }
+
+            @Override
+            public void afterCommit() {
+                phases.add("after");
+            }
+        });
+
+        committed(() -> {
+            REMOTE.then(insert("a")).doOnNext(result -> register.run()).block();
+            register.run();
+        });
+
+        assertThat(phases).containsExactly("before", "after");
+    }
+
+    private static Runnable register(TransactionSynchronization synchronization) {
+        return () -> TransactionSynchronizationManager.registerSynchronization(synchronization);
+    }
+
+    @Test
+    void aBlockBindsNothingToTheThread() {
+        committed(() -> {
+            Map<Object, Object> before = Map.copyOf(TransactionSynchronizationManager.getResourceMap());
+            REMOTE.then(published("created")).block();
+            assertThat(TransactionSynchronizationManager.getResourceMap()).isEqualTo(before);
+        });
+    }
+
+    /** Tests of applications open such a scope, and end it without calling the synchronizations. */
+    @Test
+    void aScopeThatIsOnlyClearedLeavesNothingOnTheThread() {
+        TransactionSynchronizationManager.initSynchronization();
+        try {
+            insert("a").block();
+        } finally {
+            TransactionSynchronizationManager.clearSynchronization();
+        }
+
+        committed(REMOTE.then(published("created"))::block);
+
+        assertThat(heard.afterCommit).containsExactly("created");
+        assertThat(TransactionSynchronizationManager.getResourceMap()).isEmpty();
+    }
+}
