@@ -13,10 +13,12 @@ import dev.corrosion.SubscriptionLostException;
 import dev.corrosion.SubscriptionOptions;
 import dev.corrosion.SubscriptionPlan;
 import dev.corrosion.TableUpdate;
+import dev.corrosion.internal.DeliveryScheduler;
 import dev.corrosion.internal.QueryReport;
 import dev.corrosion.internal.QuietWorker;
 import dev.corrosion.internal.ResultHandover;
 import dev.corrosion.internal.Resumption;
+import dev.corrosion.internal.StepListener;
 import dev.corrosion.internal.Threads;
 import dev.corrosion.memory.Heap;
 import dev.corrosion.query.Evaluation;
@@ -169,9 +171,8 @@ public final class Subscriptions implements AutoCloseable {
     }
 
     /**
-     * See {@link dev.corrosion.Corrosion#subscribe}. A subscriber that never blocks may save a hand-over with a {@link
-     * Scheduler} of its own, in its context under that class. If that runs tasks at once, a {@link Runnable} in the context
-     * tells it when all of its {@link FixedQuery fixed queries} have reached the same commit.
+     * See {@link dev.corrosion.Corrosion#subscribe}. A subscriber that never blocks may have a {@link DeliveryScheduler} in its
+     * context, and for {@link FixedQuery fixed queries} a {@link StepListener}.
      */
     public Flux<SubscriptionEvent> subscribe(Statement statement, SubscriptionOptions options) {
         Flux<SubscriptionEvent> events = open(statement, options, (query, sink) -> {
@@ -190,7 +191,7 @@ public final class Subscriptions implements AutoCloseable {
             return subscriber;
         });
         return Flux.deferContextual(context -> {
-            Optional<Runnable> afterStep = context.getOrEmpty(Runnable.class);
+            Optional<StepListener> afterStep = context.getOrEmpty(StepListener.class);
             afterStep.ifPresent(libraries.afterStep::add);
             return deliver(events).doFinally(signal -> afterStep.ifPresent(libraries.afterStep::remove));
         });
@@ -198,8 +199,8 @@ public final class Subscriptions implements AutoCloseable {
 
     private <E> Flux<E> deliver(Flux<E> events) {
         return Flux.deferContextual(context -> events.publishOn(
-                context.<Scheduler>getOrEmpty(Scheduler.class)
-                        .map(QuietWorker::from)
+                context.<DeliveryScheduler>getOrEmpty(DeliveryScheduler.class)
+                        .map(own -> QuietWorker.from(own.scheduler()))
                         .orElse(subscribers),
                 PREFETCH));
     }

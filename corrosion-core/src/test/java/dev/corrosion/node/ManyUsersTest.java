@@ -12,7 +12,9 @@ import dev.corrosion.Statement;
 import dev.corrosion.SubscriptionEvent;
 import dev.corrosion.SubscriptionEvent.RowChange;
 import dev.corrosion.Timing;
+import dev.corrosion.internal.DeliveryScheduler;
 import dev.corrosion.internal.NodeInternals;
+import dev.corrosion.sql.FixedQuery;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -233,11 +235,33 @@ class ManyUsersTest {
                 == 0);
     }
 
+    @Test
+    void aSchedulerAndATaskInTheContextOfTheApplicationAreNotUsed() {
+        List<String> used = new CopyOnWriteArrayList<>();
+        Scheduler scheduler = Schedulers.fromExecutor(task -> {
+            used.add("scheduler");
+            task.run();
+        });
+        List<SubscriptionEvent> events = new CopyOnWriteArrayList<>();
+        node.subscribe(FixedQuery.select("id", "marks").statement())
+                .contextWrite(Context.of(Scheduler.class, scheduler, Runnable.class, (Runnable) () -> used.add("task")))
+                .subscribe(events::add);
+        await().until(() -> events.size() == 2);
+
+        for (int id = 1; id <= 2; id++) { // the second step begins after the end of the first
+            int expected = 2 + id;
+            node.write(Statement.of("INSERT INTO marks VALUES (?)", id));
+            await().until(() -> events.size() == expected);
+        }
+
+        assertThat(used).isEmpty();
+    }
+
     /** Blocks the thread that updates the query, as a costly statement would. */
     private List<SubscriptionEvent> holdUp(Statement query) {
         List<SubscriptionEvent> events = new CopyOnWriteArrayList<>();
         node.subscribe(query)
-                .contextWrite(Context.of(Scheduler.class, Schedulers.immediate()))
+                .contextWrite(DeliveryScheduler.context(Schedulers.immediate()))
                 .subscribe(event -> {
                     events.add(event);
                     if (event instanceof RowChange) {

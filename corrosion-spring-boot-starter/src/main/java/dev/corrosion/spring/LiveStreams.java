@@ -2,6 +2,7 @@ package dev.corrosion.spring;
 
 import dev.corrosion.spring.internal.LatestValue;
 import dev.corrosion.spring.internal.LiveStreamUse;
+import dev.corrosion.spring.internal.StreamEnd;
 import dev.corrosion.spring.internal.SubscriberErrors;
 import java.lang.ref.WeakReference;
 import org.jspecify.annotations.Nullable;
@@ -39,7 +40,7 @@ public final class LiveStreams implements SmartLifecycle, ApplicationListener<Co
         // The entry tells subscriptions that they may outlast their node, since they are ended here.
         return stream.contextWrite(context -> {
                     LiveStreamUse.report(context);
-                    return context.put(LiveStreams.class, this);
+                    return context.put(StreamEnd.class, StreamEnd.AT_STOP);
                 })
                 .takeUntilOther(Flux.defer(this::nextStop))
                 .transform(SubscriberErrors::signalled);

@@ -11,6 +11,7 @@ import dev.corrosion.client.ClientOptions;
 import dev.corrosion.client.CorrosionClient;
 import dev.corrosion.discovery.registration.CorrosionRegistration;
 import dev.corrosion.discovery.registration.CorrosionServiceRegistry;
+import dev.corrosion.internal.DeliveryScheduler;
 import dev.corrosion.spring.CorrosionDatabases;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -53,9 +54,7 @@ import org.springframework.core.annotation.AnnotationAttributes;
 import org.springframework.core.type.AnnotationMetadata;
 import org.springframework.web.client.RestTemplate;
 import reactor.core.publisher.Flux;
-import reactor.core.scheduler.Scheduler;
 import reactor.core.scheduler.Schedulers;
-import reactor.util.context.Context;
 
 /** Discovery and configuration go on while the live queries or a statement of an application make no progress at all. */
 @Tag("medium")
@@ -107,7 +106,7 @@ class CostlyQueriesTests {
         addMembers(caller.node());
         subscribe(USERS, user -> caller.node()
                 .subscribe(inbox(user), SubscriptionOptions.DEFAULT)
-                .contextWrite(Context.of(Scheduler.class, Schedulers.immediate())) // on the thread that evaluates
+                .contextWrite(DeliveryScheduler.context(Schedulers.immediate())) // on the thread that evaluates
                 .doOnNext(event -> {
                     if (event instanceof SubscriptionEvent.RowChange) {
                         held.incrementAndGet();

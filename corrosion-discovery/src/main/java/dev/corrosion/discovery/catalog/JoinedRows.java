@@ -5,7 +5,9 @@ import dev.corrosion.Corrosion;
 import dev.corrosion.Row;
 import dev.corrosion.Statement;
 import dev.corrosion.discovery.catalog.RowChanges.RowChange;
+import dev.corrosion.internal.DeliveryScheduler;
 import dev.corrosion.internal.Pool;
+import dev.corrosion.internal.StepListener;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -15,9 +17,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Sinks;
-import reactor.core.scheduler.Scheduler;
 import reactor.core.scheduler.Schedulers;
-import reactor.util.context.Context;
 
 /**
  * Joins the instances with the summaries of their checks in memory, since the node follows plain columns of one table without
@@ -60,8 +60,8 @@ final class JoinedRows {
             Flux<RowChanges> both = Flux.merge(
                             RowChanges.subscribe(corrosion, services).doOnNext(step -> join.apply(step, join.services)),
                             RowChanges.subscribe(corrosion, checks).doOnNext(step -> join.apply(step, join.checks)))
-                    .contextWrite(Context.of(
-                            Scheduler.class, Schedulers.immediate(), Runnable.class, (Runnable) join::endStep));
+                    .contextWrite(DeliveryScheduler.context(Schedulers.immediate())
+                            .put(StepListener.class, (StepListener) join::endStep));
             return join.ready
                     .asFlux()
                     .takeUntilOther(both.ignoreElements())

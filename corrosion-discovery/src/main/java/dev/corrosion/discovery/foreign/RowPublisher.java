@@ -9,6 +9,7 @@ import dev.corrosion.discovery.foreign.ForeignRegistry.CheckState;
 import dev.corrosion.discovery.writer.CatalogWrite;
 import dev.corrosion.discovery.writer.Reconciler;
 import dev.corrosion.internal.BoundedMap;
+import dev.corrosion.internal.DeliveryScheduler;
 import dev.corrosion.sql.FixedQuery;
 import java.time.Duration;
 import java.time.Instant;
@@ -25,7 +26,6 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Scheduler;
 import reactor.core.scheduler.Schedulers;
-import reactor.util.context.Context;
 
 /**
  * Keeps the rows of this node's instances equal to its {@link LocalServices}, whichever of the two has changed. It tells
@@ -111,7 +111,7 @@ final class RowPublisher {
                 .whereEqual("id")
                 .statement(corrosion.actorId().toString());
         return Flux.<Object>merge(corrosion.updates("services"), corrosion.updates("checks"), corrosion.live(address))
-                .contextWrite(Context.of(Scheduler.class, Schedulers.immediate())); // most updates are of other nodes
+                .contextWrite(DeliveryScheduler.context(Schedulers.immediate())); // most updates are of other nodes
     }
 
     private void observed(Object event) {

@@ -14,6 +14,7 @@ import dev.corrosion.spring.Change;
 import dev.corrosion.spring.CorrosionSchema;
 import dev.corrosion.spring.CorrosionTemplate;
 import dev.corrosion.spring.LiveEvent;
+import dev.corrosion.spring.LiveStreams;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -104,7 +105,11 @@ class RenewedStreamsTests {
         runner.run(context -> {
             Corrosion corrosion = context.getBean(Corrosion.class);
             follow(corrosion.subscribe(Statement.of(QUERY)), event -> {});
-            follow(corrosion.updates("t"), update -> {});
+            follow(
+                    corrosion
+                            .updates("t") // an application may pass its beans in the context
+                            .contextWrite(values -> values.put(LiveStreams.class, context.getBean(LiveStreams.class))),
+                    update -> {});
 
             renew(context.getSourceApplicationContext());
 

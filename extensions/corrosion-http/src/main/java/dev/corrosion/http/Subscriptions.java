@@ -11,6 +11,7 @@ import dev.corrosion.SubscriptionEvent.RowChange;
 import dev.corrosion.SubscriptionEvent.RowSnapshot;
 import dev.corrosion.SubscriptionLostException;
 import dev.corrosion.SubscriptionOptions;
+import dev.corrosion.internal.DeliveryScheduler;
 import dev.corrosion.internal.access.Caller;
 import dev.corrosion.internal.access.ReadAccess;
 import dev.corrosion.internal.access.Scope;
@@ -23,9 +24,7 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
-import reactor.core.scheduler.Scheduler;
 import reactor.core.scheduler.Schedulers;
-import reactor.util.context.Context;
 
 /** {@code POST /v1/subscriptions} and {@code GET /v1/subscriptions/{id}}: streams the rows of a query and their changes. */
 final class Subscriptions {
@@ -63,7 +62,7 @@ final class Subscriptions {
         Flux<SubscriptionEvent> onLoop(Flux<SubscriptionEvent> events) {
             return loop == null
                     ? events
-                    : events.contextWrite(Context.of(Scheduler.class, Schedulers.fromExecutor(loop)));
+                    : events.contextWrite(DeliveryScheduler.context(Schedulers.fromExecutor(loop)));
         }
 
         /** Returns the ID of the last change that the client has received, or 0 to begin with the current rows. */

@@ -33,6 +33,7 @@ import dev.corrosion.internal.TransactionHook;
 import dev.corrosion.spring.LiveStreams;
 import dev.corrosion.spring.internal.ConcurrencyFailures;
 import dev.corrosion.spring.internal.LatestValue;
+import dev.corrosion.spring.internal.StreamEnd;
 import dev.corrosion.spring.internal.SubscriberErrors;
 import java.lang.ref.WeakReference;
 import java.nio.file.Path;
@@ -314,7 +315,7 @@ public final class RestartableCorrosion
     /** Returns the stream of the open node, and those of the next ones if the subscriber has an end of its own. */
     private <T> Flux<T> changes(Function<Corrosion, Flux<T>> ofOne, Supplier<Function<Corrosion, Flux<T>>> ofEach) {
         return Flux.<T>deferContextual(context -> {
-                    if (context.hasKey(LiveStreams.class)) {
+                    if (context.hasKey(StreamEnd.class)) {
                         return oneAfterTheOther(ofEach.get());
                     }
                     Corrosion open = current();
