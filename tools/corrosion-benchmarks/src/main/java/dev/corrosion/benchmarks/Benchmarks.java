@@ -43,6 +43,7 @@ import dev.corrosion.benchmarks.support.Arguments;
 import dev.corrosion.benchmarks.support.BenchmarkException;
 import dev.corrosion.benchmarks.support.Report;
 import dev.corrosion.benchmarks.support.UsageException;
+import dev.corrosion.benchmarks.users.StreamHeapBenchmark;
 import dev.corrosion.benchmarks.users.UsersBenchmark;
 import dev.corrosion.benchmarks.users.UsersNode;
 import dev.corrosion.benchmarks.users.WebFluxApplication;
@@ -51,12 +52,13 @@ import dev.corrosion.benchmarks.users.WebFluxClients;
 import java.io.PrintStream;
 import java.nio.file.Path;
 import java.util.List;
+import org.springframework.boot.WebApplicationType;
 
 /** Command line of the benchmarks. */
 public final class Benchmarks {
 
     private static final String HELP = """
-            usage: java -jar benchmarks.jar figures|store|simulate|regional|propagation|subscriptions|users|webflux|discovery|consul-api|rolling|clients|backup|cost|http-write|postgres|crowd|loads|calls|healthy-calls|beside-consul|start|growth [options]
+            usage: java -jar benchmarks.jar figures|store|simulate|regional|propagation|subscriptions|users|webflux|stream-heap|discovery|consul-api|rolling|clients|backup|cost|http-write|postgres|crowd|loads|calls|healthy-calls|beside-consul|start|growth [options]
 
             Prints the results as lines of the form "name: value", followed by a line for each target.
 
@@ -65,6 +67,7 @@ public final class Benchmarks {
             + RegionalBenchmark.HELP + "\n"
             + PropagationOptions.HELP + "\n"
             + SubscriptionOptions.HELP + "\n" + UsersBenchmark.HELP + "\n" + WebFluxBenchmark.HELP + "\n"
+            + StreamHeapBenchmark.HELP + "\n"
             + DiscoveryBenchmarkOptions.HELP + "\n" + ConsulApiBenchmark.HELP + "\n"
             + RollingOptions.HELP + "\n" + ClientsBenchmark.HELP + "\n"
             + BackupBenchmark.HELP + "\n" + CostOptions.HELP + "\n" + HttpWriteBenchmark.HELP + "\n"
@@ -103,7 +106,13 @@ public final class Benchmarks {
                 case "webflux" ->
                     Arguments.parse(options, given -> new WebFluxBenchmark(given, report))
                             .run();
-                case WebFluxApplication.COMMAND -> Answers.give(new WebFluxApplication(Path.of(options.get(0))));
+                case "stream-heap" ->
+                    Arguments.parse(options, given -> new StreamHeapBenchmark(given, report))
+                            .run();
+                case WebFluxApplication.COMMAND ->
+                    Answers.give(new WebFluxApplication(Path.of(options.get(0)), WebApplicationType.REACTIVE));
+                case WebFluxApplication.WEB_MVC_COMMAND ->
+                    Answers.give(new WebFluxApplication(Path.of(options.get(0)), WebApplicationType.SERVLET));
                 case WebFluxClients.COMMAND -> Answers.give(new WebFluxClients(Path.of(options.get(0))));
                 case "discovery" -> new DiscoveryBenchmark(DiscoveryBenchmarkOptions.parse(options), report).run();
                 case DiscoveryNode.COMMAND -> Answers.give(new DiscoveryNode(Path.of(options.get(0))));

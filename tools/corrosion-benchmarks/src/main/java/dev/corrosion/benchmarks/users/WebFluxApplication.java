@@ -4,6 +4,7 @@ import dev.corrosion.Corrosion;
 import dev.corrosion.benchmarks.support.Answers;
 import dev.corrosion.benchmarks.support.Nodes;
 import dev.corrosion.spring.CorrosionTemplate;
+import dev.corrosion.spring.ServerSentEvents;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,22 +18,28 @@ import org.springframework.boot.tomcat.autoconfigure.reactive.TomcatReactiveWebS
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.http.MediaType;
+import org.springframework.http.codec.ServerSentEvent;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.RestController;
 import reactor.core.publisher.Flux;
 
-/** The application of {@link WebFluxBenchmark}, with the default settings of the starter. */
+/** The application of {@link WebFluxBenchmark} and {@link StreamHeapBenchmark}, with the default settings of the starter. */
 public final class WebFluxApplication implements Answers.Answerer {
 
     /** Name of the internal subcommand. */
     public static final String COMMAND = "webflux-application";
 
+    /** Name of the one that runs the same application on Web MVC, with the threads that the manual recommends. */
+    public static final String WEB_MVC_COMMAND = "webmvc-application";
+
     private final Path directory;
+    private final WebApplicationType stack;
     private @Nullable Corrosion node;
 
-    public WebFluxApplication(Path directory) {
+    public WebFluxApplication(Path directory, WebApplicationType stack) {
         this.directory = directory;
+        this.stack = stack;
     }
 
     record Message(long id, long at, String text) {}
@@ -45,14 +52,21 @@ public final class WebFluxApplication implements Answers.Answerer {
     static class Rooms {
 
         private final CorrosionTemplate corrosion;
+        private final ServerSentEvents events;
 
-        Rooms(CorrosionTemplate corrosion) {
+        Rooms(CorrosionTemplate corrosion, ServerSentEvents events) {
             this.corrosion = corrosion;
+            this.events = events;
         }
 
         @GetMapping(path = "/rooms/{room}", produces = MediaType.TEXT_EVENT_STREAM_VALUE)
         Flux<List<Message>> latest(@PathVariable("room") int room) {
             return corrosion.live(Message.class, UserQuery.LATEST.of(room));
+        }
+
+        @GetMapping(path = "/events/{room}", produces = MediaType.TEXT_EVENT_STREAM_VALUE)
+        Flux<ServerSentEvent<List<Message>>> withHeartbeats(@PathVariable("room") int room) {
+            return events.of(latest(room));
         }
     }
 
@@ -72,12 +86,14 @@ public final class WebFluxApplication implements Answers.Answerer {
     private String open(String secret, String seed) throws IOException {
         Path schema = Files.writeString(directory.resolve("chat.sql"), Chat.SCHEMA);
         ConfigurableApplicationContext context = new SpringApplicationBuilder(Application.class, Rooms.class)
-                .web(WebApplicationType.REACTIVE)
+                .web(stack)
                 .bannerMode(Banner.Mode.OFF)
                 .run(
                         "--spring.application.name=chat",
                         // Tomcat is on the class path for other benchmarks, and Spring Boot might prefer it to Netty.
                         "--spring.autoconfigure.exclude=" + TomcatReactiveWebServerAutoConfiguration.class.getName(),
+                        "--spring.task.execution.pool.core-size=200",
+                        "--spring.cloud.gateway.server.webflux.enabled=false",
                         "--server.address=127.0.0.1",
                         "--server.port=0",
                         "--corrosion.discovery.enabled=false",

@@ -59,6 +59,7 @@ public final class WebFluxClients implements Answers.Answerer {
             case "connect" ->
                 connect(
                         Integer.parseInt(words.get(0)),
+                        words.size() > 3 ? words.get(3) : "/rooms/",
                         new Audience<>(Integer.parseInt(words.get(1)), Integer.parseInt(words.get(2))));
             case "disconnect" -> disconnect();
             case "write" -> Writes.answer(Nodes.opened(chat), Nodes.opened(audience), words);
@@ -69,14 +70,14 @@ public final class WebFluxClients implements Answers.Answerer {
 
     /** Replaces all connections, and waits for the first event of each. */
     @SuppressWarnings("FutureReturnValueIgnored") // the listener has the outcome
-    private String connect(int port, Audience<String> pages) throws InterruptedException {
+    private String connect(int port, String path, Audience<String> pages) throws InterruptedException {
         disconnect();
         audience = pages;
         for (int page = 0; page < pages.pages(); page++) {
             ChannelFuture connecting = new Bootstrap()
                     .group(loop)
                     .channel(NioSocketChannel.class)
-                    .handler(new Client(pages, page))
+                    .handler(new Client(path, pages, page))
                     .connect("127.0.0.1", port);
             connecting.addListener(result -> {
                 if (result.isSuccess()) {
@@ -108,11 +109,13 @@ public final class WebFluxClients implements Answers.Answerer {
         private static final String END = "\n\n";
         private static final String AT = "\"at\":";
 
+        private final String path;
         private final Audience<String> audience;
         private final int page;
         private final StringBuilder received = new StringBuilder();
 
-        Client(Audience<String> audience, int page) {
+        Client(String path, Audience<String> audience, int page) {
+            this.path = path;
             this.audience = audience;
             this.page = page;
         }
@@ -121,7 +124,7 @@ public final class WebFluxClients implements Answers.Answerer {
         @SuppressWarnings("FutureReturnValueIgnored") // a failure closes the connection
         public void channelActive(ChannelHandlerContext context) {
             context.pipeline().addFirst(new HttpResponseDecoder());
-            String request = "GET /rooms/" + audience.roomOf(page)
+            String request = "GET " + path + audience.roomOf(page)
                     + " HTTP/1.1\r\nHost: 127.0.0.1\r\nAccept: text/event-stream\r\n\r\n";
             context.writeAndFlush(Unpooled.copiedBuffer(request, StandardCharsets.US_ASCII));
         }
@@ -137,6 +140,9 @@ public final class WebFluxClients implements Answers.Answerer {
                 for (int end = received.indexOf(END); end >= 0; end = received.indexOf(END)) {
                     String event = received.substring(0, end);
                     received.delete(0, end + END.length());
+                    if (event.startsWith(":")) {
+                        continue; // a heartbeat
+                    }
                     int at = event.indexOf(AT) + AT.length();
                     audience.show(page, event, Long.parseLong(event.substring(at, event.indexOf(',', at))));
                 }

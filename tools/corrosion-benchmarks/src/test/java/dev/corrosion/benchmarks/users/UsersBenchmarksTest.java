@@ -39,6 +39,12 @@ class UsersBenchmarksTest {
                 .contains("shared.p99: ", "shared.verified: 5 ", "own.reconnect: ", "own.verified: 5 ", "own p99: ");
     }
 
+    @Test
+    void streamHeapPrintsAllFigures() throws Exception {
+        assertThat(run("stream-heap", "--clients", "5"))
+                .contains("webflux.heap: ", "webflux.freed: ", "webmvc.heap: ", "webmvc.freed: ");
+    }
+
     private static String run(String... arguments) throws Exception {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         int status = Benchmarks.run(List.of(arguments), new PrintStream(out, true, StandardCharsets.UTF_8), System.err);
