@@ -3,6 +3,7 @@ package dev.corrosion.spring;
 import java.time.Duration;
 import java.util.Objects;
 import org.reactivestreams.Publisher;
+import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.http.codec.ServerSentEvent;
 import reactor.core.publisher.Flux;
 
@@ -26,6 +27,7 @@ public final class ServerSentEvents {
     private final Flux<?> ticks;
 
     /** Creates an instance whose streams end when {@code liveStreams} stops. */
+    @Autowired // for @Import, since there is a second constructor
     public ServerSentEvents(LiveStreams liveStreams) {
         this(liveStreams, Flux.defer(() -> Flux.interval(HEARTBEAT)));
     }
