@@ -61,8 +61,13 @@ class DocumentationTests {
         return PAGES.values().stream();
     }
 
+    /** The guide to subscriptions needs Spring Security, so the module web-tests compiles it. */
+    static Stream<MarkdownPage> pagesOfThisClassPath() {
+        return pages().filter(page -> !page.toString().endsWith("guides/subscriptions.md"));
+    }
+
     @ParameterizedTest
-    @MethodSource("pages")
+    @MethodSource("pagesOfThisClassPath")
     void javaBlocksCompile(MarkdownPage page, @TempDir Path classes) {
         assertThat(JavaBlocks.errors(page, classes)).isEmpty();
     }

@@ -8,14 +8,12 @@ import dev.corrosion.build.Project;
 import dev.corrosion.build.TestJvm;
 import dev.corrosion.discovery.CorrosionDiscovery;
 import dev.corrosion.spring.CorrosionTemplate;
-import dev.corrosion.spring.ServerSentEvents;
 import java.io.File;
 import java.io.IOException;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.Principal;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -39,14 +37,12 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.cloud.client.discovery.ReactiveDiscoveryClient;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.io.DefaultResourceLoader;
-import org.springframework.http.codec.ServerSentEvent;
 import org.springframework.test.util.ReflectionTestUtils;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.RestController;
 import org.springframework.web.client.RestClient;
 import org.springframework.web.reactive.function.client.WebClient;
 import reactor.core.Disposable;
-import reactor.core.publisher.Flux;
 import reactor.test.StepVerifier;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -121,7 +117,6 @@ class RunningExamplesTests {
     @Test
     void eachUserFollowsTheirOwnInbox() throws Exception {
         MarkdownPage readme = compile("README.md", text -> text);
-        MarkdownPage guide = compile("docs/guides/subscriptions.md", text -> text);
         try (URLClassLoader examples = examples();
                 var inbox = application("inbox", examples.loadClass("com.example.demo.Inbox"))
                         .sources(Stock.class)
@@ -139,14 +134,6 @@ class RunningExamplesTests {
                     .expectNext("[\"hello\"]")
                     .thenCancel()
                     .verify(Duration.ofMinutes(2));
-
-            Object withLogin = BeanUtils.instantiateClass(examples.loadClass(JavaBlocks.classWith(guide, "Principal")));
-            ReflectionTestUtils.setField(withLogin, "corrosion", template);
-            ReflectionTestUtils.setField(withLogin, "events", inbox.getBean(ServerSentEvents.class));
-            Principal second = () -> "second";
-            Flux<ServerSentEvent<List<String>>> events =
-                    Objects.requireNonNull(ReflectionTestUtils.invokeMethod(withLogin, "follow", second));
-            assertThat(events.mapNotNull(ServerSentEvent::data).blockFirst()).containsExactly("private");
         }
     }
 

@@ -1,0 +1,227 @@
+package dev.corrosion.docs;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
+
+import dev.corrosion.spring.CorrosionTemplate;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledForJreRange;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.boot.WebApplicationType;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.boot.tomcat.TomcatConnectorCustomizer;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.core.task.SimpleAsyncTaskExecutor;
+import org.springframework.scheduling.concurrent.ThreadPoolTaskExecutor;
+import org.springframework.web.bind.annotation.GetMapping;
+import org.springframework.web.bind.annotation.RestController;
+import org.springframework.web.servlet.config.annotation.AsyncSupportConfigurer;
+import org.springframework.web.servlet.config.annotation.WebMvcConfigurer;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+
+/** Web MVC writes streams on the threads of an executor, and a client that does not read keeps its thread. */
+@Tag("long")
+@ExtendWith(OutputCaptureExtension.class)
+class WebMvcThreadsTests {
+
+    private static final String SETTING = "spring.task.execution.pool.core-size";
+    private static final String STREAM = "/inbox/ann";
+
+    private final ExampleApplication application;
+    private final List<Socket> stalled = new ArrayList<>();
+
+    @RestController
+    record Others(CorrosionTemplate corrosion) {
+
+        Flux<List<String>> live() {
+            return corrosion.live(String.class, "SELECT text FROM messages");
+        }
+
+        @GetMapping(path = "/lines", produces = "application/x-ndjson")
+        Flux<List<String>> lines() {
+            return live();
+        }
+
+        @GetMapping(path = "/after-query", produces = "text/event-stream")
+        Flux<List<String>> afterQuery() {
+            return corrosion.queryOne(Long.class, "SELECT 1").flatMapMany(one -> live());
+        }
+
+        @GetMapping("/first")
+        Mono<List<String>> first() {
+            return live().next();
+        }
+
+        @GetMapping(path = "/foreign", produces = "text/event-stream")
+        Flux<String> foreign() {
+            return Flux.just("not live");
+        }
+    }
+
+    /** As small as that of Spring Boot, and with its name. */
+    @Configuration(proxyBeanMethods = false)
+    static class OwnBean {
+
+        @Bean
+        ThreadPoolTaskExecutor applicationTaskExecutor() {
+            ThreadPoolTaskExecutor own = new ThreadPoolTaskExecutor();
+            own.setCorePoolSize(8);
+            return own;
+        }
+    }
+
+    /** Leaves the executor of Spring Boot to others. */
+    @Configuration(proxyBeanMethods = false)
+    static class OwnConfigurer implements WebMvcConfigurer {
+
+        @Override
+        public void configureAsyncSupport(AsyncSupportConfigurer configurer) {
+            configurer.setTaskExecutor(new SimpleAsyncTaskExecutor());
+        }
+    }
+
+    /** On loopback, the system would take megabytes before a write blocks. */
+    @Configuration(proxyBeanMethods = false)
+    static class SmallBuffers {
+
+        @Bean
+        TomcatConnectorCustomizer sendBuffer() {
+            return connector -> connector.setProperty("socket.txBufSize", "8192");
+        }
+    }
+
+    WebMvcThreadsTests(@TempDir Path directory) throws Exception {
+        application = new ExampleApplication(directory).withReadme().with(Others.class);
+    }
+
+    @AfterEach
+    void stop() throws Exception {
+        for (Socket socket : stalled) {
+            socket.close();
+        }
+        application.close();
+    }
+
+    /** Reads two events. Web MVC has then finished with the first. */
+    private void follow(String path) throws Exception {
+        try (Stream<String> body = application.send(application.request(path)).body()) {
+            Iterator<String> events = body.filter(line -> line.contains("[")).iterator();
+            events.next();
+            application.write("INSERT INTO messages SELECT 'ann', count(*), 'hello' FROM messages");
+            assertThat(events.next()).contains("hello");
+        }
+    }
+
+    private static List<String> warnings(CapturedOutput output) {
+        return output.getAll()
+                .lines()
+                .filter(line -> line.contains(" WARN ") && line.contains(SETTING))
+                .toList();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        STREAM + ", none",
+        "/lines, none",
+        "/after-query, none",
+        STREAM + ", spring.task.execution.pool.max-size=200", // a pool with an unbounded queue does not grow
+    })
+    void theFirstStreamOnTheDefaultExecutorLogsOneWarning(String path, String property, CapturedOutput output)
+            throws Exception {
+        application.withProperties(List.of(property)).start(WebApplicationType.SERVLET);
+        assertThat(application.send(application.request("/first")).body()).containsExactly("[]");
+        assertThat(application.send(application.request("/foreign")).body()).contains("data:not live");
+        assertThat(warnings(output)).isEmpty();
+
+        follow(path);
+        assertThat(warnings(output)).hasSize(1);
+
+        follow(path);
+        follow(STREAM);
+        assertThat(warnings(output)).hasSize(1);
+    }
+
+    @Test
+    void webFluxLogsNoWarning(CapturedOutput output) throws Exception {
+        application.start(WebApplicationType.REACTIVE);
+        follow(STREAM);
+        assertThat(warnings(output)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(classes = {OwnBean.class, OwnConfigurer.class})
+    void anExecutorOfTheApplicationLogsNoWarning(Class<?> own, CapturedOutput output) throws Exception {
+        application.with(own).start(WebApplicationType.SERVLET);
+        follow(STREAM);
+        assertThat(warnings(output)).isEmpty();
+    }
+
+    @Test
+    void aPoolThatGrowsLogsNoWarning(CapturedOutput output) throws Exception {
+        application
+                .withProperties(List.of("spring.task.execution.pool.queue-capacity=0"))
+                .start(WebApplicationType.SERVLET);
+        follow(STREAM);
+        assertThat(warnings(output)).isEmpty();
+    }
+
+    @Test
+    void withTheSettingOfTheGuideStalledClientsDelayNobody(CapturedOutput output) throws Exception {
+        List<String> setting =
+                ExampleApplication.block(ExampleApplication.GUIDE, "properties").code();
+        assertThat(ExampleApplication.page("README.md", text -> text).text()).contains(setting);
+
+        passStalledClients(setting, 8);
+
+        assertThat(warnings(output)).isEmpty();
+    }
+
+    @Test
+    @EnabledForJreRange(minVersion = 24)
+    void withVirtualThreadsMoreStalledClientsDelayNobody(CapturedOutput output) throws Exception {
+        passStalledClients(List.of("spring.threads.virtual.enabled=true"), 250);
+
+        assertThat(warnings(output)).isEmpty();
+    }
+
+    private void passStalledClients(List<String> setting, int clients) throws Exception {
+        application
+                .withProperties(setting)
+                .with(SmallBuffers.class)
+                .withProperties(List.of("server.tomcat.connection-timeout=1h")) // ends a blocked write
+                .start(WebApplicationType.SERVLET);
+        for (int i = 0; i < clients; i++) {
+            Socket socket = new Socket();
+            stalled.add(socket);
+            socket.setReceiveBufferSize(1024);
+            socket.connect(new InetSocketAddress("127.0.0.1", application.port()));
+            socket.getOutputStream()
+                    .write("GET /inbox/slow HTTP/1.1\r\nHost: localhost\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
+            assertThat(socket.getInputStream().read()).isEqualTo('H');
+        }
+        application.write("INSERT INTO messages VALUES ('slow', '1', ?)", "~".repeat(200_000));
+        for (Socket socket : stalled) { // until the write of the large event has begun
+            while (socket.getInputStream().readNBytes(1)[0] != '~') {}
+        }
+
+        assertTimeoutPreemptively(Duration.ofMinutes(2), () -> follow(STREAM));
+    }
+}
