@@ -163,6 +163,21 @@ class ArchitectureTest {
             .dependOnClassesThat()
             .resideInAnyPackage("io.netty..");
 
+    /** Tracing agents record all statements that are made in another way. {@code BoundQuery} has the queries of HTTP clients. */
+    @ArchTest
+    static final ArchRule statementsAreMadeInOnePlace = noClasses()
+            .that()
+            .haveNameNotMatching(".*\\.(PlainSql|DriverConnection|BoundQuery)")
+            .should()
+            .accessTargetWhere(
+                    DescribedPredicate.describe(
+                            "makes a statement or a connection",
+                            access -> access.getTarget()
+                                    .getFullName()
+                                    .matches(
+                                            "(java\\.sql|org\\.sqlite)\\.[\\w.]+\\.(createStatement|prepareStatement|createConnection)\\(.*|java\\.sql\\.DriverManager\\..*")))
+            .because("PlainSql.prepare and NativeLibrary.connect hide Corrosion's own SQL from tracing agents");
+
     @ArchTest
     static final ArchRule coreDoesNotUseSpring =
             noClasses().should().dependOnClassesThat().resideInAnyPackage("org.springframework..");

@@ -2,6 +2,7 @@ package dev.corrosion.jdbc;
 
 import dev.corrosion.internal.Caller;
 import dev.corrosion.internal.Quietly;
+import dev.corrosion.sql.PlainSql;
 import dev.corrosion.store.ConnectionInterrupter;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -31,6 +32,13 @@ abstract class BorrowedConnection {
     interface Work<T> {
         @Nullable T run(Connection connection) throws SQLException;
     }
+
+    /**
+     * What a statement of the driver is prepared from.
+     *
+     * @param traced see {@link PlainSql#prepare(Connection, String, boolean)}
+     */
+    record DriverSql(String text, boolean traced) {}
 
     private static final Logger log = LoggerFactory.getLogger(BorrowedConnection.class);
 
@@ -185,7 +193,7 @@ abstract class BorrowedConnection {
     }
 
     /** Prepares a statement, which is closed at the end at the latest. Call it within {@link #use}. */
-    final PreparedStatement prepare(Connection driver, String sql) throws SQLException {
+    final PreparedStatement prepare(Connection driver, DriverSql sql) throws SQLException {
         PreparedStatement prepared = createStatement(driver, sql);
         statements.add(prepared);
         return prepared;
@@ -197,12 +205,12 @@ abstract class BorrowedConnection {
     }
 
     /** Creates a statement, or takes it from a cache. */
-    PreparedStatement createStatement(Connection driver, String sql) throws SQLException {
-        return driver.prepareStatement(sql);
+    PreparedStatement createStatement(Connection driver, DriverSql sql) throws SQLException {
+        return PlainSql.prepare(driver, sql.text(), sql.traced());
     }
 
     /** Closes a statement, or returns it to a cache. */
-    void recycle(String sql, PreparedStatement statement) throws SQLException {
+    void recycle(DriverSql sql, PreparedStatement statement) throws SQLException {
         statement.close();
     }
 
@@ -210,7 +218,7 @@ abstract class BorrowedConnection {
      * Releases a statement that has succeeded and has no open result, so that it can be reused. No effect after the
      * end.
      */
-    final void releaseStatement(String sql, PreparedStatement statement) {
+    final void releaseStatement(DriverSql sql, PreparedStatement statement) {
         permit.lock();
         try {
             if (statements.remove(statement)) {

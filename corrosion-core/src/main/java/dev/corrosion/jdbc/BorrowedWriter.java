@@ -475,12 +475,12 @@ final class BorrowedWriter extends BorrowedConnection implements SQLiteCommitLis
     }
 
     @Override
-    PreparedStatement createStatement(Connection driver, String sql) throws SQLException {
+    PreparedStatement createStatement(Connection driver, DriverSql sql) throws SQLException {
         return writer.cache().take(driver, sql);
     }
 
     @Override
-    void recycle(String sql, PreparedStatement statement) throws SQLException {
+    void recycle(DriverSql sql, PreparedStatement statement) throws SQLException {
         writer.cache().put(sql, statement);
     }
 

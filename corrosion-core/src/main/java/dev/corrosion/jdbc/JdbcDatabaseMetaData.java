@@ -1,5 +1,6 @@
 package dev.corrosion.jdbc;
 
+import dev.corrosion.jdbc.BorrowedConnection.DriverSql;
 import java.lang.reflect.Method;
 import java.sql.Connection;
 import java.sql.DatabaseMetaData;
@@ -47,7 +48,7 @@ final class JdbcDatabaseMetaData extends ProxyHandler {
             MetadataQuery query = MetadataQuery.of(method.getName(), args);
             Object answer = borrowed.use(driver -> {
                 if (query != null) {
-                    return run(borrowed.prepare(driver, query.sql()), query);
+                    return run(borrowed.prepare(driver, new DriverSql(query.sql(), false)), query);
                 }
                 Object result = Proxies.invoke(driver.getMetaData(), method, args);
                 if (result instanceof ResultSet rows && rows.getStatement() != null) {

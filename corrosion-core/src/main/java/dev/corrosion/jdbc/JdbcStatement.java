@@ -1,5 +1,6 @@
 package dev.corrosion.jdbc;
 
+import dev.corrosion.sql.Untraced;
 import java.lang.reflect.Method;
 import java.sql.BatchUpdateException;
 import java.sql.ParameterMetaData;
@@ -29,6 +30,8 @@ final class JdbcStatement extends ProxyHandler {
     private final JdbcParameters parameters = new JdbcParameters();
     private final List<StatementExecution.BoundStatement> batch = new ArrayList<>();
     private final Statement proxy;
+
+    private final boolean traced = Untraced.isApplication();
 
     /** The queries behind the results of {@code getGeneratedKeys} since the last execution. */
     private final List<JdbcStatement> keyQueries = new ArrayList<>();
@@ -236,8 +239,14 @@ final class JdbcStatement extends ProxyHandler {
         return counts.stream().mapToLong(Long::longValue).toArray();
     }
 
+    /** Returns whether tracing agents record the executions. */
+    boolean isTraced() {
+        return traced;
+    }
+
     private ResultSet generatedKeys() throws SQLException {
-        JdbcStatement query = new JdbcStatement(connection, JdbcSql.parse(keys.query()), List.of());
+        JdbcStatement query =
+                Untraced.call(() -> new JdbcStatement(connection, JdbcSql.parse(keys.query()), List.of()));
         keyQueries.add(query);
         query.closeOnCompletion = true;
         query.parameters.setString(1, keys.json());

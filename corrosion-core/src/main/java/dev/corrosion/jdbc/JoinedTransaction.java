@@ -91,14 +91,14 @@ final class JoinedTransaction implements OpenTransaction {
         StatementLog.Entry entry = borrowed.log()
                 .add(StatementLog.Kind.WRITE, statements.get(0).sql(), sizeOf(statements), (again, result) -> {
                     try {
-                        result.written(running.write(again, statements));
+                        result.written(running.write(again, statements, false));
                     } catch (WriteException e) {
                         throw e.getCause() instanceof SQLException cause ? cause : new SQLException(e.getMessage(), e);
                     }
                 });
         try {
             return Savepoints.atomically(driver, unused -> {
-                WriteResult result = running.write(driver, statements);
+                WriteResult result = running.write(driver, statements, true);
                 requireWanted(limits);
                 entry.written(result);
                 return result;
@@ -124,7 +124,7 @@ final class JoinedTransaction implements OpenTransaction {
     private static int failingStatement(RunningTransaction running, Connection driver, List<Statement> statements)
             throws SQLException {
         try {
-            Savepoints.withoutEffect(driver, unused -> running.write(driver, statements));
+            Savepoints.withoutEffect(driver, unused -> running.write(driver, statements, false));
             return -1;
         } catch (WriteException e) {
             return e.statementIndex();
@@ -164,9 +164,9 @@ final class JoinedTransaction implements OpenTransaction {
                         StatementLog.Kind.READ,
                         query.sql(),
                         sizeOf(List.of(query)),
-                        (again, result) -> Statements.forEachRow(again, query, result::row));
+                        (again, result) -> Statements.forEachRow(again, query, false, result::row));
         try {
-            Statements.forEachRow(driver, query, rows.andThen(entry::row));
+            Statements.forEachRow(driver, query, true, rows.andThen(entry::row));
             return true;
         } catch (SQLException | RuntimeException | Error e) {
             entry.forget();

@@ -203,7 +203,7 @@ final class PassingTrial {
         private void runOne(Connection connection, QueuedWrite one, StatementLog.Entry results) throws SQLException {
             try {
                 Savepoints.atomically(connection, driver -> {
-                    WriteResult result = writer.running().write(driver, one.statements());
+                    WriteResult result = writer.running().write(driver, one.statements(), false);
                     counts = result.rowsAffectedBy();
                     results.written(result);
                     return true;

@@ -11,8 +11,12 @@ import org.jspecify.annotations.Nullable;
 /** Access to the transaction of a {@link TransactionRunner.Body}, for the thread that uses its connection. */
 public interface RunningTransaction {
 
-    /** Runs statements. After a failure, the caller undoes them. */
-    WriteResult write(Connection connection, List<Statement> statements);
+    /**
+     * Runs statements. After a failure, the caller undoes them.
+     *
+     * @param traced whether tracing agents record them; false for a trial or a replay
+     */
+    WriteResult write(Connection connection, List<Statement> statements, boolean traced);
 
     RepeatableFunctions functions();
 

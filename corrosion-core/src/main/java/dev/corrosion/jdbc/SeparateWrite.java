@@ -46,7 +46,7 @@ public final class SeparateWrite {
         call.begin(connection);
         try {
             rowsAffected = Savepoints.withoutEffect(connection, driver -> {
-                WriteResult result = node.running().write(driver, statements);
+                WriteResult result = node.running().write(driver, statements, false);
                 draft.noteRehearsal(driver, this::hasSucceeded);
                 return result.rowsAffectedBy();
             });

@@ -1,5 +1,6 @@
 package dev.corrosion.jdbc;
 
+import dev.corrosion.jdbc.BorrowedConnection.DriverSql;
 import dev.corrosion.sql.SqlValues;
 import java.sql.Connection;
 import java.sql.ParameterMetaData;
@@ -56,7 +57,8 @@ final class StatementExecution implements JdbcResultSet.Owner {
         private void rerun(
                 BorrowedConnection borrowed, Connection driver, String text, long maxRows, StatementLog.Entry result)
                 throws SQLException {
-            PreparedStatement prepared = borrowed.prepare(driver, text);
+            DriverSql replayed = new DriverSql(text, false);
+            PreparedStatement prepared = borrowed.prepare(driver, replayed);
             try {
                 prepared.setLargeMaxRows(maxRows);
                 bind(prepared);
@@ -67,7 +69,7 @@ final class StatementExecution implements JdbcResultSet.Owner {
                 } else {
                     result.count(prepared.getLargeUpdateCount());
                 }
-                borrowed.releaseStatement(text, prepared);
+                borrowed.releaseStatement(replayed, prepared);
             } finally {
                 borrowed.close(prepared);
             }
@@ -120,7 +122,7 @@ final class StatementExecution implements JdbcResultSet.Owner {
             throws SQLException {
         current.beginStatement(driver, entry.toStatement(), entry.sql().writes());
         String text = keys.complete(driver, entry.sql());
-        PreparedStatement prepared = current.prepare(driver, text);
+        PreparedStatement prepared = current.prepare(driver, forDriver(text));
         open = prepared;
         prepares = text;
         prepared.setLargeMaxRows(statement.maxRows());
@@ -190,7 +192,7 @@ final class StatementExecution implements JdbcResultSet.Owner {
         PreparedStatement prepared = open;
         String text = same && prepared != null ? prepares : keys.complete(driver, entry.sql());
         if (prepared == null || !same) {
-            prepared = current.prepare(driver, text);
+            prepared = current.prepare(driver, forDriver(text));
             if (same) {
                 open = prepared;
                 prepares = text;
@@ -202,7 +204,7 @@ final class StatementExecution implements JdbcResultSet.Owner {
         try {
             long count = count(prepared, prepared.execute(), keys, !text.equals(own), noted);
             if (!same) {
-                current.releaseStatement(text, prepared);
+                current.releaseStatement(forDriver(text), prepared);
             }
             return count;
         } catch (SQLException e) {
@@ -215,10 +217,14 @@ final class StatementExecution implements JdbcResultSet.Owner {
         }
     }
 
+    private DriverSql forDriver(String text) {
+        return new DriverSql(text, statement.isTraced());
+    }
+
     /** Prepares the statement without running it. */
     void describe() throws SQLException {
         begin(connection.borrowToDescribe(), current -> {
-            open = current.use(driver -> current.prepare(driver, sql.text()));
+            open = current.use(driver -> current.prepare(driver, forDriver(sql.text())));
         });
     }
 
@@ -313,7 +319,7 @@ final class StatementExecution implements JdbcResultSet.Owner {
     /** Closes what is open, and commits in autocommit mode. */
     void finish() throws SQLException {
         if (borrowed != null && open != null && reusable) {
-            borrowed.releaseStatement(prepares, open);
+            borrowed.releaseStatement(forDriver(prepares), open);
         }
         BorrowedConnection current = release();
         if (current != null) {

@@ -1,6 +1,8 @@
 package dev.corrosion.jdbc;
 
+import dev.corrosion.jdbc.BorrowedConnection.DriverSql;
 import dev.corrosion.sql.GeneratedIds;
+import dev.corrosion.sql.PlainSql;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
@@ -19,17 +21,17 @@ final class WriterStatementCache {
     private static final int CAPACITY = 128;
 
     private final GeneratedIds ids = new GeneratedIds();
-    private final Map<String, PreparedStatement> idle = new LinkedHashMap<>();
+    private final Map<DriverSql, PreparedStatement> idle = new LinkedHashMap<>();
     private @Nullable Connection connection;
 
     /** Returns a statement for this SQL, for exclusive use. */
-    PreparedStatement take(Connection writer, String sql) throws SQLException {
+    PreparedStatement take(Connection writer, DriverSql sql) throws SQLException {
         if (!writer.equals(connection)) {
             idle.clear();
             connection = writer;
         }
         PreparedStatement known = idle.remove(sql);
-        return known != null ? known : writer.prepareStatement(complete(writer, sql));
+        return known != null ? known : PlainSql.prepare(writer, complete(writer, sql.text()), sql.traced());
     }
 
     /** Returns the text that {@link #take} prepares. */
@@ -38,7 +40,7 @@ final class WriterStatementCache {
     }
 
     /** Returns a statement that has succeeded and has no open result to the cache. */
-    void put(String sql, PreparedStatement statement) throws SQLException {
+    void put(DriverSql sql, PreparedStatement statement) throws SQLException {
         statement.clearParameters();
         statement.setLargeMaxRows(0);
         PreparedStatement twin = idle.put(sql, statement);

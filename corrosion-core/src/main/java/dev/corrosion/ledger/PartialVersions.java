@@ -67,7 +67,8 @@ public final class PartialVersions {
 
     public static boolean isWhole(Connection connection, ActorId actor, long version) throws SQLException {
         long covered = -1;
-        try (PreparedStatement select = connection.prepareStatement(
+        try (PreparedStatement select = PlainSql.prepare(
+                connection,
                 "SELECT from_seq, to_seq, last FROM __corrosion_partial" + KEY + " ORDER BY from_seq, to_seq")) {
             try (ResultSet rows = PlainSql.bind(select, actor.bytes(), version).executeQuery()) {
                 while (rows.next()) {

@@ -58,6 +58,7 @@ import dev.corrosion.node.tombstones.HorizonAlignment;
 import dev.corrosion.node.tombstones.TombstoneCollector;
 import dev.corrosion.node.verify.Verifier;
 import dev.corrosion.sql.MemberQueries;
+import dev.corrosion.sql.Untraced;
 import dev.corrosion.store.Database;
 import dev.corrosion.store.DatabaseOptions;
 import dev.corrosion.store.DiskWait;
@@ -270,7 +271,9 @@ final class CorrosionNode implements Corrosion, NodeInternals, SpooledRows.Sourc
         if (statements.isEmpty()) {
             throw new WriteException("a transaction needs at least one statement", -1, null);
         }
-        return dataSources.submit(statements, replication.writer()::write);
+        boolean traced = Untraced.isApplication();
+        return dataSources.submit(
+                statements, (all, next, rows) -> replication.writer().write(all, next, rows, traced));
     }
 
     @Override
@@ -355,7 +358,9 @@ final class CorrosionNode implements Corrosion, NodeInternals, SpooledRows.Sourc
             return membership.rows().query(statement);
         }
         replication.beforeRead();
-        return context.database().read(connection -> Statements.query(connection, statement));
+        boolean traced = Untraced.isApplication();
+        return context.database()
+                .read(connection -> Statements.query(connection, statement, Integer.MAX_VALUE, traced));
     }
 
     @Override
@@ -372,8 +377,9 @@ final class CorrosionNode implements Corrosion, NodeInternals, SpooledRows.Sourc
     public void forEachRow(Statement statement, Consumer<Row> action) {
         requireOpen();
         replication.beforeRead();
+        boolean traced = Untraced.isApplication();
         context.database().read(connection -> {
-            Statements.forEachRow(connection, statement, action);
+            Statements.forEachRow(connection, statement, traced, action);
             return true;
         });
     }

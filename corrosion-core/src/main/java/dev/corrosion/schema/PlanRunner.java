@@ -245,7 +245,7 @@ final class PlanRunner {
         List<TableColumn> key = TableColumns.read(connection, table).key();
         PlainSql.execute(connection, TableRebuild.createWritten(key));
         String insert = "INSERT INTO " + TableRebuild.WRITTEN + " VALUES (?" + ", ?".repeat(key.size()) + ")";
-        try (PreparedStatement written = connection.prepareStatement(insert)) {
+        try (PreparedStatement written = PlainSql.prepare(connection, insert)) {
             replication.parked().forEachChange(table, change -> {
                 int index = 1;
                 written.setString(index++, change.cid());

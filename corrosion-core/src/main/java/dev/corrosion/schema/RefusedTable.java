@@ -4,6 +4,7 @@ import static dev.corrosion.sql.SqlNames.quote;
 
 import dev.corrosion.schema.TableBody.Definition;
 import dev.corrosion.sql.Nesting;
+import dev.corrosion.sql.PlainSql;
 import dev.corrosion.sql.SqlNames;
 import dev.corrosion.sql.SqlToken;
 import dev.corrosion.store.sqlite.SqlErrors;
@@ -148,7 +149,7 @@ final class RefusedTable {
     /** Returns why SQLite refuses a table with this body; null if it does not. Creates nothing. */
     private @Nullable String refusal(String text) {
         try {
-            scratch.prepareStatement("CREATE TABLE " + quote(table) + " " + text)
+            PlainSql.prepare(scratch, "CREATE TABLE " + quote(table) + " " + text)
                     .close();
             return null;
         } catch (SQLException e) {

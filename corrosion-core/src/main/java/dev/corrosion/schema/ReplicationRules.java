@@ -12,9 +12,9 @@ import dev.corrosion.sql.TableColumn;
 import dev.corrosion.sql.UnicodeText;
 import dev.corrosion.store.sqlite.SqlErrors;
 import java.sql.Connection;
+import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.Comparator;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -145,9 +145,10 @@ final class ReplicationRules {
         if (!defaultValue.contains("(")) {
             return true;
         }
-        try (Statement statement = scratch.createStatement();
-                ResultSet row = statement.executeQuery(
-                        "SELECT CAST(v AS BLOB) FROM (SELECT (" + defaultValue + ") AS v) WHERE typeof(v) = 'text'")) {
+        try (PreparedStatement statement = PlainSql.prepare(
+                        scratch,
+                        "SELECT CAST(v AS BLOB) FROM (SELECT (" + defaultValue + ") AS v) WHERE typeof(v) = 'text'");
+                ResultSet row = statement.executeQuery()) {
             return !row.next() || UnicodeText.isValid(row.getBytes(1));
         } catch (SQLException e) {
             return true;
@@ -252,9 +253,11 @@ final class ReplicationRules {
     private void checkDefault(SqlToken at, TableColumn column, List<SqlToken> expression) {
         String check = SqlToken.span(table.statement().source().sql(), expression);
         String value = column.defaultValue() == null ? "NULL" : column.defaultValue();
-        try (Statement statement = scratch.createStatement();
-                ResultSet row = statement.executeQuery("SELECT NOT " + check + " FROM (SELECT " + value + " AS "
-                        + quote(column.name()) + ") AS " + quote(table.name()))) {
+        try (PreparedStatement statement = PlainSql.prepare(
+                        scratch,
+                        "SELECT NOT " + check + " FROM (SELECT " + value + " AS " + quote(column.name()) + ") AS "
+                                + quote(table.name()));
+                ResultSet row = statement.executeQuery()) {
             if (row.next() && row.getBoolean(1)) {
                 refuse(
                         at,

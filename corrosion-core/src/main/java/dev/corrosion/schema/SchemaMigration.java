@@ -10,12 +10,12 @@ import dev.corrosion.crdt.replica.SchemaChanges;
 import dev.corrosion.internal.ReservedTables;
 import dev.corrosion.internal.WalFile;
 import dev.corrosion.sql.InsertStatement;
+import dev.corrosion.sql.PlainSql;
 import dev.corrosion.store.sqlite.NativeLibrary;
 import dev.corrosion.store.sqlite.SqlErrors;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.time.Instant;
 import java.util.List;
 import java.util.Set;
@@ -73,8 +73,8 @@ public final class SchemaMigration {
         config.setReadOnly(WalFile.requiresReadOnly(database));
         Connection connection =
                 NativeLibrary.connect(config, database.toAbsolutePath().toString());
-        try (Statement statement = connection.createStatement()) {
-            statement.execute("PRAGMA query_only = ON");
+        try {
+            PlainSql.execute(connection, "PRAGMA query_only = ON");
             return connection;
         } catch (SQLException e) {
             connection.close();

@@ -167,7 +167,8 @@ final class SchemaReader {
     private void create(SchemaStatement statement, String type) throws SQLException {
         long before = lastObject();
         PlainSql.execute(scratch, statement.sql());
-        try (PreparedStatement select = scratch.prepareStatement(
+        try (PreparedStatement select = PlainSql.prepare(
+                scratch,
                 "SELECT name, tbl_name, sql FROM sqlite_schema WHERE rowid > ? AND type = ? AND sql IS NOT NULL")) {
             try (ResultSet row = PlainSql.bind(select, before, type).executeQuery()) {
                 if (!row.next()) {

@@ -9,7 +9,6 @@ import dev.corrosion.sql.PlainSql;
 import dev.corrosion.store.sqlite.SqlErrors;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -31,17 +30,15 @@ final class TableReplacement {
             @Nullable TableShape shape)
             throws SQLException {
         TableShape before = TableShapes.of(connection, old).orElse(null);
-        try (Statement statement = connection.createStatement()) {
-            if (before != null
-                    && shape != null
-                    && keepsValues(before, shape)
-                    && copy(statement, replication, before, shape, sql)) {
-                replication.refresh(connection, name);
-            } else {
-                remove(connection, replication, old.name());
-                statement.execute(sql);
-                replication.adopt(connection, name);
-            }
+        if (before != null
+                && shape != null
+                && keepsValues(before, shape)
+                && copy(connection, replication, before, shape, sql)) {
+            replication.refresh(connection, name);
+        } else {
+            remove(connection, replication, old.name());
+            PlainSql.execute(connection, sql);
+            replication.adopt(connection, name);
         }
     }
 
@@ -62,31 +59,33 @@ final class TableReplacement {
 
     /** Returns false, with nothing changed, if the new table refuses a row. */
     private static boolean copy(
-            Statement statement, SchemaChanges replication, TableShape before, TableShape after, String sql)
+            Connection connection, SchemaChanges replication, TableShape before, TableShape after, String sql)
             throws SQLException {
         List<String> common = before.columns().stream()
                 .map(TableShape.Column::name)
                 .filter(column -> after.column(column).isPresent())
                 .toList();
         String names = Sql.names(common);
-        statement.execute(TableRebuild.create(sql));
+        PlainSql.execute(connection, TableRebuild.create(sql));
         try {
-            statement.execute("INSERT OR ABORT INTO " + TableRebuild.NEW + " (" + names + ") SELECT " + names + " FROM "
-                    + quote(before.name()));
+            PlainSql.execute(
+                    connection,
+                    "INSERT OR ABORT INTO " + TableRebuild.NEW + " (" + names + ") SELECT " + names + " FROM "
+                            + quote(before.name()));
         } catch (SQLException e) {
             if (!SqlErrors.isCausedByRow(e)) {
                 throw e;
             }
-            statement.execute("DROP TABLE " + TableRebuild.NEW);
+            PlainSql.execute(connection, "DROP TABLE " + TableRebuild.NEW);
             return false;
         }
         replication.parked().parkExcept(before.name(), common);
         try {
             for (String step : TableRebuild.swap(before.name())) {
-                statement.execute(step);
+                PlainSql.execute(connection, step);
             }
         } finally {
-            statement.execute("PRAGMA legacy_alter_table = OFF");
+            PlainSql.execute(connection, "PRAGMA legacy_alter_table = OFF");
         }
         return true;
     }

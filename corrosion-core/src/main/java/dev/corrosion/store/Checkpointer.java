@@ -1,5 +1,6 @@
 package dev.corrosion.store;
 
+import dev.corrosion.sql.PlainSql;
 import dev.corrosion.store.file.FileGuard;
 import dev.corrosion.store.sqlite.ConnectionFactory;
 import dev.corrosion.store.sqlite.SizeLimits;
@@ -8,9 +9,9 @@ import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.sql.Connection;
+import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.time.Duration;
 import java.util.function.IntSupplier;
 import org.slf4j.Logger;
@@ -200,21 +201,20 @@ final class Checkpointer {
 
     /** Runs a checkpoint, and returns false if a reader prevented its completion. */
     private boolean checkpoint(String mode) throws SQLException {
-        try (Statement statement = connection.createStatement()) {
-            statement.execute("PRAGMA busy_timeout = " + FOREIGN_READERS_MILLIS);
-            complete = false;
-            note(() -> setup.checkpointing(connection));
-            // Raises the change counter in the file's header above that of the start, which identifies copies from
-            // before it.
-            note(() -> ConnectionFactory.rewriteHeader(statement));
-            try (ResultSet row = statement.executeQuery("PRAGMA wal_checkpoint(" + mode + ")")) {
-                boolean ended = row.next() && row.getInt(1) == 0;
-                complete = ended && row.getLong(2) == row.getLong(3);
-                return ended;
-            } finally {
-                files.checkpointed();
-                statement.execute("PRAGMA busy_timeout = " + ConnectionFactory.BUSY_TIMEOUT_MILLIS);
-            }
+        PlainSql.execute(connection, "PRAGMA busy_timeout = " + FOREIGN_READERS_MILLIS);
+        complete = false;
+        note(() -> setup.checkpointing(connection));
+        // Raises the change counter in the file's header above that of the start, which identifies copies from
+        // before it.
+        note(() -> ConnectionFactory.rewriteHeader(connection));
+        try (PreparedStatement statement = PlainSql.prepare(connection, "PRAGMA wal_checkpoint(" + mode + ")");
+                ResultSet row = statement.executeQuery()) {
+            boolean ended = row.next() && row.getInt(1) == 0;
+            complete = ended && row.getLong(2) == row.getLong(3);
+            return ended;
+        } finally {
+            files.checkpointed();
+            PlainSql.execute(connection, "PRAGMA busy_timeout = " + ConnectionFactory.BUSY_TIMEOUT_MILLIS);
         }
     }
 

@@ -3,6 +3,7 @@ package dev.corrosion.store;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.Synchronous;
 import dev.corrosion.internal.FileMode;
+import dev.corrosion.sql.PlainSql;
 import dev.corrosion.store.file.DatabaseLock;
 import dev.corrosion.store.file.FileGuard;
 import dev.corrosion.store.file.FileLostException;
@@ -18,7 +19,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -286,8 +286,8 @@ final class SqliteDatabase implements Database {
         if (writerFailure().isPresent()) {
             return; // the files may be damaged, and stay as they are
         }
-        try (Statement statement = connection.createStatement()) {
-            statement.execute("PRAGMA wal_checkpoint(PASSIVE)");
+        try {
+            PlainSql.execute(connection, "PRAGMA wal_checkpoint(PASSIVE)");
             writer.submit(
                             ignored -> {
                                 files.checkpointed();

@@ -30,7 +30,7 @@ final class TestNode implements AutoCloseable {
     /** For data sources without a node. */
     static final RunningTransaction NEVER_RUNNING = new RunningTransaction() {
         @Override
-        public WriteResult write(Connection connection, List<Statement> statements) {
+        public WriteResult write(Connection connection, List<Statement> statements, boolean traced) {
             throw new AssertionError("no statement of the template is expected");
         }
 

@@ -106,7 +106,7 @@ class TransactionSupervisorTest {
     private static final class NoRows implements RunningTransaction, RunningTransaction.Draft {
 
         @Override
-        public WriteResult write(Connection connection, List<Statement> statements) {
+        public WriteResult write(Connection connection, List<Statement> statements, boolean traced) {
             throw new AssertionError("no statement is expected");
         }
 

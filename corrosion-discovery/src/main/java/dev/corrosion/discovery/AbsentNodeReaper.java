@@ -12,6 +12,7 @@ import dev.corrosion.discovery.writer.CatalogWrite;
 import dev.corrosion.discovery.writer.Table;
 import dev.corrosion.spring.internal.NodeLifecycle;
 import dev.corrosion.sql.MemberQueries;
+import dev.corrosion.sql.Untraced;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -125,7 +126,7 @@ public final class AbsentNodeReaper implements AutoCloseable {
             absentSince.clear();
             return;
         }
-        NodeAvailability nodes = NodeAvailability.of(corrosion.query(MemberQueries.STATES));
+        NodeAvailability nodes = NodeAvailability.of(Untraced.query(corrosion, MemberQueries.STATES));
         Set<String> absent = nodesWithRows();
         absent.removeIf(node -> isPresent(node, nodes));
         absentSince.keySet().retainAll(absent);
@@ -163,7 +164,7 @@ public final class AbsentNodeReaper implements AutoCloseable {
     }
 
     private boolean decidesOnClients(String node, boolean lowest) {
-        List<Row> successor = corrosion.query(Statement.of(SUCCESSOR, node, CLIENT_SECONDS * 1000));
+        List<Row> successor = Untraced.query(corrosion, Statement.of(SUCCESSOR, node, CLIENT_SECONDS * 1000));
         return successor.isEmpty()
                 ? lowest
                 : corrosion.actorId().toString().equals(successor.get(0).getString("id"));
@@ -216,7 +217,7 @@ public final class AbsentNodeReaper implements AutoCloseable {
                 "SELECT 1 FROM services WHERE node_id = ? AND source = ? LIMIT 1", node, CatalogTables.EUREKA);
         Duration least = standing == Standing.KEPT
                 ? KEPT_REAP_AFTER
-                : corrosion.query(leases).isEmpty() ? Duration.ZERO : EUREKA_REAP_AFTER;
+                : Untraced.query(corrosion, leases).isEmpty() ? Duration.ZERO : EUREKA_REAP_AFTER;
         return reapAfter.compareTo(least) < 0 ? least : reapAfter;
     }
 
@@ -230,9 +231,10 @@ public final class AbsentNodeReaper implements AutoCloseable {
     }
 
     private Set<String> nodesWithRows() {
-        return corrosion
-                .query(Statement.of("SELECT node_id FROM services UNION SELECT node_id FROM machines "
-                        + "UNION SELECT node_id FROM checks WHERE " + OF_INSTANCE))
+        return Untraced.query(
+                        corrosion,
+                        Statement.of("SELECT node_id FROM services UNION SELECT node_id FROM machines "
+                                + "UNION SELECT node_id FROM checks WHERE " + OF_INSTANCE))
                 .stream()
                 .map(row -> String.valueOf(row.get(0)))
                 .collect(Collectors.toCollection(HashSet::new));

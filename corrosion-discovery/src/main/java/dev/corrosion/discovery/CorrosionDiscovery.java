@@ -11,6 +11,7 @@ import dev.corrosion.discovery.catalog.ManagementServers;
 import dev.corrosion.discovery.catalog.SnapshotMap;
 import dev.corrosion.internal.Pool;
 import dev.corrosion.spring.LiveStreams;
+import dev.corrosion.sql.Untraced;
 import java.util.List;
 import java.util.Map;
 import java.util.NoSuchElementException;
@@ -160,7 +161,7 @@ public final class CorrosionDiscovery implements AutoCloseable {
         if (!hasTables()) {
             await(source.whenLoaded());
         }
-        return parse(withoutStopped(corrosion.query(query.statement(options.namespace()))));
+        return parse(withoutStopped(Untraced.query(corrosion, query.statement(options.namespace()))));
     }
 
     /**

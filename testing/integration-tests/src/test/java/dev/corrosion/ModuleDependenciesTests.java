@@ -4,6 +4,7 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
@@ -96,6 +97,7 @@ class ModuleDependenciesTests {
                             "dev.corrosion.spring",
                             "dev.corrosion.http.AccessToken", // in deprecated signatures only
                             "dev.corrosion.spring.autoconfigure",
+                            "dev.corrosion.store.sqlite.NativeLibrary",
                             "dev.corrosion.store.sqlite.ConnectionExtension")),
             Map.entry(
                     "dns",
@@ -164,6 +166,25 @@ class ModuleDependenciesTests {
         Set<String> expected = new HashSet<>(ALLOWED.keySet());
         expected.add(CORE);
         assertThat(modules.keySet()).isEqualTo(expected);
+    }
+
+    @Test
+    void modulesHideTheirOwnStatementsFromTracingAgents() {
+        noClasses()
+                .that()
+                .resideOutsideOfPackages("..cli..", "..sample..", "..test..")
+                .and()
+                .areNotAssignableTo(Corrosion.class)
+                .and()
+                .haveNameNotMatching(".*\\.(Untraced|CorrosionTemplate|QueryResults|Transactions|SessionOperations)")
+                .should()
+                .accessTargetWhere(DescribedPredicate.describe(
+                        "runs a statement on a node",
+                        access -> access.getTargetOwner().isAssignableTo(Corrosion.class)
+                                && Set.of("query", "forEachRow", "write", "submit")
+                                        .contains(access.getName())))
+                .because("only the statements of users may bypass Untraced")
+                .check(classes);
     }
 
     @Test

@@ -157,7 +157,7 @@ public final class ComparedTable {
         boolean isName = declared.matches("(?i)(?!(null|true|false|current_\\w+)$)[a-z_]\\w*");
         String value = written != null ? "?" : isName ? SqlNames.literal(declared) : "(" + declared + ")";
         try (PreparedStatement select =
-                connection.prepareStatement("SELECT " + converted + " FROM (SELECT " + value + " AS v)")) {
+                PlainSql.prepare(connection, "SELECT " + converted + " FROM (SELECT " + value + " AS v)")) {
             if (written != null) {
                 SqlValues.bind(select, 1, written.value());
             }

@@ -9,6 +9,7 @@ import dev.corrosion.crdt.replica.ClockTables;
 import dev.corrosion.crdt.replica.RowAssembler;
 import dev.corrosion.crdt.replica.StoredRow;
 import dev.corrosion.ledger.Horizon;
+import dev.corrosion.sql.PlainSql;
 import dev.corrosion.sql.SqlNames;
 import dev.corrosion.sql.SqlValues;
 import java.sql.Connection;
@@ -77,7 +78,7 @@ public final class RowReader {
         List<Bound> bounds = bounds(range);
         String sql = "SELECT " + clockKeys() + " FROM " + ClockTables.rows(table.id()) + " r WHERE 1"
                 + where(bounds, clockKeys()) + " ORDER BY " + clockKeys() + " LIMIT 1 OFFSET " + maxRows;
-        try (PreparedStatement select = connection.prepareStatement(sql)) {
+        try (PreparedStatement select = PlainSql.prepare(connection, sql)) {
             SqlValues.bindAll(select, 1, values(bounds));
             try (ResultSet row = select.executeQuery()) {
                 return row.next()
@@ -152,7 +153,7 @@ public final class RowReader {
                         .collect(Collectors.joining(" AND "))
                 + where(bounds, userKeys) + " ORDER BY "
                 + IntStream.rangeClosed(1, keys).mapToObj(Integer::toString).collect(Collectors.joining(", "));
-        PreparedStatement select = connection.prepareStatement(sql);
+        PreparedStatement select = PlainSql.prepare(connection, sql);
         int secondHalf = SqlValues.bindAll(select, 1, values(bounds));
         SqlValues.bindAll(select, secondHalf, values(bounds));
         return select;

@@ -9,7 +9,6 @@ import dev.corrosion.store.sqlite.PreparedStatements;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.List;
 import java.util.function.Supplier;
 
@@ -107,14 +106,14 @@ public final class Replica implements ConnectionSetup {
     public void configure(Connection connection) throws SQLException {
         writer.open(connection);
         local.register(connection);
-        try (Statement statement = connection.createStatement()) {
-            statement.execute("BEGIN IMMEDIATE");
+        try {
+            PlainSql.execute(connection, "BEGIN IMMEDIATE");
             try {
                 InternalTables.prepare(connection);
                 own.identify(connection, keepIdentity, offline);
                 catalog.load(connection, own.number());
                 ChangesView.create(connection, catalog.current());
-                statement.execute("COMMIT");
+                PlainSql.execute(connection, "COMMIT");
             } catch (Throwable e) {
                 PlainSql.rollBackAfter(connection, e);
                 versions.close(false);

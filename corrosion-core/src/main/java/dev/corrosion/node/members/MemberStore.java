@@ -89,7 +89,7 @@ public final class MemberStore {
 
     /** Stores the members that another database has known. */
     public static void remember(Connection connection, List<MemberRecord> members, long now) throws SQLException {
-        try (PreparedStatement insert = connection.prepareStatement(PUT)) {
+        try (PreparedStatement insert = PlainSql.prepare(connection, PUT)) {
             for (MemberRecord member : members) {
                 put(insert, member, null, now);
             }
@@ -100,7 +100,7 @@ public final class MemberStore {
     public static void copy(Connection from, Connection to) throws SQLException {
         PlainSql.execute(to, "DELETE FROM " + TABLE);
         try (PreparedStatement insert =
-                to.prepareStatement("INSERT INTO " + TABLE + " VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?)")) {
+                PlainSql.prepare(to, "INSERT INTO " + TABLE + " VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?)")) {
             PlainSql.forEach(from, "SELECT * FROM " + TABLE, row -> {
                 for (int i = 1; i <= 9; i++) {
                     insert.setObject(i, row.getObject(i));

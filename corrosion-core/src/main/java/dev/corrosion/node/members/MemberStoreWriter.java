@@ -5,6 +5,7 @@ import dev.corrosion.internal.FailureLog;
 import dev.corrosion.node.runtime.EventLoop;
 import dev.corrosion.protocol.membership.MemberRecord;
 import dev.corrosion.sql.MemberQueries;
+import dev.corrosion.sql.PlainSql;
 import dev.corrosion.store.Database;
 import dev.corrosion.store.WriteTask;
 import dev.corrosion.store.sqlite.Statements;
@@ -145,7 +146,7 @@ public final class MemberStoreWriter {
 
         @Override
         public Boolean run(Connection connection) throws SQLException {
-            try (PreparedStatement put = connection.prepareStatement(MemberStore.PUT)) {
+            try (PreparedStatement put = PlainSql.prepare(connection, MemberStore.PUT)) {
                 for (Map.Entry<ActorId, Entry> entry : batch.entrySet()) {
                     Optional<MemberRecord> member = entry.getValue().member();
                     if (member.isPresent()) {

@@ -147,13 +147,18 @@ public final class LocalWriter implements RunningTransaction {
             @Nullable List<Statement> statements,
             @Nullable Instant time) {}
 
+    /** Queues statements of the node itself. */
     public CompletableFuture<WriteResult> write(List<Statement> statements) {
-        return write(statements, false, null);
+        return write(statements, false, null, false);
     }
 
-    /** See {@link dev.corrosion.jdbc.SeparateWrite.Queue}. */
+    /**
+     * See {@link dev.corrosion.jdbc.SeparateWrite.Queue}.
+     *
+     * @param traced whether tracing agents record the statements, in the trace of the caller
+     */
     public CompletableFuture<WriteResult> write(
-            List<Statement> given, boolean next, @Nullable List<Long> rowsAffected) {
+            List<Statement> given, boolean next, @Nullable List<Long> rowsAffected, boolean traced) {
         ApplicationWrites restriction = ApplicationWrites.of(given);
         List<Statement> statements = restriction == null ? given : given.subList(0, given.size() - 1);
         beforeWrite.run();
@@ -162,7 +167,7 @@ public final class LocalWriter implements RunningTransaction {
         }
         boolean urgent = priority.areWrittenBy(statements);
         CompletableFuture<Committed> written = database.write(new Transaction(
-                connection -> requireRows(rowsAffected, execute(connection, statements, "nothing was written")),
+                new QueuedStatements(statements, rowsAffected, traced),
                 restriction == null ? tables -> {} : restriction::check,
                 () -> {},
                 new Queueing(next, urgent, next, statements, null)));
@@ -170,6 +175,32 @@ public final class LocalWriter implements RunningTransaction {
             lastWithPriority = written;
         }
         return counted(written.thenApply(Committed::result));
+    }
+
+    private final class QueuedStatements implements Body {
+
+        private static final String OUTCOME = "nothing was written";
+
+        private final List<Statement> statements;
+        private final @Nullable List<Long> rowsAffected;
+
+        /** Null if the next run is not traced. */
+        private @Nullable CallerContext caller;
+
+        QueuedStatements(List<Statement> statements, @Nullable List<Long> rowsAffected, boolean traced) {
+            this.statements = statements;
+            this.rowsAffected = rowsAffected;
+            this.caller = traced ? new CallerContext() : null;
+        }
+
+        @Override
+        public List<Executed> run(Connection connection) {
+            List<Executed> executed = caller == null
+                    ? execute(connection, statements, OUTCOME, false)
+                    : caller.call(() -> execute(connection, statements, OUTCOME, true));
+            caller = null; // the failure of another write in the same COMMIT may make this one run again
+            return requireRows(rowsAffected, executed);
+        }
     }
 
     private static List<Executed> requireRows(@Nullable List<Long> expected, List<Executed> executed) {
@@ -249,11 +280,12 @@ public final class LocalWriter implements RunningTransaction {
     }
 
     @Override
-    public WriteResult write(Connection connection, List<Statement> statements) {
+    public WriteResult write(Connection connection, List<Statement> statements, boolean traced) {
         List<Executed> executed = execute(
                 connection,
                 statements,
-                "this call was undone; earlier writes of the open transaction follow its commit or rollback");
+                "this call was undone; earlier writes of the open transaction follow its commit or rollback",
+                traced);
         return result(replica.recorder().pendingVersion(), executed);
     }
 
@@ -268,13 +300,13 @@ public final class LocalWriter implements RunningTransaction {
     }
 
     /** @param outcome ends the message of a failure */
-    private List<Executed> execute(Connection connection, List<Statement> statements, String outcome) {
+    private List<Executed> execute(Connection connection, List<Statement> statements, String outcome, boolean traced) {
         List<Executed> all = new ArrayList<>(statements.size());
         int mayReturn = Statements.MAX_RETURNED_ROWS;
         long answer = 0;
         for (int i = 0; i < statements.size(); i++) {
             try {
-                Executed executed = execute(connection, statements.get(i), mayReturn);
+                Executed executed = execute(connection, statements.get(i), mayReturn, traced);
                 all.add(executed);
                 mayReturn -= executed.returned().size();
                 for (Row row : executed.returned()) {
@@ -291,7 +323,8 @@ public final class LocalWriter implements RunningTransaction {
         return all;
     }
 
-    private Executed execute(Connection connection, Statement statement, int mayReturn) throws SQLException {
+    private Executed execute(Connection connection, Statement statement, int mayReturn, boolean traced)
+            throws SQLException {
         if (SkipTriggers.is(statement)) {
             replica.recorder().skipTriggers();
             return new Executed(0, List.of());
@@ -300,7 +333,8 @@ public final class LocalWriter implements RunningTransaction {
         Statement complete = new Statement(sql, statement.parameters(), statement.named());
         try {
             functions.beginStatement(connection, complete);
-            return Statements.execute(replica.statements(), complete, mayReturn);
+            return Statements.execute(
+                    traced ? replica.statements().traced() : replica.statements(), complete, mayReturn);
         } finally {
             functions.endStatement();
         }

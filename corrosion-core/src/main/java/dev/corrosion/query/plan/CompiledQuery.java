@@ -29,7 +29,7 @@ public record CompiledQuery(String sql, List<String> columns, ReadSet readSet, R
         ReadSet readSet = ReadSet.of(program, schema, names);
         List<String> columns = new ArrayList<>();
         Map<String, Integer> origins = new HashMap<>();
-        try (PreparedStatement prepared = connection.prepareStatement(sql)) {
+        try (PreparedStatement prepared = PlainSql.prepare(connection, sql)) {
             ResultSetMetaData metaData = prepared.getMetaData();
             for (int i = 1; i <= metaData.getColumnCount(); i++) {
                 columns.add(metaData.getColumnLabel(i));

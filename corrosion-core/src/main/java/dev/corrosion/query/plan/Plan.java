@@ -1,6 +1,7 @@
 package dev.corrosion.query.plan;
 
 import dev.corrosion.sql.FixedQuery;
+import dev.corrosion.sql.PlainSql;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
@@ -41,7 +42,7 @@ public sealed interface Plan permits KeyedPlan, GroupPlan, RerunPlan {
                     ? parsed(connection, catalog, text.get(), rerun)
                     : new FixedPlans(connection, catalog, fixed).plan(rerun.columns());
             for (String statement : plan.statements()) {
-                connection.prepareStatement(statement).close();
+                PlainSql.prepare(connection, statement).close();
             }
             return plan;
         } catch (NotFollowed e) {

@@ -1,10 +1,11 @@
 package dev.corrosion.query.plan;
 
 import dev.corrosion.memory.HeapMeter;
+import dev.corrosion.sql.PlainSql;
 import java.sql.Connection;
+import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -38,8 +39,8 @@ record Program(List<Instruction> instructions) {
     /** @throws SQLException if SQLite does not accept the query */
     static Program of(Connection connection, String sql) throws SQLException {
         List<Instruction> instructions = new ArrayList<>();
-        try (Statement statement = connection.createStatement();
-                ResultSet rows = statement.executeQuery("EXPLAIN " + sql)) {
+        try (PreparedStatement statement = PlainSql.prepare(connection, "EXPLAIN " + sql);
+                ResultSet rows = statement.executeQuery()) {
             HeapMeter meter = new HeapMeter();
             while (rows.next()) {
                 meter.allocated(INSTRUCTION_BYTES);

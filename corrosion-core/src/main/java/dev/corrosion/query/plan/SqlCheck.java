@@ -2,6 +2,7 @@ package dev.corrosion.query.plan;
 
 import dev.corrosion.CorrosionException;
 import dev.corrosion.sql.MultipleStatementsException;
+import dev.corrosion.sql.PlainSql;
 import dev.corrosion.sql.SingleStatement;
 import dev.corrosion.sql.SqlToken;
 import dev.corrosion.sql.StatementRules;
@@ -93,7 +94,7 @@ final class SqlCheck {
             }
             last = token.start();
             try {
-                connection.prepareStatement(sql.substring(0, token.end())).close();
+                PlainSql.prepare(connection, sql.substring(0, token.end())).close();
             } catch (SQLException e) {
                 if (SqlErrors.reason(e).equals(reason)) {
                     return token.start();

@@ -1,5 +1,6 @@
 package dev.corrosion.store.file;
 
+import dev.corrosion.sql.PlainSql;
 import dev.corrosion.store.file.MainFile.State;
 import dev.corrosion.store.sqlite.DatabaseBackup;
 import dev.corrosion.store.sqlite.SqlErrors;
@@ -10,7 +11,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -120,8 +120,8 @@ final class FileLossHandler {
     static FileLostException checkpointWal(Connection writer, Path file) {
         String problem = "another program has deleted the WAL of the database " + file
                 + " while the node was using it, so nothing more can be written. ";
-        try (Statement statement = writer.createStatement()) {
-            statement.execute("PRAGMA wal_checkpoint(FULL)");
+        try {
+            PlainSql.execute(writer, "PRAGMA wal_checkpoint(FULL)");
             return new FileLostException(problem + "All data is in the file: restart the node");
         } catch (SQLException e) {
             return new FileLostException(problem + "The last writes could not be saved: " + SqlErrors.explain(e));

@@ -3,6 +3,7 @@ package dev.corrosion.store.file;
 import dev.corrosion.internal.Pool;
 import dev.corrosion.internal.Quietly;
 import dev.corrosion.internal.Ticks;
+import dev.corrosion.sql.PlainSql;
 import dev.corrosion.store.file.MainFile.State;
 import dev.corrosion.store.sqlite.ConnectionFactory;
 import dev.corrosion.store.sqlite.DatabaseClosedException;
@@ -13,7 +14,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -209,9 +209,9 @@ final class PosixFileGuard implements FileGuard {
 
     /** Drops cached pages: other programs may have changed the file before the WAL was restored. */
     private static void dropCache(Connection writer) {
-        try (Statement statement = writer.createStatement()) {
-            statement.execute("PRAGMA shrink_memory");
-            ConnectionFactory.rewriteHeader(statement); // makes the other connections drop theirs at the next commit
+        try {
+            PlainSql.execute(writer, "PRAGMA shrink_memory");
+            ConnectionFactory.rewriteHeader(writer); // makes the other connections drop theirs at the next commit
         } catch (SQLException e) {
             log.warn("Failed to drop cached pages that another program may have changed: {}", SqlErrors.explain(e));
         }

@@ -8,10 +8,8 @@ import dev.corrosion.sql.PlainSql;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.List;
 import java.util.Objects;
-import java.util.Properties;
 import org.sqlite.SQLiteConfig;
 import org.sqlite.SQLiteConnection;
 import org.sqlite.SQLiteLimits;
@@ -77,8 +75,8 @@ public final class ConnectionFactory {
     }
 
     /** Writes the header of the file without a change of content, which makes other connections notice a commit. */
-    public static void rewriteHeader(Statement statement) throws SQLException {
-        statement.execute("PRAGMA application_id = " + APPLICATION_ID);
+    public static void rewriteHeader(Connection writer) throws SQLException {
+        PlainSql.execute(writer, "PRAGMA application_id = " + APPLICATION_ID);
     }
 
     private static void extend(Connection connection) throws SQLException {
@@ -132,18 +130,8 @@ public final class ConnectionFactory {
         Quietly.close(openInMemory());
     }
 
-    /**
-     * Returns the base of the settings for connections that write. After an INSERT the driver would otherwise leave a query for the
-     * generated key open, with which SQLite refuses VACUUM and DROP TABLE.
-     */
-    static SQLiteConfig newConfig() {
-        Properties properties = new Properties();
-        properties.setProperty("jdbc.get_generated_keys", "false"); // older drivers have no setter for it
-        return new SQLiteConfig(properties);
-    }
-
     private static SQLiteConfig common(int cacheKib) {
-        SQLiteConfig config = newConfig();
+        SQLiteConfig config = new SQLiteConfig();
         config.setBusyTimeout(BUSY_TIMEOUT_MILLIS);
         config.setCacheSize(-cacheKib);
         config.setPragma(SQLiteConfig.Pragma.LIMIT_SQL_LENGTH, Integer.toString(SizeLimits.MAX_SQL_BYTES));

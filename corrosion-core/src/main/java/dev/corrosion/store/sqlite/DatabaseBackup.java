@@ -53,7 +53,7 @@ public final class DatabaseBackup {
 
     /** Writes a copy that only its owner can read. */
     public static void vacuumInto(Connection connection, Path target) throws SQLException {
-        try (PreparedStatement vacuum = connection.prepareStatement("VACUUM INTO ?")) {
+        try (PreparedStatement vacuum = PlainSql.prepare(connection, "VACUUM INTO ?")) {
             FileMode.createPrivate(target);
             vacuum.setString(1, target.toString());
             vacuum.execute();
@@ -76,7 +76,7 @@ public final class DatabaseBackup {
     public static List<String> verify(Path file, CopyProgress progress) throws SQLException {
         SQLiteConfig config = new SQLiteConfig();
         config.setReadOnly(true);
-        try (Connection connection = config.createConnection("jdbc:sqlite:" + file)) {
+        try (Connection connection = NativeLibrary.connect(config, file.toString())) {
             report(connection, file, progress, file.toFile().length());
             return quickCheck(connection);
         }
@@ -89,13 +89,13 @@ public final class DatabaseBackup {
 
     /** Opens a file that nobody else uses with the fastest settings. A crash leaves it unusable. */
     public static Connection openExclusive(Path file) throws SQLException {
-        SQLiteConfig config = ConnectionFactory.newConfig();
+        SQLiteConfig config = new SQLiteConfig();
         config.setJournalMode(SQLiteConfig.JournalMode.MEMORY);
         config.setSynchronous(SQLiteConfig.SynchronousMode.OFF);
         config.setLockingMode(SQLiteConfig.LockingMode.EXCLUSIVE);
         config.enforceForeignKeys(false);
         config.enableRecursiveTriggers(true);
-        Connection connection = config.createConnection("jdbc:sqlite:" + file);
+        Connection connection = NativeLibrary.connect(config, file.toString());
         try {
             if (Utf16Conversion.isNeeded(connection)) {
                 throw new SQLException(

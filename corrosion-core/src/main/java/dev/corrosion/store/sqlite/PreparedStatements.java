@@ -27,7 +27,9 @@ public final class PreparedStatements implements AutoCloseable {
 
     private final Connection connection;
     private final int capacity;
+    private final boolean traced;
     private final LinkedHashMap<String, PreparedStatement> statements = new LinkedHashMap<>(64, 0.75f, true);
+    private @Nullable PreparedStatements ofApplication;
 
     public PreparedStatements(Connection connection) {
         this(connection, CAPACITY);
@@ -39,8 +41,21 @@ public final class PreparedStatements implements AutoCloseable {
      * @param capacity maximum number of statements, at least the number in use at a time
      */
     public PreparedStatements(Connection connection, int capacity) {
+        this(connection, capacity, false);
+    }
+
+    private PreparedStatements(Connection connection, int capacity, boolean traced) {
         this.connection = connection;
         this.capacity = capacity;
+        this.traced = traced;
+    }
+
+    /** Returns the cache for the statements of the application, which tracing agents record. It is closed with this one. */
+    public PreparedStatements traced() {
+        if (ofApplication == null) {
+            ofApplication = new PreparedStatements(connection, capacity, true);
+        }
+        return ofApplication;
     }
 
     /** Returns whether the statements belong to this connection. */
@@ -57,7 +72,7 @@ public final class PreparedStatements implements AutoCloseable {
         if (known != null && isUsable(known)) {
             return known;
         }
-        PreparedStatement made = connection.prepareStatement(sql);
+        PreparedStatement made = PlainSql.prepare(connection, sql, traced);
         statements.put(sql, made);
         if (statements.size() > capacity) {
             Map.Entry<String, PreparedStatement> eldest =
@@ -112,7 +127,7 @@ public final class PreparedStatements implements AutoCloseable {
 
     /** Returns a statement that the caller closes. */
     PreparedStatement prepareOnce(String sql) throws SQLException {
-        return connection.prepareStatement(sql);
+        return PlainSql.prepare(connection, sql, traced);
     }
 
     /** Frees the parameters of the last use, which may be large. */
@@ -131,6 +146,9 @@ public final class PreparedStatements implements AutoCloseable {
             statement.close();
         }
         statements.clear();
+        if (ofApplication != null) {
+            ofApplication.close();
+        }
     }
 
     /** The driver finalizes a statement without closing it after some errors, such as a full disk or an interrupt. */

@@ -76,35 +76,38 @@ public final class Statements {
     }
 
     /**
-     * Runs a query.
+     * Runs a query that tracing agents do not record.
      *
      * @throws CorrosionException if it is another statement, or its parameters do not match
      */
     public static List<Row> query(Connection connection, Statement statement) throws SQLException {
-        return query(connection, statement, Integer.MAX_VALUE);
+        return query(connection, statement, Integer.MAX_VALUE, false);
     }
 
     /**
      * Runs a query whose result must fit into memory.
      *
      * @param maxRows maximum number of rows; reading stops there
+     * @param traced see {@link PlainSql#prepare(Connection, String, boolean)}
      * @throws CorrosionException if the result has more rows, it is another statement, or its parameters do not match
      */
-    public static List<Row> query(Connection connection, Statement statement, int maxRows) throws SQLException {
+    public static List<Row> query(Connection connection, Statement statement, int maxRows, boolean traced)
+            throws SQLException {
         List<Row> result = new ArrayList<>();
         forEachRow(
                 connection,
                 statement,
+                traced,
                 addTo(result, maxRows, () -> "the result has more than " + maxRows + " rows: add a WHERE or a LIMIT"));
         return result;
     }
 
     /** Runs a query and passes on each row. */
-    public static void forEachRow(Connection connection, Statement statement, Consumer<Row> action)
+    public static void forEachRow(Connection connection, Statement statement, boolean traced, Consumer<Row> action)
             throws SQLException {
         ParsedStatement parsed = ParsedStatement.parse(statement);
         parsed.requireQuery();
-        try (PreparedStatement prepared = connection.prepareStatement(parsed.sql())) {
+        try (PreparedStatement prepared = PlainSql.prepare(connection, parsed.sql(), traced)) {
             parsed.bind(prepared);
             try (ResultSet rows = prepared.executeQuery()) {
                 read(rows, action);

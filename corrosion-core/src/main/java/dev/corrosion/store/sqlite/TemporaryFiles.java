@@ -1,13 +1,12 @@
 package dev.corrosion.store.sqlite;
 
+import dev.corrosion.sql.PlainSql;
 import dev.corrosion.sql.SqlNames;
 import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
@@ -45,30 +44,26 @@ final class TemporaryFiles {
      * @param defaults directories that SQLite tries
      */
     static synchronized void prepare(Connection connection, Path directory, List<String> defaults) throws SQLException {
-        try (Statement statement = connection.createStatement()) {
-            String set = current(statement);
-            if (set != null && isUsable(set)) {
-                return;
-            }
-            boolean found = defaults.stream().anyMatch(TemporaryFiles::isUsable);
-            if (!found) {
-                log.info("No default directory for temporary files is writable; SQLite uses {}", directory);
-                set(statement, directory.toString());
-            } else if (set != null) {
-                set(statement, ""); // the configured directory was deleted
-            }
+        String set = current(connection);
+        if (set != null && isUsable(set)) {
+            return;
+        }
+        boolean found = defaults.stream().anyMatch(TemporaryFiles::isUsable);
+        if (!found) {
+            log.info("No default directory for temporary files is writable; SQLite uses {}", directory);
+            set(connection, directory.toString());
+        } else if (set != null) {
+            set(connection, ""); // the configured directory was deleted
         }
     }
 
-    static @Nullable String current(Statement statement) throws SQLException {
-        try (ResultSet row = statement.executeQuery("PRAGMA temp_store_directory")) {
-            String set = row.next() ? row.getString(1) : null;
-            return set == null || set.isEmpty() ? null : set;
-        }
+    static @Nullable String current(Connection connection) throws SQLException {
+        List<String> set = PlainSql.texts(connection, "PRAGMA temp_store_directory");
+        return set.isEmpty() || set.get(0).isEmpty() ? null : set.get(0);
     }
 
-    static void set(Statement statement, String directory) throws SQLException {
-        statement.execute("PRAGMA temp_store_directory = " + SqlNames.literal(directory));
+    static void set(Connection connection, String directory) throws SQLException {
+        PlainSql.execute(connection, "PRAGMA temp_store_directory = " + SqlNames.literal(directory));
     }
 
     /** Returns the directories that SQLite tries, in this order. */

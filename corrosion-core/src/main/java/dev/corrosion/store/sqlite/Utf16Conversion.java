@@ -14,16 +14,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.sql.Connection;
-import java.sql.DriverManager;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.sqlite.SQLiteConfig;
 
 /**
  * Converts a database with UTF-16 text to UTF-8. The sort order of text, and its bytes in a BLOB, depend on the
@@ -63,8 +62,8 @@ final class Utf16Conversion {
             }
             Files.deleteIfExists(converted);
             FileMode.createPrivate(converted);
-            try (Connection from = DriverManager.getConnection("jdbc:sqlite:" + file);
-                    Connection to = DriverManager.getConnection("jdbc:sqlite:" + converted)) {
+            try (Connection from = NativeLibrary.connect(new SQLiteConfig(), file.toString());
+                    Connection to = NativeLibrary.connect(new SQLiteConfig(), converted.toString())) {
                 new Utf16Conversion(from, to).copy();
             }
             Directories.flushFile(converted);
@@ -153,10 +152,12 @@ final class Utf16Conversion {
         }
         String all = String.join(", ", columns);
         long rows = 0;
-        try (Statement select = from.createStatement();
-                ResultSet row = select.executeQuery("SELECT " + all + " FROM " + name);
-                PreparedStatement insert = to.prepareStatement("INSERT INTO " + name + " (" + all + ") VALUES ("
-                        + String.join(", ", Collections.nCopies(columns.size(), "?")) + ")")) {
+        try (PreparedStatement select = PlainSql.prepare(from, "SELECT " + all + " FROM " + name);
+                ResultSet row = select.executeQuery();
+                PreparedStatement insert = PlainSql.prepare(
+                        to,
+                        "INSERT INTO " + name + " (" + all + ") VALUES ("
+                                + String.join(", ", Collections.nCopies(columns.size(), "?")) + ")")) {
             while (row.next()) {
                 for (int i = 1; i <= columns.size(); i++) {
                     insert.setObject(i, row.getObject(i));

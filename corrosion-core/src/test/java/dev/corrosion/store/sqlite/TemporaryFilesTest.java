@@ -13,7 +13,6 @@ import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -37,29 +36,28 @@ class TemporaryFilesTest {
         Path beside = Files.createDirectory(directory.resolve("o'hara"));
         Path other = Files.createDirectory(directory.resolve("other"));
         List<String> none = List.of(directory.resolve("missing").toString());
-        try (Connection connection = DriverManager.getConnection("jdbc:sqlite::memory:");
-                Statement statement = connection.createStatement()) {
+        try (Connection connection = DriverManager.getConnection("jdbc:sqlite::memory:")) {
             try {
                 TemporaryFiles.prepare(connection, beside, List.of(other.toString()));
-                assertThat(TemporaryFiles.current(statement))
+                assertThat(TemporaryFiles.current(connection))
                         .as("SQLite finds it by itself")
                         .isNull();
 
                 TemporaryFiles.prepare(connection, beside, none);
-                assertThat(TemporaryFiles.current(statement)).isEqualTo(beside.toString());
+                assertThat(TemporaryFiles.current(connection)).isEqualTo(beside.toString());
                 TemporaryFiles.prepare(connection, other, none);
-                assertThat(TemporaryFiles.current(statement))
+                assertThat(TemporaryFiles.current(connection))
                         .as("it is that of the process")
                         .isEqualTo(beside.toString());
 
                 Files.delete(beside);
                 TemporaryFiles.prepare(connection, other, none);
-                assertThat(TemporaryFiles.current(statement)).isEqualTo(other.toString());
+                assertThat(TemporaryFiles.current(connection)).isEqualTo(other.toString());
                 Files.delete(other);
                 TemporaryFiles.prepare(connection, directory, List.of(directory.toString()));
-                assertThat(TemporaryFiles.current(statement)).isNull();
+                assertThat(TemporaryFiles.current(connection)).isNull();
             } finally {
-                TemporaryFiles.set(statement, "");
+                TemporaryFiles.set(connection, "");
             }
         }
     }

@@ -11,6 +11,7 @@ import dev.corrosion.internal.NodeInternals;
 import dev.corrosion.internal.Pool;
 import dev.corrosion.sql.FixedQuery;
 import dev.corrosion.sql.MemberQueries;
+import dev.corrosion.sql.Untraced;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -111,8 +112,9 @@ final class CatalogFeed {
     /** Reads the current catalogue. Blocks while SQLite runs the queries. */
     Catalog read() {
         CatalogBuilder builder = builder();
-        builder.applyMembers(hasAllNamespaces() ? NodeRows.read(corrosion) : corrosion.query(MemberQueries.DETAILS));
-        builder.applyServices(RowChanges.ofCompleteResult(corrosion.query(services)));
+        builder.applyMembers(
+                hasAllNamespaces() ? NodeRows.read(corrosion) : Untraced.query(corrosion, MemberQueries.DETAILS));
+        builder.applyServices(RowChanges.ofCompleteResult(Untraced.query(corrosion, services)));
         return Objects.requireNonNull(builder.build());
     }
 

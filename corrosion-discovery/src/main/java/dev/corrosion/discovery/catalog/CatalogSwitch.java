@@ -7,6 +7,7 @@ import dev.corrosion.internal.NodeInternals;
 import dev.corrosion.internal.PeerRowsReader;
 import dev.corrosion.internal.Pool;
 import dev.corrosion.sql.MemberQueries;
+import dev.corrosion.sql.Untraced;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
@@ -107,7 +108,8 @@ final class CatalogSwitch implements PeerRowsReader {
     @Override
     public synchronized void show(Rows rows) {
         if (shownVersions != null) {
-            PeerCatalog catalog = peer == null ? new PeerCatalog(feed, corrosion.query(MemberQueries.DETAILS)) : peer;
+            PeerCatalog catalog =
+                    peer == null ? new PeerCatalog(feed, Untraced.query(corrosion, MemberQueries.DETAILS)) : peer;
             shownVersions = rows.versions();
             publish(new CatalogFeed.Update(catalog.applyRows(rows, shown), rows.versions()));
             peer = catalog;

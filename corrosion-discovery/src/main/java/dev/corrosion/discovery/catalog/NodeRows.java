@@ -5,6 +5,7 @@ import dev.corrosion.Row;
 import dev.corrosion.Statement;
 import dev.corrosion.sql.FixedQuery;
 import dev.corrosion.sql.MemberQueries;
+import dev.corrosion.sql.Untraced;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -32,7 +33,7 @@ public final class NodeRows {
 
     /** Blocks while SQLite runs the query. */
     public static List<Row> read(Corrosion corrosion) {
-        return join(corrosion.query(MemberQueries.DETAILS), corrosion.query(MACHINES));
+        return join(Untraced.query(corrosion, MemberQueries.DETAILS), Untraced.query(corrosion, MACHINES));
     }
 
     /** Emits the rows now and after every change. */

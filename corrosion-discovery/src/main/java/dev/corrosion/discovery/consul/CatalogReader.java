@@ -8,6 +8,7 @@ import dev.corrosion.discovery.catalog.Columns;
 import dev.corrosion.discovery.catalog.Shares;
 import dev.corrosion.discovery.consul.CatalogEntities.Instance;
 import dev.corrosion.discovery.consul.CatalogEntities.Node;
+import dev.corrosion.sql.Untraced;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -41,7 +42,7 @@ public final class CatalogReader implements CatalogSource {
 
     @Override
     public List<Node> nodes() {
-        return corrosion.query(Statement.of(NODES)).stream()
+        return Untraced.query(corrosion, Statement.of(NODES)).stream()
                 .map(row -> EntityMapper.node(row, standing(row)))
                 .toList();
     }
@@ -57,13 +58,13 @@ public final class CatalogReader implements CatalogSource {
     }
 
     private List<Instance> read(String condition, Map<String, String> parameters) {
-        List<Row> rows = corrosion.query(Statement.of(INSTANCES.replace("%s", condition), parameters));
+        List<Row> rows = Untraced.query(corrosion, Statement.of(INSTANCES.replace("%s", condition), parameters));
         if (rows.isEmpty()) {
             return List.of();
         }
         Map<String, Node> nodes = new HashMap<>();
         Map<String, Standing> standings = new HashMap<>();
-        for (Row row : corrosion.query(Statement.of(NODES))) {
+        for (Row row : Untraced.query(corrosion, Statement.of(NODES))) {
             Node node = EntityMapper.node(row, standing(row));
             nodes.put(node.id(), node);
             standings.put(node.id(), standing(row));

@@ -10,6 +10,7 @@ import dev.corrosion.discovery.catalog.Columns;
 import dev.corrosion.discovery.writer.CatalogWrite;
 import dev.corrosion.discovery.writer.Table;
 import dev.corrosion.discovery.writer.WantedRow;
+import dev.corrosion.sql.Untraced;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
@@ -63,10 +64,12 @@ final class Agents {
     View read() {
         String self = corrosion.actorId().toString();
         long now = clock.millis();
-        List<Row> rows = corrosion.query(Statement.of(
-                "SELECT node_id, updated_at FROM checks WHERE instance_id = ? AND updated_at >= ?",
-                key,
-                now - RETENTION.toMillis()));
+        List<Row> rows = Untraced.query(
+                corrosion,
+                Statement.of(
+                        "SELECT node_id, updated_at FROM checks WHERE instance_id = ? AND updated_at >= ?",
+                        key,
+                        now - RETENTION.toMillis()));
         return new View(
                 rows.stream()
                         .map(row -> Columns.text(row, "node_id"))

@@ -12,6 +12,7 @@ import dev.corrosion.discovery.foreign.ServiceColumns.Values;
 import dev.corrosion.discovery.writer.CatalogWrite;
 import dev.corrosion.discovery.writer.Table;
 import dev.corrosion.discovery.writer.WantedRow;
+import dev.corrosion.sql.Untraced;
 import java.nio.charset.StandardCharsets;
 import java.time.Clock;
 import java.time.Duration;
@@ -84,14 +85,16 @@ final class ForeignServiceTable {
     }
 
     private List<Row> own(String columns) {
-        return corrosion.query(Statement.of(
-                "SELECT " + columns + " FROM services WHERE node_id = ? AND source = ?", nodeId(), source));
+        return Untraced.query(
+                corrosion,
+                Statement.of(
+                        "SELECT " + columns + " FROM services WHERE node_id = ? AND source = ?", nodeId(), source));
     }
 
     private List<Row> rows(String table, String id) {
         String own = table.equals("checks") ? " AND NOT " + Columns.IS_RULE : "";
-        return corrosion.query(
-                Statement.of("SELECT * FROM " + table + " c WHERE instance_id = ?" + own, instanceId(id)));
+        return Untraced.query(
+                corrosion, Statement.of("SELECT * FROM " + table + " c WHERE instance_id = ?" + own, instanceId(id)));
     }
 
     /**

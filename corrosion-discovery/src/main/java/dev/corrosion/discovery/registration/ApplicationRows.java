@@ -21,6 +21,7 @@ import dev.corrosion.internal.NodeInternals;
 import dev.corrosion.internal.Pool;
 import dev.corrosion.spring.internal.NodeLifecycle;
 import dev.corrosion.sql.FixedQuery;
+import dev.corrosion.sql.Untraced;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -431,7 +432,7 @@ final class ApplicationRows {
     }
 
     private @Nullable Row storedMachine() {
-        return corrosion.query(ownMachineQuery()).stream().findFirst().orElse(null);
+        return Untraced.query(corrosion, ownMachineQuery()).stream().findFirst().orElse(null);
     }
 
     /** Returns the columns of the machine that are kept up to date while the application runs. */

@@ -10,6 +10,7 @@ import dev.corrosion.discovery.catalog.InstanceKey;
 import dev.corrosion.discovery.writer.CatalogWrite;
 import dev.corrosion.discovery.writer.Table;
 import dev.corrosion.discovery.writer.WantedRow;
+import dev.corrosion.sql.Untraced;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -140,8 +141,10 @@ final class OwnedRow {
     private Map<String, Row> read(Corrosion corrosion) {
         List<String> keys = keys();
         Map<String, Row> rows = new HashMap<>();
-        corrosion
-                .query(Statement.of("SELECT * FROM services WHERE instance_id IN " + list(keys.size()), keys.toArray()))
+        Untraced.query(
+                        corrosion,
+                        Statement.of(
+                                "SELECT * FROM services WHERE instance_id IN " + list(keys.size()), keys.toArray()))
                 .forEach(row -> rows.put(String.valueOf(row.getString("instance_id")), row));
         return rows;
     }

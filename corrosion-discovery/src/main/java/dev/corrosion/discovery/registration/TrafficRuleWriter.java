@@ -17,6 +17,7 @@ import dev.corrosion.discovery.writer.WantedRow;
 import dev.corrosion.internal.Pool;
 import dev.corrosion.spring.internal.NodeLifecycle;
 import dev.corrosion.sql.MemberQueries;
+import dev.corrosion.sql.Untraced;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -131,8 +132,7 @@ public final class TrafficRuleWriter implements AutoCloseable {
         List<TrafficRule> rules = TrafficRule.read(corrosion);
         watch(!rules.isEmpty());
         Map<String, Row> rows = new HashMap<>();
-        corrosion
-                .query(Statement.of("SELECT * FROM checks WHERE check_id = ?", CHECK))
+        Untraced.query(corrosion, Statement.of("SELECT * FROM checks WHERE check_id = ?", CHECK))
                 .forEach(row -> rows.put(Columns.text(row, "instance_id"), row));
         CatalogWrite write = new CatalogWrite();
         if (!rules.isEmpty()) {
@@ -152,7 +152,7 @@ public final class TrafficRuleWriter implements AutoCloseable {
     /** Writes missing and outdated rows, and leaves in {@code rows} those that no rule needs. */
     private void put(List<TrafficRule> rules, Map<String, Row> rows, Cause cause, CatalogWrite write) {
         String self = corrosion.actorId().toString();
-        Set<String> present = corrosion.query(MemberQueries.STATES).stream()
+        Set<String> present = Untraced.query(corrosion, MemberQueries.STATES).stream()
                 .filter(member -> "ALIVE".equals(member.get("state")) || "SUSPECT".equals(member.get("state")))
                 .map(member -> Columns.text(member, "id"))
                 .collect(Collectors.toSet());

@@ -8,6 +8,7 @@ import dev.corrosion.Statement;
 import dev.corrosion.WriteResult;
 import dev.corrosion.client.CorrosionClient;
 import dev.corrosion.discovery.ServiceStatus;
+import dev.corrosion.sql.Untraced;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -80,12 +81,14 @@ public final class CatalogWrite {
 
     /** Commits the changes. If there are none, it does not wait for the database and returns the version 0. */
     public WriteResult commit(Corrosion corrosion) {
-        return statements.isEmpty() ? new WriteResult(corrosion.actorId(), 0, List.of()) : corrosion.write(toArray());
+        return statements.isEmpty()
+                ? new WriteResult(corrosion.actorId(), 0, List.of())
+                : Untraced.write(corrosion, toArray());
     }
 
     /** Commits the changes, and waits until other members have stored them. */
     public AcknowledgedWrite commit(Corrosion corrosion, Acknowledgement wanted) {
-        return corrosion.write(wanted, toArray());
+        return Untraced.write(corrosion, wanted, toArray());
     }
 
     /** Lets the agent commit the changes when this process is gone; see {@link CorrosionClient#onDisconnect}. */

@@ -5,6 +5,7 @@ import dev.corrosion.CorrosionException;
 import dev.corrosion.Statement;
 import dev.corrosion.delivery.DeliveryTables;
 import dev.corrosion.spring.listener.SharedCalls;
+import dev.corrosion.sql.Untraced;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
@@ -63,11 +64,12 @@ public final class ListenerMetrics implements MeterBinder {
 
     private double failed(String listener) {
         try {
-            return corrosion
-                    .query(Statement.of(
-                            "SELECT count(*) AS failed FROM " + DeliveryTables.FAILED
-                                    + " WHERE listener = ? AND retry = 0",
-                            calls.storedName(listener)))
+            return Untraced.query(
+                            corrosion,
+                            Statement.of(
+                                    "SELECT count(*) AS failed FROM " + DeliveryTables.FAILED
+                                            + " WHERE listener = ? AND retry = 0",
+                                    calls.storedName(listener)))
                     .get(0)
                     .getLong("failed");
         } catch (CorrosionException e) {

@@ -4,6 +4,7 @@ import dev.corrosion.Internal;
 import dev.corrosion.Row;
 import dev.corrosion.Statement;
 import dev.corrosion.client.CorrosionClient;
+import dev.corrosion.sql.Untraced;
 import java.util.List;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
@@ -32,7 +33,7 @@ public final class EarlyAgent {
         String name = binder.bind("spring.application.name", String.class).orElse("application");
         try (CorrosionClient client = CorrosionClient.connect(CorrosionAgentClientAutoConfiguration.options(
                 properties, String.valueOf(name), () -> EarlyOptions.bundles(binder, resources)))) {
-            return client.query(statement);
+            return Untraced.query(client, statement);
         }
     }
 }

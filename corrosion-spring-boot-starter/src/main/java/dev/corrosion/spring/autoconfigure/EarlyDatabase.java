@@ -61,9 +61,8 @@ public final class EarlyDatabase {
         config.setBusyTimeout(BUSY_TIMEOUT_MILLIS);
         config.setReadOnly(WalFile.requiresReadOnly(database));
         try (Connection connection =
-                        NativeLibrary.connect(config, database.toAbsolutePath().toString());
-                java.sql.Statement statement = connection.createStatement()) {
-            statement.execute("PRAGMA query_only = ON");
+                NativeLibrary.connect(config, database.toAbsolutePath().toString())) {
+            PlainSql.execute(connection, "PRAGMA query_only = ON");
             return PlainSql.number(connection, TABLE, table) == 0
                     ? Optional.empty()
                     : Optional.of(PlainSql.list(connection, query, reader::read, parameters.toArray()));

@@ -3,6 +3,7 @@ package dev.corrosion.spring.listener;
 import dev.corrosion.Corrosion;
 import dev.corrosion.Row;
 import dev.corrosion.Statement;
+import dev.corrosion.sql.Untraced;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -47,15 +48,17 @@ record ScheduledRuns(Corrosion node, String task, String gate) {
     }
 
     private boolean exists(String sql, Object... parameters) {
-        return !node.query(Statement.of(sql, parameters)).isEmpty();
+        return !Untraced.query(node, Statement.of(sql, parameters)).isEmpty();
     }
 
     /** Returns the time from which the schedule counts; null before the first run. */
     @Nullable Instant last(Instant now) {
-        List<Row> rows = node.query(Statement.of(
-                "SELECT requested_at FROM corrosion_scheduled_runs WHERE task = ? AND requested_at <= ?",
-                gate,
-                now.plus(MAX_AHEAD).toEpochMilli()));
+        List<Row> rows = Untraced.query(
+                node,
+                Statement.of(
+                        "SELECT requested_at FROM corrosion_scheduled_runs WHERE task = ? AND requested_at <= ?",
+                        gate,
+                        now.plus(MAX_AHEAD).toEpochMilli()));
         return rows.isEmpty() ? null : Instant.ofEpochMilli(rows.get(0).getLong("requested_at"));
     }
 

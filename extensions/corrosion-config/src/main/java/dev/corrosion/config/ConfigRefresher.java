@@ -10,6 +10,7 @@ import dev.corrosion.internal.FailureLog;
 import dev.corrosion.internal.NodeInternals;
 import dev.corrosion.internal.Pool;
 import dev.corrosion.spring.internal.NodeFollower;
+import dev.corrosion.sql.Untraced;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -217,7 +218,7 @@ final class ConfigRefresher implements NodeFollower {
         for (ConfigSelection selection : selections) {
             rows.put(
                     selection.namespace(),
-                    corrosion.query(ConfigTable.query(selection.namespace())).stream()
+                    Untraced.query(corrosion, ConfigTable.query(selection.namespace())).stream()
                             .map(Entry::of)
                             .filter(selection::concerns)
                             .toList());

@@ -6,6 +6,7 @@ import dev.corrosion.Statement;
 import dev.corrosion.client.CorrosionClient;
 import dev.corrosion.internal.AddressText;
 import dev.corrosion.internal.FailureLog;
+import dev.corrosion.sql.Untraced;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.time.Instant;
@@ -71,7 +72,8 @@ final class RejectionReport {
         }
         Instant now = Instant.now();
         mayExist = true;
-        corrosion.write(
+        Untraced.write(
+                corrosion,
                 Statement.of(
                         "DELETE FROM config_rejections WHERE valid_until < ?",
                         now.minus(Duration.ofHours(1)).getEpochSecond()),
@@ -88,10 +90,9 @@ final class RejectionReport {
 
     /** Reads first, since write rules may refuse even a statement that changes nothing. */
     private void remove() {
-        if (!corrosion
-                .query(Statement.of("SELECT 1 FROM config_rejections WHERE id = ?", id()))
+        if (!Untraced.query(corrosion, Statement.of("SELECT 1 FROM config_rejections WHERE id = ?", id()))
                 .isEmpty()) {
-            corrosion.write(deletion());
+            Untraced.write(corrosion, deletion());
         }
         if (corrosion instanceof CorrosionClient client) {
             client.onDisconnect(RejectionReport.class.getName());

@@ -53,7 +53,7 @@ final class Database {
     <T> List<T> run(String sql, PlainSql.Mapping<T> mapping, @Nullable Object... parameters) throws SQLException {
         try (Connection connection = connect()) {
             connection.setReadOnly(true);
-            try (PreparedStatement statement = connection.prepareStatement(sql)) {
+            try (PreparedStatement statement = PlainSql.prepare(connection, sql)) {
                 statement.setQueryTimeout(SECONDS);
                 return read(PlainSql.bind(statement, parameters), mapping);
             }

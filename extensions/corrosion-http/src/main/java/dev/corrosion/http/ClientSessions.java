@@ -10,6 +10,7 @@ import dev.corrosion.internal.access.ApplicationWrites;
 import dev.corrosion.internal.access.Caller;
 import dev.corrosion.internal.access.ReadAccess;
 import dev.corrosion.internal.access.RefusedException;
+import dev.corrosion.sql.Untraced;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -90,7 +91,7 @@ final class ClientSessions implements AutoCloseable {
         Statement[] marked = ApplicationWrites.mark(caller, statements).toArray(Statement[]::new);
         Mono<?> write = Mono.defer(() -> sessions.containsKey(client)
                         ? Mono.empty()
-                        : writersFor(statements).call(() -> corrosion.write(marked)))
+                        : writersFor(statements).call(() -> Untraced.write(corrosion, marked)))
                 .retryWhen(Retry.backoff(CLEANUP_ATTEMPTS, CLEANUP_DELAY)
                         .filter(e -> !(e.getCause() instanceof RefusedException))
                         .doBeforeRetryAsync(retry -> whenWritable()));

@@ -11,6 +11,7 @@ import dev.corrosion.SubscriptionOptions;
 import dev.corrosion.SyncState;
 import dev.corrosion.WriteResult;
 import dev.corrosion.sql.MemberQueries;
+import dev.corrosion.sql.Untraced;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -57,12 +58,12 @@ public final class CorrosionDeliveryNode implements DeliveryNode {
 
     @Override
     public CompletionStage<WriteResult> write(List<Statement> statements) {
-        return call(() -> corrosion.write(statements.toArray(Statement[]::new)));
+        return call(() -> Untraced.write(corrosion, statements.toArray(Statement[]::new)));
     }
 
     @Override
     public CompletionStage<List<Row>> query(Statement statement) {
-        return call(() -> corrosion.query(statement));
+        return call(() -> Untraced.query(corrosion, statement));
     }
 
     @Override

@@ -4,6 +4,7 @@ import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.Statement;
 import dev.corrosion.SubscriptionPlan;
+import dev.corrosion.sql.Untraced;
 import java.util.List;
 
 /** Finds the columns of a result that identify a row on all nodes. */
@@ -27,12 +28,12 @@ public final class QueryKey {
                     + ", so it must say which columns of the result identify a row: set key");
         }
         String table = plan.tables().get(0);
-        List<String> key =
-                corrosion
-                        .query(Statement.of("SELECT name FROM pragma_table_info(?) WHERE pk > 0 ORDER BY pk", table))
-                        .stream()
-                        .map(row -> String.valueOf(row.get(0)))
-                        .toList();
+        List<String> key = Untraced.query(
+                        corrosion,
+                        Statement.of("SELECT name FROM pragma_table_info(?) WHERE pk > 0 ORDER BY pk", table))
+                .stream()
+                .map(row -> String.valueOf(row.get(0)))
+                .toList();
         if (key.isEmpty()) {
             throw new CorrosionException("the primary key of " + table + " is unknown: set key to the columns of the"
                     + " result that identify a row");

@@ -11,6 +11,7 @@ import dev.corrosion.internal.AddressText;
 import dev.corrosion.internal.DatabaseNames;
 import dev.corrosion.internal.NodeInternals;
 import dev.corrosion.internal.SeedRegistry;
+import dev.corrosion.sql.Untraced;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -141,7 +142,7 @@ final class Holders implements SeedRegistry {
 
     /** Returns all entries, including those of earlier runs of this node. */
     List<Entry> all() {
-        return global.query(select()).stream().map(Entry::of).toList();
+        return Untraced.query(global, select()).stream().map(Entry::of).toList();
     }
 
     /** Returns no entries if damage of the global database makes them unreadable. An empty result is therefore no evidence. */

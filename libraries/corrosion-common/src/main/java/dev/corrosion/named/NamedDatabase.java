@@ -4,6 +4,7 @@ import dev.corrosion.Corrosion;
 import dev.corrosion.Statement;
 import dev.corrosion.WriteResult;
 import dev.corrosion.internal.NodeInternals;
+import dev.corrosion.sql.Untraced;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -37,7 +38,7 @@ public record NamedDatabase(
     Mono<Void> write(Corrosion node, List<Statement> statements) {
         CompletableFuture<WriteResult> submitted = NodeInternals.of(node).submit(statements);
         if (submitted == null) {
-            node.write(statements.toArray(Statement[]::new));
+            Untraced.write(node, statements.toArray(Statement[]::new));
             return Mono.empty();
         }
         return Mono.fromFuture(submitted, true).publishOn(scheduler).then();

@@ -7,6 +7,7 @@ import dev.corrosion.WriteException;
 import dev.corrosion.internal.Sha256;
 import dev.corrosion.sql.SkipTriggers;
 import dev.corrosion.sql.SqlNames;
+import dev.corrosion.sql.Untraced;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.util.ArrayList;
@@ -55,7 +56,7 @@ final class TableCopy {
     }
 
     static List<String> texts(Corrosion corrosion, String sql, Object... parameters) {
-        return corrosion.query(Statement.of(sql, parameters)).stream()
+        return Untraced.query(corrosion, Statement.of(sql, parameters)).stream()
                 .map(row -> String.valueOf(row.get(0)))
                 .toList();
     }
@@ -299,7 +300,7 @@ final class TableCopy {
             bytes = 0;
             String sql =
                     select() + (last.isEmpty() ? "" : whereKey(">")) + " ORDER BY " + names(key) + " LIMIT " + limit;
-            corrosion.forEachRow(Statement.of(sql, last.toArray()), row -> {
+            Untraced.forEachRow(corrosion, Statement.of(sql, last.toArray()), row -> {
                 if (bytes < BATCH_BYTES) {
                     rows.add(row);
                     row.values().forEach(value -> bytes += size(value));

@@ -19,6 +19,7 @@ import dev.corrosion.internal.NodeInternals;
 import dev.corrosion.sql.SqlNames;
 import dev.corrosion.sql.SqlToken;
 import dev.corrosion.sql.SqlTokenizer;
+import dev.corrosion.sql.Untraced;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -131,7 +132,7 @@ final class TableMove {
 
     private Map<String, String> digests() {
         Map<String, String> digests = new TreeMap<>();
-        node.query(Statement.of("SELECT name, digest FROM named_database_moves WHERE digest IS NOT NULL"))
+        Untraced.query(node, Statement.of("SELECT name, digest FROM named_database_moves WHERE digest IS NOT NULL"))
                 .forEach(row -> digests.put(String.valueOf(row.get(0)), String.valueOf(row.get(1))));
         return digests;
     }
@@ -432,8 +433,8 @@ final class TableMove {
         Set<String> foreign = new HashSet<>();
         Set<String> own = new HashSet<>();
         Set<String> there = tables(global);
-        for (Row row :
-                global.query(Statement.of("SELECT listener, sql FROM corrosion_listener_queries WHERE query > 0"))) {
+        for (Row row : Untraced.query(
+                global, Statement.of("SELECT listener, sql FROM corrosion_listener_queries WHERE query > 0"))) {
             List<String> read = SqlTokenizer.tokenize(String.valueOf(row.get(1))).stream()
                     .map(token -> SqlNames.lower(token.name()))
                     .filter(there::contains)

@@ -43,7 +43,7 @@ public final class MemberQueries {
     /** Returns the members that cannot write, which may include the node itself. Empty if the node does not tell. */
     public static Set<ActorId> unwritable(Corrosion corrosion) {
         try {
-            return ids(corrosion.query(UNWRITABLE));
+            return ids(Untraced.query(corrosion, UNWRITABLE));
         } catch (CorrosionException e) {
             return Set.of();
         }

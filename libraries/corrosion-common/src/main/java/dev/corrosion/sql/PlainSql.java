@@ -6,13 +6,12 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.ResultSetMetaData;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Runs the product's own statements, where they are too rare to be kept prepared. */
+/** Makes all statements, so that tracing agents see only those of the application. Runs own ones that are too rare to be kept prepared. */
 public final class PlainSql {
 
     /** Converts the current row of a result. */
@@ -27,28 +26,40 @@ public final class PlainSql {
 
     private PlainSql() {}
 
+    /** Prepares a statement that tracing agents do not record. */
+    public static PreparedStatement prepare(Connection connection, String sql) throws SQLException {
+        return connection instanceof Untraced.Preparer preparer
+                ? preparer.untracedStatement(sql)
+                : Untraced.call(() -> connection.prepareStatement(sql)); // a node's DataSource reads the mark
+    }
+
+    /** @param traced whether tracing agents record each run; true only for the first run of a statement of the application */
+    public static PreparedStatement prepare(Connection connection, String sql, boolean traced) throws SQLException {
+        return traced ? connection.prepareStatement(sql) : prepare(connection, sql);
+    }
+
     public static void execute(Connection connection, String sql) throws SQLException {
         execute(connection, List.of(sql));
     }
 
     public static void execute(Connection connection, Collection<String> sql) throws SQLException {
-        try (Statement statement = connection.createStatement()) {
-            for (String one : sql) {
-                statement.execute(one);
+        for (String one : sql) {
+            try (PreparedStatement statement = prepare(connection, one)) {
+                statement.execute();
             }
         }
     }
 
     /** Returns the number of changed rows. */
     public static int update(Connection connection, String sql, @Nullable Object... parameters) throws SQLException {
-        try (PreparedStatement statement = connection.prepareStatement(sql)) {
+        try (PreparedStatement statement = prepare(connection, sql)) {
             return bind(statement, parameters).executeUpdate();
         }
     }
 
     public static void forEach(Connection connection, String sql, Action action, @Nullable Object... parameters)
             throws SQLException {
-        try (PreparedStatement statement = connection.prepareStatement(sql);
+        try (PreparedStatement statement = prepare(connection, sql);
                 ResultSet row = bind(statement, parameters).executeQuery()) {
             while (row.next()) {
                 action.accept(row);
@@ -72,7 +83,7 @@ public final class PlainSql {
     /** Like {@link #number}, but null if there is no row. */
     public static @Nullable Long numberOrNull(Connection connection, String sql, Object... parameters)
             throws SQLException {
-        try (PreparedStatement statement = connection.prepareStatement(sql);
+        try (PreparedStatement statement = prepare(connection, sql);
                 ResultSet row = bind(statement, parameters).executeQuery()) {
             return row.next() ? (Long) row.getLong(1) : null;
         }

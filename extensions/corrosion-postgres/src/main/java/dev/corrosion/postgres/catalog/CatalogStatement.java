@@ -1,6 +1,7 @@
 package dev.corrosion.postgres.catalog;
 
 import dev.corrosion.internal.Quietly;
+import dev.corrosion.sql.PlainSql;
 import java.lang.reflect.Method;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -114,7 +115,7 @@ final class CatalogStatement extends PartialJdbcProxy {
         release();
         Lease borrowed = connection.borrow(this);
         lease = borrowed;
-        PreparedStatement prepared = borrowed.connection().prepareStatement(text);
+        PreparedStatement prepared = PlainSql.prepare(borrowed.connection(), text);
         synchronized (this) {
             running = prepared;
         }

@@ -3,13 +3,13 @@ package dev.corrosion.postgres.catalog;
 import dev.corrosion.memory.Heap;
 import dev.corrosion.sql.PlainSql;
 import dev.corrosion.store.sqlite.ConnectionExtension;
+import dev.corrosion.store.sqlite.NativeLibrary;
 import java.sql.Connection;
-import java.sql.DriverManager;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import org.sqlite.SQLiteConfig;
 import org.sqlite.SQLiteConnection;
 import org.sqlite.SQLiteLimits;
 
@@ -40,8 +40,8 @@ final class MemoryDatabase implements AutoCloseable {
     /** Opens a connection that can only read. */
     Connection open(Map<String, CatalogFunction> functions) throws SQLException {
         Connection connection = connect(functions);
-        try (Statement statement = connection.createStatement()) {
-            statement.execute("PRAGMA query_only = ON");
+        try {
+            PlainSql.execute(connection, "PRAGMA query_only = ON");
         } catch (SQLException e) {
             connection.close();
             throw e;
@@ -50,7 +50,7 @@ final class MemoryDatabase implements AutoCloseable {
     }
 
     private Connection connect(Map<String, CatalogFunction> functions) throws SQLException {
-        Connection connection = DriverManager.getConnection("jdbc:sqlite::memory:");
+        Connection connection = NativeLibrary.connect(new SQLiteConfig(), ":memory:");
         try {
             // before the tables are read: their computed columns call functions
             SqlFunction.register(connection, functions);

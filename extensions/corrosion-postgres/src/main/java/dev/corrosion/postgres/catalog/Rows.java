@@ -15,8 +15,10 @@ final class Rows implements AutoCloseable {
     /** @param columns names, separated by commas */
     Rows(Connection connection, String table, String columns) throws SQLException {
         int count = columns.split(",", -1).length;
-        this.insert = connection.prepareStatement("INSERT INTO pg_catalog." + table + " (" + columns + ") VALUES ("
-                + String.join(", ", Collections.nCopies(count, "?")) + ")");
+        this.insert = PlainSql.prepare(
+                connection,
+                "INSERT INTO pg_catalog." + table + " (" + columns + ") VALUES ("
+                        + String.join(", ", Collections.nCopies(count, "?")) + ")");
     }
 
     void add(@Nullable Object... values) throws SQLException {

@@ -3,6 +3,7 @@ package dev.corrosion.postgres.server;
 import dev.corrosion.Statement;
 import dev.corrosion.internal.DatabaseNames;
 import dev.corrosion.postgres.protocol.FatalException;
+import dev.corrosion.sql.Untraced;
 import java.util.Map;
 
 /**
@@ -35,7 +36,8 @@ record Backends(Backend global, Map<String, Backend> named) {
     }
 
     private boolean finds(String query, String parameter) {
-        return !global.corrosion().query(Statement.of(query, parameter)).isEmpty();
+        return !Untraced.query(global.corrosion(), Statement.of(query, parameter))
+                .isEmpty();
     }
 
     void close() {

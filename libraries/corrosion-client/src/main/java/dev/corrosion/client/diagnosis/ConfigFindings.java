@@ -5,6 +5,7 @@ import dev.corrosion.CorrosionException;
 import dev.corrosion.Row;
 import dev.corrosion.Statement;
 import dev.corrosion.client.diagnosis.Finding.Subject;
+import dev.corrosion.sql.Untraced;
 import java.util.List;
 import java.util.function.Supplier;
 
@@ -30,7 +31,7 @@ final class ConfigFindings implements Supplier<List<Finding>> {
     @Override
     public List<Finding> get() {
         try {
-            return corrosion.query(REJECTIONS).stream()
+            return Untraced.query(corrosion, REJECTIONS).stream()
                     .map(ConfigFindings::finding)
                     .toList();
         } catch (CorrosionException e) {

@@ -3,6 +3,7 @@ package dev.corrosion.client.traffic;
 import dev.corrosion.Corrosion;
 import dev.corrosion.Row;
 import dev.corrosion.Statement;
+import dev.corrosion.sql.Untraced;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.UnaryOperator;
@@ -52,7 +53,7 @@ public record Target(String namespace, String service, String instance, String m
                     LEFT JOIN corrosion_members n ON n.id = s.node_id""";
 
         public static List<Instance> read(Corrosion corrosion) {
-            return corrosion.query(Statement.of(QUERY)).stream()
+            return Untraced.query(corrosion, Statement.of(QUERY)).stream()
                     .map(row -> new Instance(text(row, "instance"), of(kind -> text(row, kind)), row))
                     .toList();
         }

@@ -4,6 +4,7 @@ import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.Statement;
 import dev.corrosion.client.traffic.Target.Instance;
+import dev.corrosion.sql.Untraced;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -34,7 +35,7 @@ public record TrafficControl(Corrosion corrosion, Target target, String by, Stri
         // A node that only keeps the table for others has no index on it.
         String declared = "SELECT 1 FROM sqlite_schema WHERE name = 'corrosion_expiry_traffic_rules'";
         require(
-                !corrosion.query(Statement.of(declared)).isEmpty(),
+                !Untraced.query(corrosion, Statement.of(declared)).isEmpty(),
                 "this node knows no traffic rules; ask an agent of this version");
     }
 
@@ -95,10 +96,13 @@ public record TrafficControl(Corrosion corrosion, Target target, String by, Stri
 
     private void write(Stream<List<?>> keys, @Nullable Double share, @Nullable Long seen, Duration time) {
         List<?> values = Arrays.<@Nullable Object>asList(share, by, reason, seen, time.toSeconds());
-        corrosion.write(keys.distinct()
-                .map(key -> Statement.of(
-                        PUT, Stream.concat(key.stream(), values.stream()).toArray()))
-                .toArray(Statement[]::new));
+        Untraced.write(
+                corrosion,
+                keys.distinct()
+                        .map(key -> Statement.of(
+                                PUT,
+                                Stream.concat(key.stream(), values.stream()).toArray()))
+                        .toArray(Statement[]::new));
     }
 
     private String awaitEffect(Stream<String> sentences) {
@@ -138,8 +142,7 @@ public record TrafficControl(Corrosion corrosion, Target target, String by, Stri
 
     private Map<String, String> texts(String query) {
         Map<String, String> texts = new HashMap<>();
-        corrosion
-                .query(Statement.of(query))
+        Untraced.query(corrosion, Statement.of(query))
                 .forEach(row -> texts.put(String.valueOf(row.get(0)), String.valueOf(row.get(1))));
         return texts;
     }
