@@ -25,12 +25,12 @@ public final class CorrosionDiscoveryHealthIndicator implements DiscoveryHealthI
     @Override
     public Health health() {
         Health.Builder health = Health.up();
-        if (discovery.isLoaded()) {
-            health.withDetail("services", discovery.services());
-        }
         try {
+            if (discovery.isLoaded()) {
+                health.withDetail("services", discovery.services());
+            }
             discovery.probe();
-        } catch (RuntimeException e) {
+        } catch (RuntimeException | VirtualMachineError | LinkageError e) {
             health.down(e);
         }
         return health.build();

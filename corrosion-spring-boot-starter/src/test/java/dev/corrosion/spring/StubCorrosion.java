@@ -48,6 +48,7 @@ public final class StubCorrosion implements Corrosion {
     public Sinks.Many<SubscriptionEvent> events = Sinks.many().unicast().onBackpressureBuffer();
     public Sinks.Many<List<Row>> results = Sinks.many().unicast().onBackpressureBuffer();
     public final AtomicInteger statusCalls = new AtomicInteger();
+    public Runnable onStatus = () -> {};
     public volatile SubscriptionOptions subscribedWith = SubscriptionOptions.DEFAULT;
     public volatile boolean closed;
 
@@ -115,6 +116,7 @@ public final class StubCorrosion implements Corrosion {
     @Override
     public NodeStatus status() {
         statusCalls.incrementAndGet();
+        onStatus.run();
         return new NodeStatus(
                 actorId(),
                 "stub",

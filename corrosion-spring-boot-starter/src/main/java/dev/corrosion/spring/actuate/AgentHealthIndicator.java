@@ -28,6 +28,14 @@ public final class AgentHealthIndicator extends AbstractHealthIndicator {
 
     @Override
     protected void doHealthCheck(Health.Builder builder) {
+        try {
+            check(builder);
+        } catch (VirtualMachineError | LinkageError e) { // the process has reached a limit; Spring would answer 500
+            builder.down(e);
+        }
+    }
+
+    private void check(Health.Builder builder) {
         CorrosionClient.Connection connection = client.connection();
         builder.status(connection.lostFor().compareTo(TOLERATED) < 0 ? "UP" : "DOWN");
         connection.agent().ifPresent(agent -> builder.withDetail("agent", agent.toString()));

@@ -37,6 +37,14 @@ public final class CorrosionHealthIndicator extends AbstractHealthIndicator {
 
     @Override
     protected void doHealthCheck(Health.Builder builder) {
+        try {
+            check(builder);
+        } catch (VirtualMachineError | LinkageError e) { // the process has reached a limit; Spring would answer 500
+            builder.down(e);
+        }
+    }
+
+    private void check(Health.Builder builder) {
         Optional<Throwable> failure = NodeInternals.of(corrosion).threadFailure();
         failure.ifPresent(cause -> builder.withDetail("error", cause.toString()));
         if (corrosion instanceof Lifecycle lifecycle && !lifecycle.isRunning()) {

@@ -60,6 +60,19 @@ class HealthTests {
     }
 
     @Test
+    void limitOfTheProcessIsAStatusAndNoFailureOfTheRequest() {
+        // Stands for OutOfMemoryError, which would end the JVM of the tests if it escaped.
+        for (Error error : List.of(new InternalError("no native thread"), new NoClassDefFoundError("Metaspace"))) {
+            node.onStatus = () -> {
+                throw error;
+            };
+
+            assertThat(health().getStatus()).isEqualTo(Status.DOWN);
+            assertThat(health().getDetails()).containsEntry("error", error.toString());
+        }
+    }
+
+    @Test
     void isolatedNodeIsUp() {
         node.members = List.of(member(3, Member.State.DOWN), member(4, Member.State.LEFT));
 
