@@ -1,8 +1,8 @@
 package dev.corrosion.store;
 
+import dev.corrosion.internal.SlicedIo;
 import dev.corrosion.store.sqlite.SqlErrors;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -79,10 +79,7 @@ final class DiskState {
     private synchronized boolean write(int bytes, boolean flush) {
         try (FileChannel file = FileChannel.open(
                 probe, StandardOpenOption.CREATE, StandardOpenOption.WRITE, StandardOpenOption.DELETE_ON_CLOSE)) {
-            ByteBuffer zeros = ByteBuffer.allocate(bytes);
-            while (zeros.hasRemaining()) {
-                file.write(zeros);
-            }
+            SlicedIo.output(file).write(new byte[bytes]);
             if (flush) {
                 file.force(false);
             }

@@ -3,6 +3,7 @@ package dev.corrosion.node.damage;
 import dev.corrosion.ActorId;
 import dev.corrosion.internal.Directories;
 import dev.corrosion.internal.FileMode;
+import dev.corrosion.internal.SlicedIo;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -144,7 +145,7 @@ record DamagedFiles(Path database, Path directory) {
     }
 
     private static String read(Path file) throws IOException {
-        return Files.exists(file) ? new String(Files.readAllBytes(file), StandardCharsets.UTF_8) : "";
+        return Files.exists(file) ? new String(SlicedIo.readAll(file), StandardCharsets.UTF_8) : "";
     }
 
     String finding() throws IOException {

@@ -6,6 +6,7 @@ import dev.corrosion.CorrosionOptions;
 import dev.corrosion.TextFile;
 import dev.corrosion.internal.OpeningException;
 import dev.corrosion.internal.OpeningException.Reason;
+import dev.corrosion.internal.SlicedIo;
 import dev.corrosion.store.sqlite.SqlErrors;
 import dev.corrosion.transport.identity.Revocations;
 import java.io.IOException;
@@ -60,7 +61,7 @@ public final class RevocationList {
                 throw new CorrosionException(
                         file + " is larger than " + MAX_BYTES + " bytes: is it the revocation list?");
             }
-            return TextFile.read(Files.readAllBytes(file), file.toString())
+            return TextFile.read(SlicedIo.readAll(file), file.toString())
                     .lines()
                     .map(line -> TextFile.strip(line.split("#", 2)[0]))
                     .filter(entry -> !entry.isEmpty())

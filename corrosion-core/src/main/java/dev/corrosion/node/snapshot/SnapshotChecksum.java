@@ -3,9 +3,9 @@ package dev.corrosion.node.snapshot;
 import dev.corrosion.feature.Feature;
 import dev.corrosion.feature.Software;
 import dev.corrosion.internal.Sha256;
+import dev.corrosion.internal.SlicedIo;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.util.HexFormat;
@@ -26,7 +26,6 @@ enum SnapshotChecksum {
     CRC;
 
     private static final String CRC_PREFIX = "crc:";
-    private static final int BUFFER_BYTES = 1 << 16;
 
     static SnapshotChecksum fastestFor(Software receiver) {
         return receiver.understands(Feature.SNAPSHOT_CRC) ? CRC : SHA_256;
@@ -57,8 +56,8 @@ enum SnapshotChecksum {
     }
 
     private static void read(Path file, ObjIntConsumer<byte[]> parts) throws IOException {
-        try (InputStream in = Files.newInputStream(file)) {
-            byte[] buffer = new byte[BUFFER_BYTES];
+        try (InputStream in = SlicedIo.input(file)) {
+            byte[] buffer = new byte[SlicedIo.SLICE_BYTES];
             for (int length = in.read(buffer); length >= 0; length = in.read(buffer)) {
                 parts.accept(buffer, length);
             }

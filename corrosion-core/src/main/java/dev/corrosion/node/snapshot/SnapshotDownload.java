@@ -2,6 +2,7 @@ package dev.corrosion.node.snapshot;
 
 import dev.corrosion.CorrosionException;
 import dev.corrosion.internal.FileMode;
+import dev.corrosion.internal.SlicedIo;
 import dev.corrosion.protocol.ProtocolException;
 import dev.corrosion.protocol.Zlib;
 import dev.corrosion.protocol.message.Message;
@@ -9,7 +10,6 @@ import dev.corrosion.protocol.sync.SnapshotChunk;
 import dev.corrosion.protocol.sync.SnapshotHeader;
 import dev.corrosion.protocol.sync.SnapshotRequest;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -96,11 +96,9 @@ final class SnapshotDownload {
         if (checksum.isEmpty() || end > bytes) {
             throw new ProtocolException("received more bytes of a snapshot than announced");
         }
-        ByteBuffer inflated = ByteBuffer.wrap(Zlib.inflate(chunk.deflated(), chunk.bytes()));
+        byte[] inflated = Zlib.inflate(chunk.deflated(), chunk.bytes());
         try (FileChannel channel = FileMode.openPrivate(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
-            while (inflated.hasRemaining()) {
-                channel.write(inflated, received + inflated.position());
-            }
+            SlicedIo.output(channel.position(received)).write(inflated);
         }
         received = end;
     }

@@ -2,6 +2,7 @@ package dev.corrosion.node.snapshot;
 
 import dev.corrosion.CorrosionException;
 import dev.corrosion.feature.Software;
+import dev.corrosion.internal.SlicedIo;
 import dev.corrosion.node.runtime.StreamedResponse;
 import dev.corrosion.protocol.Zlib;
 import dev.corrosion.protocol.message.Message;
@@ -10,7 +11,6 @@ import dev.corrosion.protocol.sync.SnapshotHeader;
 import dev.corrosion.protocol.sync.SnapshotPending;
 import dev.corrosion.protocol.sync.SnapshotRequest;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -70,16 +70,14 @@ public final class SnapshotSource implements StreamedResponse.Source {
 
     private Message chunk(SnapshotFiles.Copy file) {
         int length = (int) Math.min(chunkBytes, file.bytes - offset);
-        ByteBuffer bytes = ByteBuffer.allocate(length);
+        byte[] bytes = new byte[length];
         try (FileChannel channel = FileChannel.open(file.file)) {
-            while (bytes.hasRemaining() && channel.read(bytes, offset + bytes.position()) >= 0) {
-                // until the buffer is full
-            }
+            SlicedIo.input(channel.position(offset)).readNBytes(bytes, 0, length);
         } catch (IOException e) {
             throw new CorrosionException("failed to read the snapshot: " + e, e);
         }
         offset += length;
-        return new SnapshotChunk(length, Zlib.deflate(bytes.array()));
+        return new SnapshotChunk(length, Zlib.deflate(bytes));
     }
 
     @Override

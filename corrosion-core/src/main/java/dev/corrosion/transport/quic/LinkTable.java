@@ -2,6 +2,7 @@ package dev.corrosion.transport.quic;
 
 import dev.corrosion.ActorId;
 import dev.corrosion.feature.Software;
+import dev.corrosion.internal.NettyLoops;
 import dev.corrosion.transport.Contact;
 import dev.corrosion.transport.quic.socket.ChannelOperations;
 import dev.corrosion.transport.quic.socket.DialSockets;
@@ -190,6 +191,7 @@ final class LinkTable implements QuicLink.Owner {
         QuicChannel.newBootstrap(socket)
                 .handler(connections(to))
                 .streamHandler(streams())
+                .option(ChannelOption.ALLOCATOR, NettyLoops.ALLOCATOR)
                 .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, timeout)
                 .remoteAddress(to)
                 .connect()

@@ -1,10 +1,12 @@
 package dev.corrosion.discovery.foreign;
 
+import dev.corrosion.internal.NettyLoops;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInitializer;
+import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.channel.socket.nio.NioSocketChannel;
@@ -65,6 +67,7 @@ final class HttpCheckClient {
                 Channel channel = new Bootstrap()
                         .group(eventLoop)
                         .channel(NioSocketChannel.class)
+                        .option(ChannelOption.ALLOCATOR, NettyLoops.ALLOCATOR)
                         .handler(new ChannelInitializer<Channel>() {
                             @Override
                             protected void initChannel(Channel channel) {

@@ -6,6 +6,7 @@ import dev.corrosion.CorrosionException;
 import dev.corrosion.discovery.foreign.ServiceColumns.Values;
 import dev.corrosion.internal.Directories;
 import dev.corrosion.internal.FileMode;
+import dev.corrosion.internal.SlicedIo;
 import dev.corrosion.spring.StandardJsonParser;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -161,7 +162,7 @@ final class RegistrationFiles {
     }
 
     private static String text(Path file) throws IOException {
-        return new String(Files.readAllBytes(file), UTF_8);
+        return new String(SlicedIo.readAll(file), UTF_8);
     }
 
     /** Begins a run with the current instances. If this fails, the next change makes up for it. */

@@ -6,6 +6,7 @@ import dev.corrosion.client.protocol.Operation.BackupPart;
 import dev.corrosion.internal.Pool;
 import dev.corrosion.internal.Quietly;
 import dev.corrosion.internal.Sha256;
+import dev.corrosion.internal.SlicedIo;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -77,7 +78,7 @@ final class BackupStream {
 
         private Content(Path file) throws IOException {
             this.size = Files.size(file);
-            this.in = new DigestInputStream(Files.newInputStream(file), Sha256.newDigest());
+            this.in = new DigestInputStream(SlicedIo.input(file), Sha256.newDigest());
         }
 
         private Content next(SynchronousSink<BackupPart> sink) {

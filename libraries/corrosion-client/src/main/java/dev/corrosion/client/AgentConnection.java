@@ -7,6 +7,7 @@ import dev.corrosion.client.protocol.ClientMessage;
 import dev.corrosion.client.protocol.Operation;
 import dev.corrosion.client.protocol.SessionCodec;
 import dev.corrosion.internal.Quietly;
+import dev.corrosion.internal.SlicedIo;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -52,7 +53,7 @@ final class AgentConnection implements AutoCloseable {
     private AgentConnection(URI agent, Socket plain, Socket socket, UUID client, String name) throws IOException {
         this.agent = agent;
         this.socket = plain; // closing a TLS socket would wait for a blocked write
-        this.in = new LineReader(socket.getInputStream());
+        this.in = new LineReader(SlicedIo.input(socket.getInputStream()));
         lastSentNanos = System.nanoTime();
         socket.getOutputStream().write(SessionCodec.encode(new ClientMessage.Hello(client, name)));
         First first = new First();
@@ -63,7 +64,7 @@ final class AgentConnection implements AutoCloseable {
             throw new IOException("agent " + agent + " did not begin the session");
         }
         socket.setSoTimeout(SILENCE_MILLIS);
-        outbox.start(socket.getOutputStream(), this::close);
+        outbox.start(SlicedIo.output(socket.getOutputStream()), this::close);
     }
 
     /** Receives the first message. */

@@ -8,10 +8,10 @@ import dev.corrosion.internal.BackupChecksum;
 import dev.corrosion.internal.Directories;
 import dev.corrosion.internal.FileMode;
 import dev.corrosion.internal.Sha256;
+import dev.corrosion.internal.SlicedIo;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
-import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
@@ -39,7 +39,7 @@ final class BackupFile implements AutoCloseable {
         this.partial = target.resolveSibling(target.getFileName() + ".partial-" + UUID.randomUUID());
         this.progress = progress;
         this.channel = FileMode.openPrivate(partial, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
-        this.out = new DigestOutputStream(Channels.newOutputStream(channel), Sha256.newDigest());
+        this.out = new DigestOutputStream(SlicedIo.output(channel), Sha256.newDigest());
     }
 
     /** @throws CorrosionException if the file exists or cannot be created */

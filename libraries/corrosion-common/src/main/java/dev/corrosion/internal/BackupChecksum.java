@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.zip.CRC32;
@@ -25,7 +24,6 @@ public final class BackupChecksum {
     private static final int VERSIONS = 18;
 
     private static final byte WAL_VERSION = 2;
-    private static final int BUFFER_BYTES = 64 << 10;
 
     private BackupChecksum() {}
 
@@ -55,7 +53,7 @@ public final class BackupChecksum {
     }
 
     private static byte[] header(Path file) throws IOException {
-        try (InputStream in = Files.newInputStream(file)) {
+        try (InputStream in = SlicedIo.input(file)) {
             return Arrays.copyOf(in.readNBytes(TO), TO);
         }
     }
@@ -64,8 +62,8 @@ public final class BackupChecksum {
         CRC32C first = new CRC32C();
         CRC32 second = new CRC32();
         long length = 0;
-        byte[] buffer = new byte[BUFFER_BYTES];
-        try (InputStream in = Files.newInputStream(file)) {
+        byte[] buffer = new byte[SlicedIo.SLICE_BYTES];
+        try (InputStream in = SlicedIo.input(file)) {
             int read = in.readNBytes(buffer, 0, buffer.length);
             Arrays.fill(buffer, FROM, TO, (byte) 0);
             while (read > 0) {

@@ -1,5 +1,7 @@
 package dev.corrosion.internal;
 
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
@@ -21,6 +23,12 @@ import org.jspecify.annotations.Nullable;
 
 /** The event loops of the transport and of the servers. They outlive an {@link Error}. Needs Netty. */
 public final class NettyLoops extends MultiThreadIoEventLoopGroup {
+
+    /**
+     * The buffers of all channels on these loops: one arena with chunks of 256 KiB, and small caches for the loops. Netty's default
+     * keeps about 2 MB of direct memory for each loop. Each database has a loop, and buildpacks limit direct memory to 10 MB.
+     */
+    public static final ByteBufAllocator ALLOCATOR = new PooledByteBufAllocator(true, 1, 1, 8192, 5, 4, 0, false);
 
     private static final long ROUND_UP_NANOS = 500_000;
     private static final long RETRY_NANOS = 100_000_000;

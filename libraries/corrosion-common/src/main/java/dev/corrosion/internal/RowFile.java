@@ -8,7 +8,6 @@ import java.io.Closeable;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
-import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -21,8 +20,6 @@ import org.jspecify.annotations.Nullable;
 /** A temporary file of rows, which are read in the order in which they were written. It is gone when it is closed. */
 final class RowFile implements Closeable {
 
-    private static final int BUFFER_BYTES = 16 << 10;
-
     private final FileChannel file;
     private final DataOutputStream out;
     private @Nullable DataInputStream in;
@@ -34,7 +31,7 @@ final class RowFile implements Closeable {
                 StandardOpenOption.READ,
                 StandardOpenOption.WRITE,
                 StandardOpenOption.DELETE_ON_CLOSE);
-        out = new DataOutputStream(new BufferedOutputStream(Channels.newOutputStream(file), BUFFER_BYTES));
+        out = new DataOutputStream(new BufferedOutputStream(SlicedIo.output(file)));
     }
 
     /** After a failure, the rows of earlier calls can still be read. */
@@ -60,17 +57,14 @@ final class RowFile implements Closeable {
             byte[] bytes = value instanceof String text ? text.getBytes(StandardCharsets.UTF_8) : (byte[]) value;
             out.writeByte(value instanceof String ? 'T' : 'B');
             out.writeInt(bytes.length);
-            // The JDK keeps a direct buffer of the size of the largest write for each thread.
-            for (int at = 0; at < bytes.length; at += BUFFER_BYTES) {
-                out.write(bytes, at, Math.min(BUFFER_BYTES, bytes.length - at));
-            }
+            out.write(bytes);
         }
     }
 
     /** Reads the next rows. Nothing may be written afterwards. */
     List<Row> read(List<String> columns, int count) throws IOException {
         if (in == null) {
-            in = new DataInputStream(new BufferedInputStream(Channels.newInputStream(file.position(0)), BUFFER_BYTES));
+            in = new DataInputStream(new BufferedInputStream(SlicedIo.input(file.position(0))));
         }
         List<Row> rows = new ArrayList<>(count);
         while (rows.size() < count) {

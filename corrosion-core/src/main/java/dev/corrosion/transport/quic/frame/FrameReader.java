@@ -1,10 +1,13 @@
 package dev.corrosion.transport.quic.frame;
 
 import dev.corrosion.internal.Errors;
+import dev.corrosion.internal.NettyLoops;
 import dev.corrosion.transport.quic.socket.EventLoops;
 import io.netty.buffer.ByteBuf;
+import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.RecvByteBufAllocator;
 import io.netty.channel.socket.ChannelInputShutdownReadComplete;
 import io.netty.util.ReferenceCountUtil;
 import java.io.EOFException;
@@ -22,6 +25,9 @@ import org.slf4j.LoggerFactory;
 public final class FrameReader extends ChannelInboundHandlerAdapter {
 
     private static final Logger log = LoggerFactory.getLogger(FrameReader.class);
+
+    /** A read stays in direct memory while the sink is busy, so it is smaller than Netty's default. */
+    private static final RecvByteBufAllocator READS = new AdaptiveRecvByteBufAllocator(64, 2048, 16 << 10);
 
     private final FrameSink sink;
     private final FrameDecoder decoder;
@@ -51,7 +57,11 @@ public final class FrameReader extends ChannelInboundHandlerAdapter {
 
     @Override
     public void handlerAdded(ChannelHandlerContext context) {
-        context.channel().config().setAutoRead(false);
+        context.channel()
+                .config()
+                .setAutoRead(false)
+                .setAllocator(NettyLoops.ALLOCATOR)
+                .setRecvByteBufAllocator(READS);
     }
 
     @Override

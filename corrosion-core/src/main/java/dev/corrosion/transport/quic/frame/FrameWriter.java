@@ -1,5 +1,6 @@
 package dev.corrosion.transport.quic.frame;
 
+import dev.corrosion.internal.NettyLoops;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
@@ -20,11 +21,11 @@ import org.jspecify.annotations.Nullable;
  */
 public final class FrameWriter {
 
-    /** Maximum size of a single write. */
-    private static final int CHUNK_BYTES = 64 << 10;
-
-    /** Maximum number of bytes passed to the stream but not accepted by it yet. */
-    private static final int IN_FLIGHT_BYTES = 4 * CHUNK_BYTES;
+    /**
+     * Maximum size of a single write. The next one begins when the stream has accepted the last, since what waits for a slow
+     * peer takes direct memory.
+     */
+    private static final int CHUNK_BYTES = 16 << 10;
 
     private static final byte[] NOTHING = new byte[0];
 
@@ -46,7 +47,10 @@ public final class FrameWriter {
     private int offset;
 
     private int queuedBytes;
+
+    /** Number of bytes that were passed to the stream, which has not accepted them yet. */
     private int inFlight;
+
     private boolean scheduled;
     private boolean ended;
     private boolean closed;
@@ -107,9 +111,9 @@ public final class FrameWriter {
 
     private void pump() {
         scheduled = false;
-        while (!closed && !queue.isEmpty() && inFlight < IN_FLIGHT_BYTES) {
-            int size = Math.min(queuedBytes - inFlight, CHUNK_BYTES);
-            ByteBuf chunk = stream.alloc().directBuffer(size, size);
+        while (!closed && !queue.isEmpty() && inFlight == 0) {
+            int size = Math.min(queuedBytes, CHUNK_BYTES);
+            ByteBuf chunk = NettyLoops.ALLOCATOR.directBuffer(size, size);
             List<Entry> complete = new ArrayList<>();
             fill(chunk, complete);
             int bytes = chunk.readableBytes();

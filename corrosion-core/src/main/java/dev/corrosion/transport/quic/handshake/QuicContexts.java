@@ -1,9 +1,11 @@
 package dev.corrosion.transport.quic.handshake;
 
+import dev.corrosion.internal.NettyLoops;
 import dev.corrosion.transport.identity.ClusterTrustManager;
 import dev.corrosion.transport.identity.NodeIdentity;
 import dev.corrosion.transport.identity.Revocations;
 import io.netty.channel.ChannelHandler;
+import io.netty.channel.ChannelOption;
 import io.netty.handler.codec.quic.QuicChannel;
 import io.netty.handler.codec.quic.QuicClientCodecBuilder;
 import io.netty.handler.codec.quic.QuicCodecBuilder;
@@ -118,6 +120,7 @@ public final class QuicContexts {
     public ChannelHandler serverCodec(ChannelHandler connections, ChannelHandler streams, QuicTokenHandler tokens) {
         return configured(new QuicServerCodecBuilder())
                 .sslEngineProvider(channel -> engine(channel, Generation::server))
+                .option(ChannelOption.ALLOCATOR, NettyLoops.ALLOCATOR)
                 .handler(connections)
                 .streamHandler(streams)
                 .tokenHandler(tokens)

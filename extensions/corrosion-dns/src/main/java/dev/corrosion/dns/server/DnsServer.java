@@ -74,6 +74,7 @@ public final class DnsServer implements AutoCloseable {
         ServerBootstrap tcp = new ServerBootstrap()
                 .group(eventLoop)
                 .channel(NioServerSocketChannel.class)
+                .childOption(ChannelOption.ALLOCATOR, NettyLoops.ALLOCATOR)
                 .option(ChannelOption.SO_REUSEADDR, true)
                 .childOption(ChannelOption.TCP_NODELAY, true)
                 .handler(NettyLoops.socketErrors())
@@ -81,6 +82,7 @@ public final class DnsServer implements AutoCloseable {
         Bootstrap udp = new Bootstrap()
                 .group(eventLoop)
                 .channel(NioDatagramChannel.class)
+                .option(ChannelOption.ALLOCATOR, NettyLoops.ALLOCATOR)
                 .option(ChannelOption.SO_RCVBUF, RECEIVE_BUFFER_BYTES)
                 .handler(new UdpHandler(options, responder, forwarder));
         ChannelFuture last = null;

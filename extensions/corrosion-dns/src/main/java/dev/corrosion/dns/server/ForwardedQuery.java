@@ -1,6 +1,7 @@
 package dev.corrosion.dns.server;
 
 import dev.corrosion.dns.message.Query;
+import dev.corrosion.internal.NettyLoops;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufHolder;
@@ -52,7 +53,7 @@ final class ForwardedQuery extends SimpleChannelInboundHandler<Object> {
     }
 
     void start(EventLoopGroup eventLoop, InetSocketAddress server, boolean byTcp, Duration maxTime) {
-        Bootstrap bootstrap = new Bootstrap().group(eventLoop);
+        Bootstrap bootstrap = new Bootstrap().group(eventLoop).option(ChannelOption.ALLOCATOR, NettyLoops.ALLOCATOR);
         if (byTcp) {
             bootstrap.channel(NioSocketChannel.class).handler(new ChannelInitializer<Channel>() {
                 @Override

@@ -77,9 +77,10 @@ final class Connections extends ChannelInitializer<SocketChannel> {
         open.add(channel);
         Supplier<SslContext> tls = options.tls();
         if (tls == null) {
-            channel.pipeline().addLast(new PrefaceDetector(this, options.requestTimeout()));
+            channel.pipeline().addLast(new SlicedWrites(channel), new PrefaceDetector(this, options.requestTimeout()));
         } else {
-            channel.pipeline().addLast(tls.get().newHandler(channel.alloc()), new AlpnHandler(this));
+            channel.pipeline()
+                    .addLast(tls.get().newHandler(channel.alloc()), new SlicedWrites(channel), new AlpnHandler(this));
         }
     }
 

@@ -6,6 +6,7 @@ import dev.corrosion.memory.HeapMeter;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.CompositeByteBuf;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.netty.handler.codec.http.HttpContent;
@@ -66,7 +67,7 @@ final class RequestBody {
         this.request = request;
         this.timeout = timeout;
         this.uploads = uploads;
-        this.collected = context.alloc().compositeBuffer(1024);
+        this.collected = Unpooled.compositeBuffer(1024);
     }
 
     /** Whether the headers declare that there is no body. */
@@ -148,7 +149,7 @@ final class RequestBody {
         }
         try {
             meter.reserve(bytes.readableBytes());
-            collected.addComponent(true, bytes.retain());
+            collected.addComponent(true, Unpooled.copiedBuffer(bytes)); // frees the direct memory of the read
         } catch (HeapFullException e) {
             refusal = e;
             collected.skipBytes(collected.readableBytes()).discardReadComponents();

@@ -1,6 +1,7 @@
 package dev.corrosion.postgres.server;
 
 import dev.corrosion.internal.Quietly;
+import dev.corrosion.internal.SlicedIo;
 import dev.corrosion.postgres.protocol.MessageReader;
 import dev.corrosion.postgres.protocol.MessageWriter;
 import java.io.IOException;
@@ -31,14 +32,14 @@ final class Wire implements AutoCloseable {
     Wire(Socket socket, int maxMessageBytes) throws IOException {
         this.connection = socket;
         this.socket = socket;
-        this.in = new MessageReader(socket.getInputStream(), maxMessageBytes);
-        this.out = new MessageWriter(socket.getOutputStream());
+        this.in = new MessageReader(SlicedIo.input(socket.getInputStream()), maxMessageBytes);
+        this.out = new MessageWriter(SlicedIo.output(socket.getOutputStream()));
     }
 
     /** Continues on another socket, which uses the present one. */
     void upgrade(Socket upgraded, int maxMessageBytes) throws IOException {
-        in = new MessageReader(upgraded.getInputStream(), maxMessageBytes);
-        out = new MessageWriter(upgraded.getOutputStream());
+        in = new MessageReader(SlicedIo.input(upgraded.getInputStream()), maxMessageBytes);
+        out = new MessageWriter(SlicedIo.output(upgraded.getOutputStream()));
         socket = upgraded;
     }
 
