@@ -28,7 +28,7 @@ jobs:
       fail-fast: false
       matrix:
         # The steps of ".ci/run all". The step "applications" runs "release" first.
-        step: [lint, verify, medium, long, browser, postgres, eureka, disks, kubernetes, distribution, compatibility, applications]
+        step: [lint, verify, medium, long, browser, postgres, eureka, disks, kubernetes, distribution, compatibility, applications, deployment]
     steps:
       - uses: actions/checkout@v6
         with:
@@ -57,6 +57,7 @@ jobs:
             **/target/*.log
             target/kubernetes/*.log
             target/disks/*.log
+            target/deployment/runs/*/log
             target/compatibility/
             **/target/*.png
           retention-days: 14
