@@ -98,8 +98,8 @@ def memory(cleanup, name, java, web):
     assert web == "webflux" or max(peaks.values()) <= 5, "the process takes more than half of its direct memory"
 
 
-def limits(cleanup, name):
-    """Health has a status while the application has used up a resource, and recovers afterwards."""
+def limits(_, name):
+    """Health has a status while the application has used up a resource."""
     # Root has no limit of threads, and another user has one for all of its processes.
     launcher = ["prlimit", "--nofile=600"]
     resources = ["direct-memory", "files"]
@@ -108,12 +108,13 @@ def limits(cleanup, name):
         resources.append("threads")
     else:
         print("  NOT TESTED: the limit of threads, which needs root")
+    # Tomcat has one thread, since a new one could not read a request at these limits.
+    options = [*buildpack_options(JAVA_17, "webmvc"), "-Dserver.tomcat.threads.max=1", "-Dserver.tomcat.threads.min-spare=1"]
     for resource in resources:
         with contextlib.ExitStack() as own:
-            application = Application(own, f"{name}-{resource}", JAVA_17, "webmvc", buildpack_options(JAVA_17, "webmvc"), launcher=launcher).ready()
+            application = Application(own, f"{name}-{resource}", JAVA_17, "webmvc", options, launcher=launcher).ready()
             with application.connect() as connection:  # a new one needs a file
-                for _ in range(20):  # each of Tomcat's first threads gets its buffer
-                    request(connection, "GET", "/actuator/health")
+                request(connection, "GET", "/actuator/health")
                 statuses = collections.Counter()
                 for _ in range(8):
                     failure = request(connection, "POST", f"/limit/{resource}")[1]

@@ -5,8 +5,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
-import java.util.concurrent.CountDownLatch;
-import org.springframework.web.bind.annotation.DeleteMapping;
+import java.util.concurrent.locks.LockSupport;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RestController;
@@ -18,14 +17,14 @@ class Limits {
     /** More than the cases allow of any resource. */
     private static final int MAX_PIECES = 5000;
 
-    private final List<AutoCloseable> taken = new ArrayList<>();
+    private final List<Object> taken = new ArrayList<>();
 
     /** Returns the failure that shows that the limit is reached. */
     @PostMapping("/limit/{resource}")
     synchronized String reach(@PathVariable String resource) {
-        Callable<AutoCloseable> take =
+        Callable<Object> take =
                 switch (resource) {
-                    case "direct-memory" -> () -> ByteBuffer.allocateDirect(4096)::clear;
+                    case "direct-memory" -> () -> ByteBuffer.allocateDirect(4096);
                     case "files" -> () -> new FileInputStream("/dev/null");
                     case "threads" -> Limits::startThread;
                     default -> throw new IllegalArgumentException(resource);
@@ -40,24 +39,13 @@ class Limits {
         }
     }
 
-    private static AutoCloseable startThread() {
-        CountDownLatch released = new CountDownLatch(1);
-        new Thread(() -> {
-                    try {
-                        released.await();
-                    } catch (InterruptedException e) {
-                        Thread.currentThread().interrupt();
-                    }
-                })
-                .start();
-        return released::countDown;
-    }
-
-    @DeleteMapping("/limit")
-    synchronized void release() throws Exception {
-        for (AutoCloseable piece : taken) {
-            piece.close();
-        }
-        taken.clear();
+    private static Thread startThread() {
+        Thread thread = new Thread(() -> {
+            while (true) {
+                LockSupport.park();
+            }
+        });
+        thread.start();
+        return thread;
     }
 }
