@@ -128,6 +128,8 @@ public final class Broadcast {
             recent.clear();
         } else if (event instanceof BroadcastEvent.Shed shed && isPeer(shed.to())) {
             outbox.shed(shed.to(), recent.newest(MAX_PERHAPS_MISSED), now);
+        } else if (event instanceof BroadcastEvent.LinkReplaced replaced && isPeer(replaced.to())) {
+            outbox.resume(replaced.to(), recent.newest(MAX_PERHAPS_MISSED));
         }
         if (outbox.isTouched() && !flushing) {
             flushing = true;

@@ -23,6 +23,9 @@ public sealed interface BroadcastEvent {
     /** The transport dropped a frame to this peer. */
     record Shed(InetSocketAddress to) implements BroadcastEvent {}
 
+    /** The transport has replaced a dead link to a peer, with which frames may have been lost. */
+    record LinkReplaced(InetSocketAddress to) implements BroadcastEvent {}
+
     /** A snapshot has replaced the database, so remembered changes may belong to rows that it no longer has. */
     record ContentReplaced() implements BroadcastEvent {}
 

@@ -111,6 +111,15 @@ final class SendQueues {
         wake = Math.min(wake, peer.restUntil);
     }
 
+    /** Ends the pauses of a peer that is reachable on a new link, and announces what it may have missed. */
+    void resume(InetSocketAddress to, List<VersionId> perhapsMissed) {
+        Peer peer = peer(to);
+        peer.resting = false;
+        peer.rests = 0;
+        perhapsMissed.forEach(id -> drop(peer, id));
+        touched = true;
+    }
+
     /** Stops telling former peers what they have missed. Each attempt would begin a handshake with a member that is gone. */
     void retain(Predicate<InetSocketAddress> isPeer) {
         peers.forEach((address, peer) -> {

@@ -30,6 +30,9 @@ final class Prober {
     /** One direct attempt, one with a few helpers, and two with many. With half of all packets lost, one probe in a thousand then fails. */
     private static final int ATTEMPTS = 4;
 
+    /** The attempt with which the link is checked: neither the stream nor the first helpers have reached the target by then. */
+    private static final int LINK_CHECK_ATTEMPT = 3;
+
     private static final int MAX_PROBES = RepairBudget.SHARED_PROBES;
 
     /** Members probed after each failure by a node that has lost two thirds of its neighbours. With four fifths dead, its search then triples in each round. */
@@ -50,6 +53,7 @@ final class Prober {
         /** Whether any member has sent a packet meanwhile. If none has, this node may be the one that is cut off. */
         private boolean heardOthers;
 
+        private boolean hasCheckedLink;
         private long due;
 
         Probe(long number, MemberRecord target) {
@@ -127,6 +131,7 @@ final class Prober {
             boolean isNeighbour = neighbours.contains(id) && !budget.isExhausted();
             if (suspicions.isConfirmed(id) && (isNeighbour || suspicions.accusers(id) < Suspicions.ACCUSERS)) {
                 outbox.send(suspect, ping(id, now)); // the suspect may not have heard of the suspicion
+                checkLink(suspect);
             } else if (isNeighbour) {
                 probe(suspect, now);
             }
@@ -254,6 +259,8 @@ final class Prober {
         if (probe.attempts == 2) {
             outbox.add(new SwimEffect.StreamPing(
                     target.address(), outbox.packet(target, new Ping(++numbers, target.id()))));
+        } else if (probe.attempts == LINK_CHECK_ATTEMPT) {
+            probe.hasCheckedLink = checkLink(target);
         }
         List<MemberRecord> helpers = helpers(probe);
         for (MemberRecord helper : helpers) {
@@ -270,6 +277,34 @@ final class Prober {
                 .orElse(0);
         probe.attemptNanos = Math.max(attemptNanos(target), ofHelpers);
         await(probe, probe.attemptNanos * (probe.attempts == ATTEMPTS ? 2 : 1), now);
+    }
+
+    /**
+     * Asks for a check of the link, and returns whether the budget allows it. A dead link looks like a crash if no helper reaches the
+     * member, and the transport gives it up only after the suspicion has expired.
+     */
+    private boolean checkLink(MemberRecord member) {
+        boolean allowed = budget.hasRoom() && neighbours.mayProbe(member.id());
+        if (allowed) {
+            outbox.add(new SwimEffect.CheckLink(member.address()));
+        }
+        return allowed;
+    }
+
+    /** Most links carry writes, but no probes. */
+    void linkSilent(ActorId id) {
+        MemberRecord member = members.get(id);
+        if (member != null && member.isPresent() && !isCovered(id)) {
+            checkLink(member);
+        }
+    }
+
+    /** Repeats the ping of a probe on a new link, since all of its attempts may have taken a dead one. */
+    void linked(ActorId member, long now) {
+        Probe probe = probes.get(member);
+        if (probe != null && probe.hasCheckedLink) {
+            outbox.send(probe.target, ping(member, now));
+        }
     }
 
     private List<MemberRecord> helpers(Probe probe) {
@@ -354,6 +389,9 @@ final class Prober {
         if (probe != null && ack.probe() >= probe.number && ack.probe() <= numbers) {
             probes.remove(ack.subject());
             outbox.add(new SwimEffect.CancelTimer(timer(probe)));
+            if (!from.id().equals(ack.subject()) && !probe.hasCheckedLink) {
+                checkLink(probe.target); // only a helper reaches the target, and requests would hang on a dead link
+            }
         }
     }
 

@@ -232,7 +232,7 @@ final class RepairBudget {
                 .toList();
     }
 
-    /** Returns whether there is room for work that can wait, such as checks of addresses. */
+    /** Returns whether there is room for work that can wait, such as checks of addresses and links. */
     boolean hasRoom() {
         return !isExhausted() && !isSpreading();
     }

@@ -114,6 +114,10 @@ public final class Swim {
             if (member != null && member.state() == Member.State.DOWN) {
                 news.hear(member.with(Member.State.LEFT), now);
             }
+        } else if (event instanceof SwimEvent.Linked linked) {
+            probing.linked(linked.member(), now);
+        } else if (event instanceof SwimEvent.LinkSilent silent) {
+            probing.linkSilent(silent.member());
         } else if (event instanceof SwimEvent.Measured measured) {
             regions.measured(measured.address(), measured.nanos());
         } else if (event instanceof SwimEvent.Moved moved) {

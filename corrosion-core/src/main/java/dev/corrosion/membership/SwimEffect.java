@@ -32,6 +32,9 @@ public sealed interface SwimEffect {
     /** Measure the round trip to an address without opening a link; the result is returned as {@link SwimEvent.Measured}. */
     record Measure(InetSocketAddress address) implements SwimEffect {}
 
+    /** Replace the link to a member if that link is dead, although the member answers at its address. */
+    record CheckLink(InetSocketAddress to) implements SwimEffect {}
+
     /** Start a timer. */
     record StartTimer(SwimTimer timer, Duration delay) implements SwimEffect {}
 

@@ -29,6 +29,12 @@ public sealed interface SwimEvent {
     /** Result of a {@link SwimEffect.Measure}. */
     record Measured(InetSocketAddress address, long nanos) implements SwimEvent {}
 
+    /** A link to a node has opened. */
+    record Linked(ActorId member) implements SwimEvent {}
+
+    /** The packets on the link to a node go unanswered. */
+    record LinkSilent(ActorId member) implements SwimEvent {}
+
     /** A timer has fired. */
     record TimerFired(SwimTimer timer) implements SwimEvent {}
 

@@ -6,7 +6,8 @@ import dev.corrosion.CorrosionException;
 import dev.corrosion.CorrosionOptions;
 import dev.corrosion.internal.OpeningException;
 import dev.corrosion.internal.OpeningException.Reason;
-import dev.corrosion.node.members.SeedResolver;
+import dev.corrosion.node.members.SeedHosts;
+import dev.corrosion.node.members.UncachedLookup;
 import dev.corrosion.node.runtime.ClusterBinding;
 import dev.corrosion.node.security.RevocationList;
 import dev.corrosion.transport.identity.CertificateIdentity;
@@ -33,7 +34,7 @@ final class ClusterTransport {
     private static final Logger log = LoggerFactory.getLogger(ClusterTransport.class);
 
     /**
-     * How long the start waits for the addresses of the seed nodes, which select the network whose address is
+     * How long the start and each later check wait for the addresses of the seed nodes, which select the network whose address is
      * advertised.
      */
     private static final Duration NAMES_PATIENCE = Duration.ofSeconds(2);
@@ -70,9 +71,9 @@ final class ClusterTransport {
                 : configured;
     }
 
-    /** Returns the addresses of the seed nodes that can be resolved soon. */
-    static List<InetAddress> seeds(CorrosionOptions options) {
-        return SeedResolver.hosts(options.cluster().bootstrap(), NAMES_PATIENCE);
+    /** Returns a lookup of the addresses of the seed nodes. */
+    static SeedHosts seeds(CorrosionOptions options) {
+        return new SeedHosts(options.cluster().bootstrap(), UncachedLookup.SYSTEM, NAMES_PATIENCE);
     }
 
     /** Opens a transport on loopback and closes it, which loads native libraries and ciphers. */

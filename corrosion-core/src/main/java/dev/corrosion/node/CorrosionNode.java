@@ -64,6 +64,7 @@ import dev.corrosion.store.DatabaseOptions;
 import dev.corrosion.store.DiskWait;
 import dev.corrosion.store.sqlite.Statements;
 import dev.corrosion.subscription.Subscriptions;
+import java.net.InetAddress;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -520,6 +521,16 @@ final class CorrosionNode implements Corrosion, NodeInternals, SpooledRows.Sourc
     @Override
     public void markDisposable() {
         handOver().markDisposable();
+    }
+
+    @Override
+    public Optional<InetAddress> advertisedHost() {
+        return Optional.of(context.transport().address().getAddress());
+    }
+
+    @Override
+    public void moveTo(InetAddress address) {
+        context.transport().moveTo(address);
     }
 
     @Override

@@ -50,7 +50,8 @@ final class NodeStart {
         this.options = options;
         this.policy = policy;
         this.host = host;
-        this.binding = ClusterBinding.of(options, () -> ClusterTransport.seeds(options));
+        this.binding =
+                ClusterBinding.of(options, () -> ClusterTransport.seeds(options).get());
         this.seeds = new SeedResolver(
                 options.cluster().bootstrap(), registry, host.names(), host.newExecutor("seeds", 1, 1));
         this.check = StartCheck.run(

@@ -1,6 +1,7 @@
 package dev.corrosion.node;
 
 import dev.corrosion.ActorId;
+import dev.corrosion.membership.SwimEvent;
 import dev.corrosion.node.runtime.NodeCounters;
 import dev.corrosion.node.runtime.RateLimitedLog;
 import dev.corrosion.protocol.KnownTables;
@@ -117,12 +118,26 @@ final class PeerMessageRouter implements TransportListener {
     @Override
     public void onLinked(Peer peer, InetSocketAddress at) {
         parts.membership().connectivity().linked(peer, at);
+        parts.membership().submit(new SwimEvent.Linked(peer.actorId()));
         parts.antiEntropy().linked(peer.actorId());
     }
 
     @Override
+    public void onLinkSilent(Peer peer) {
+        parts.membership().submit(new SwimEvent.LinkSilent(peer.actorId()));
+    }
+
+    @Override
+    public void onLinkReplaced(Peer peer) {
+        // Announced versions go on along the tree, whereas those that a comparison finds would stay with the peer.
+        parts.replication().broadcaster().linkReplaced(peer.address());
+        parts.antiEntropy().linked(peer.actorId()); // a request may have failed since the new link has opened
+    }
+
+    @Override
     public void onMoved(InetSocketAddress address) {
-        parts.membership().moved(address);
+        parts.membership().submit(new SwimEvent.Moved(address));
+        parts.membership().rejoin(); // the known addresses of members may be as wrong as this node's was
     }
 
     private void reject(Peer from, ProtocolException e) {

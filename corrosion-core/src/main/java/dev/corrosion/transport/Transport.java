@@ -6,6 +6,7 @@ import dev.corrosion.feature.Feature;
 import dev.corrosion.feature.Payload;
 import dev.corrosion.transport.identity.NodeIdentity;
 import dev.corrosion.transport.identity.Revocations;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Map;
@@ -34,6 +35,9 @@ public interface Transport extends AutoCloseable {
      * TransportListener#onMoved}.
      */
     InetSocketAddress address();
+
+    /** Advertises this address of the machine from now on. Has no effect if the transport is bound to a configured address. */
+    default void moveTo(InetAddress address) {}
 
     /** Starts to deliver messages. Must be called once, before anything is sent. */
     void start(TransportListener listener);
@@ -85,6 +89,12 @@ public interface Transport extends AutoCloseable {
     default CompletableFuture<Contact> probe(InetSocketAddress address, Duration patience) {
         return CompletableFuture.completedFuture(Contact.ANSWERED);
     }
+
+    /**
+     * Replaces the link to a node if the node answers at this address, but not on that link. Costs a probe, and a handshake only
+     * for such a link.
+     */
+    default void checkLink(InetSocketAddress to) {}
 
     /**
      * Returns the identity with which this node authenticates itself; empty if the transport does not use certificates.

@@ -48,6 +48,12 @@ public interface TransportListener {
      */
     default void onLinked(Peer peer, InetSocketAddress at) {}
 
+    /** Called once when the packets of a link have gone unanswered for a moment; see {@link Transport#checkLink}. */
+    default void onLinkSilent(Peer peer) {}
+
+    /** Called when a dead link has been closed while another to the same peer is open. Its exchanges have failed, and its last frames may be lost. */
+    default void onLinkReplaced(Peer peer) {}
+
     /** Called when the advertised address of this node has changed. */
     default void onMoved(InetSocketAddress address) {}
 }

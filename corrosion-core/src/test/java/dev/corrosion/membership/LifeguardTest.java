@@ -70,6 +70,50 @@ class LifeguardTest {
     }
 
     @Test
+    void checksTheLinkAtTheThirdAttemptAndPingsOnTheNewOne() {
+        join(10);
+        SwimPacket.Ping ping = probe();
+        timeout(ping);
+        assertThat(of(SwimEffect.CheckLink.class)).isEmpty();
+
+        timeout(ping);
+        assertThat(of(SwimEffect.CheckLink.class))
+                .containsExactly(new SwimEffect.CheckLink(member(1).address()));
+
+        on(new SwimEvent.Linked(ping.target()));
+        receive(member(1), new SwimPacket.Ack(sent(SwimPacket.Ping.class).get(0).probe(), ping.target()));
+        timeout(ping);
+        assertThat(effects).isEmpty();
+    }
+
+    @Test
+    void checksTheLinkIfOnlyAHelperReachesTheMember() {
+        join(10);
+        SwimPacket.Ping ping = probe();
+        timeout(ping);
+
+        receive(member(2), new SwimPacket.Ack(ping.probe(), ping.target()));
+
+        assertThat(of(SwimEffect.CheckLink.class))
+                .containsExactly(new SwimEffect.CheckLink(member(1).address()));
+    }
+
+    @Test
+    void checksNoLinkWhileTheBudgetIsExhausted() {
+        join(10);
+        SwimPacket.Ping late = probe();
+        now += 3000 * MILLI;
+        receive(member(1), new SwimPacket.Ack(late.probe(), late.target()));
+
+        SwimPacket.Ping ping = probe();
+        for (int attempt = 2; attempt <= 4; attempt++) {
+            timeout(ping);
+            assertThat(sent(SwimPacket.Ping.class)).hasSize(1);
+            assertThat(of(SwimEffect.CheckLink.class)).isEmpty();
+        }
+    }
+
+    @Test
     void sendsNackAndForwardsLateAckAsRelay() {
         join(10);
         receive(

@@ -192,9 +192,9 @@ public final class Membership implements MemberView {
         loop.execute(() -> handle(new SwimEvent.Banned(ids)));
     }
 
-    /** Records that this node is reachable at another address. */
-    public void moved(InetSocketAddress address) {
-        loop.execute(() -> handle(new SwimEvent.Moved(address)));
+    /** Passes on what the transport reports about its address and its links. Any thread. */
+    public void submit(SwimEvent event) {
+        loop.execute(() -> handle(event));
     }
 
     @Override
@@ -453,6 +453,8 @@ public final class Membership implements MemberView {
             transport.sendDatagram(send.to(), shown.encodeWithSoftware(send.packet()));
         } else if (effect instanceof SwimEffect.Measure measure) {
             measure(measure.address());
+        } else if (effect instanceof SwimEffect.CheckLink check) {
+            transport.checkLink(check.to());
         } else if (effect instanceof SwimEffect.StreamPing ping) {
             ask(ping.to(), ping.packet());
         } else if (effect instanceof SwimEffect.Exchange exchange) {
@@ -486,6 +488,8 @@ public final class Membership implements MemberView {
         MemberRecord before = self;
         self = after;
         runs.movedTo(after.address());
+        stale |= !before.address()
+                .equals(after.address()); // named databases follow this node through the stream of members
         journal.put(after, Software.current().version(), clock.millis());
         if (!before.region().equals(after.region())) {
             log.info("This node belongs to region {}, according to its round-trip times", after.region());

@@ -6,25 +6,22 @@ import dev.corrosion.Member;
 import dev.corrosion.internal.HostAndPort;
 import dev.corrosion.internal.ReadyNodesName;
 import dev.corrosion.internal.SeedRegistry;
-import dev.corrosion.internal.Threads;
 import dev.corrosion.node.runtime.NameLookup;
 import dev.corrosion.protocol.membership.MemberRecord;
 import dev.corrosion.sync.SyncStateMachine.Others;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -112,25 +109,13 @@ public final class SeedResolver implements AutoCloseable {
                 && !isFixed(seeds.get(0).host());
     }
 
-    /** Resolves the names, and returns the addresses known after this time at the latest. */
-    public static List<InetAddress> hosts(List<String> bootstrap, Duration patience) {
+    /** Returns a lookup for each seed node. */
+    static List<Supplier<List<InetSocketAddress>>> lookUps(List<String> bootstrap, NameLookup names) {
         List<HostAndPort> seeds = parse(bootstrap);
-        if (seeds.isEmpty()) {
-            return List.of();
-        }
-        List<InetAddress> found = new CopyOnWriteArrayList<>();
         boolean ofPlatform = isOfPlatform(seeds, readyNodes(bootstrap));
-        Thread lookUp = Threads.daemon(
-                "corrosion-seeds-first",
-                () -> seeds.forEach(seed -> lookUp(UncachedLookup.SYSTEM, seed, ofPlatform)
-                        .forEach(address -> found.add(address.getAddress()))));
-        lookUp.start();
-        try {
-            lookUp.join(patience.toMillis());
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
-        return List.copyOf(found);
+        return seeds.stream()
+                .<Supplier<List<InetSocketAddress>>>map(seed -> () -> lookUp(names, seed, ofPlatform))
+                .toList();
     }
 
     /** Resolves all seed nodes and passes the addresses on; names that cannot be resolved are left out. */

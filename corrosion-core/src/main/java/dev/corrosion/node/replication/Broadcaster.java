@@ -212,6 +212,11 @@ public final class Broadcaster {
         loop.execute(() -> handle(new BroadcastEvent.Shed(to)));
     }
 
+    /** Records that frames to a peer may have been lost with a dead link. */
+    public void linkReplaced(InetSocketAddress to) {
+        loop.execute(() -> handle(new BroadcastEvent.LinkReplaced(to)));
+    }
+
     /** Returns the load of the queue of outgoing changes, for all peers together. Any thread. */
     public NodeActivity.Queue outbox() {
         return outbox;

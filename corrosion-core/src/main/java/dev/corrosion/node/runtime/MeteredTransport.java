@@ -15,6 +15,7 @@ import dev.corrosion.transport.TransportLinks;
 import dev.corrosion.transport.TransportListener;
 import dev.corrosion.transport.identity.NodeIdentity;
 import dev.corrosion.transport.identity.Revocations;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Map;
@@ -58,6 +59,11 @@ public final class MeteredTransport implements Transport {
     @Override
     public InetSocketAddress address() {
         return transport.address();
+    }
+
+    @Override
+    public void moveTo(InetAddress address) {
+        transport.moveTo(address);
     }
 
     @Override
@@ -118,6 +124,11 @@ public final class MeteredTransport implements Transport {
     @Override
     public CompletableFuture<Contact> probe(InetSocketAddress address, Duration patience) {
         return transport.probe(address, patience);
+    }
+
+    @Override
+    public void checkLink(InetSocketAddress to) {
+        transport.checkLink(to);
     }
 
     @Override
@@ -217,6 +228,16 @@ public final class MeteredTransport implements Transport {
         @Override
         public void onLinked(Peer peer, InetSocketAddress at) {
             listener.onLinked(peer, at);
+        }
+
+        @Override
+        public void onLinkSilent(Peer peer) {
+            listener.onLinkSilent(peer);
+        }
+
+        @Override
+        public void onLinkReplaced(Peer peer) {
+            listener.onLinkReplaced(peer);
         }
 
         @Override

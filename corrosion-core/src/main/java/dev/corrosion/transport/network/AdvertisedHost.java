@@ -6,6 +6,7 @@ import dev.corrosion.internal.HostAndPort;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.List;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -15,11 +16,16 @@ import org.jspecify.annotations.Nullable;
  * @param name configured host name or address, with or without a port. If null, the bound address is advertised or, if the node listens on all
  *     addresses, the one chosen by {@link ReachableAddress}
  * @param nodes known addresses of nodes, which influence the choice
+ * @param lookUp returns the present addresses of these nodes; may block for some seconds
  * @param network network of this machine
  * @param networks networks of the cluster, best first, in which the node follows the address of this machine
  */
 public record AdvertisedHost(
-        @Nullable String name, List<InetAddress> nodes, LocalNetwork network, List<IpNetwork> networks) {
+        @Nullable String name,
+        List<InetAddress> nodes,
+        Supplier<List<InetAddress>> lookUp,
+        LocalNetwork network,
+        List<IpNetwork> networks) {
 
     public AdvertisedHost {
         nodes = List.copyOf(nodes);
@@ -28,21 +34,26 @@ public record AdvertisedHost(
 
     /** Returns an instance for the network of this machine, without known nodes. */
     public static AdvertisedHost of(@Nullable String name) {
-        return new AdvertisedHost(name, List.of(), new MachineNetwork(), List.of());
+        return new AdvertisedHost(name, List.of(), List::of, new MachineNetwork(), List.of());
+    }
+
+    /** Returns an instance with the nodes that a lookup finds now, and later. */
+    public AdvertisedHost among(Supplier<List<InetAddress>> seeds) {
+        return new AdvertisedHost(name, seeds.get(), seeds, network, networks);
     }
 
     /** Returns an instance with other known nodes. */
-    public AdvertisedHost among(List<InetAddress> known) {
-        return new AdvertisedHost(name, known, network, networks);
+    AdvertisedHost knowing(List<InetAddress> known) {
+        return new AdvertisedHost(name, known, lookUp, network, networks);
     }
 
     /** Returns an instance that follows the address of this machine in these networks. */
     public AdvertisedHost within(List<IpNetwork> wanted) {
-        return new AdvertisedHost(name, nodes, network, wanted);
+        return new AdvertisedHost(name, nodes, lookUp, network, wanted);
     }
 
-    /** Returns the address to use from now on. It stays the same if this machine has no suitable one, since it may return. */
-    public InetAddress follow(InetAddress used, InetAddress bound, List<InetAddress> present) {
+    /** Returns another address if the used one is gone. It stays the same if this machine has no suitable one, since it may return. */
+    InetAddress follow(InetAddress used, InetAddress bound, List<InetAddress> present) {
         if (networks.isEmpty()) {
             boolean usable = present.contains(used) && !used.isLoopbackAddress();
             InetAddress found = usable || !isChosen(bound) ? used : find(bound);
@@ -56,7 +67,7 @@ public record AdvertisedHost(
                 .orElse(used);
     }
 
-    private InetAddress choose() {
+    InetAddress choose() {
         return networks.isEmpty()
                 ? ReachableAddress.choose(network, nodes)
                 : NetworkAddress.choose(network, networks, () -> nodes);

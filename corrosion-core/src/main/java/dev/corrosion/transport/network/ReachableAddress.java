@@ -55,24 +55,35 @@ public final class ReachableAddress {
         ReachableAddress addresses = new ReachableAddress(network);
         return addresses
                 .sourceTowards(nodes.stream().filter(node -> !addresses.own.contains(node)))
-                .or(() -> addresses.namedAmong(nodes))
+                .or(() -> addresses.namedAmong(nodes).min(Comparator.comparing(ReachableAddress::bytes)))
                 .or(() -> addresses.sourceTowards(EXTERNAL.stream().map(MachineNetwork::literal)))
                 .or(addresses::ofInterfaces)
                 .orElseGet(InetAddress::getLoopbackAddress);
     }
 
-    private Optional<InetAddress> sourceTowards(Stream<InetAddress> destinations) {
-        return destinations
-                .flatMap(destination -> network.sourceTo(destination).stream())
-                .filter(ReachableAddress::isUsable)
-                .min(Comparator.comparing(ReachableAddress::bytes));
+    /** Returns the addresses of this machine that these nodes speak for: those that lead to other nodes, or else those that are listed. */
+    static List<InetAddress> indicatedBy(LocalNetwork network, List<InetAddress> nodes) {
+        ReachableAddress addresses = new ReachableAddress(network);
+        List<InetAddress> sources = addresses
+                .sourcesTowards(nodes.stream().filter(node -> !addresses.own.contains(node)))
+                .toList();
+        return sources.isEmpty() ? addresses.namedAmong(nodes).toList() : sources;
     }
 
-    private Optional<InetAddress> namedAmong(List<InetAddress> nodes) {
+    private Optional<InetAddress> sourceTowards(Stream<InetAddress> destinations) {
+        return sourcesTowards(destinations).min(Comparator.comparing(ReachableAddress::bytes));
+    }
+
+    private Stream<InetAddress> sourcesTowards(Stream<InetAddress> destinations) {
+        return destinations
+                .flatMap(destination -> network.sourceTo(destination).stream())
+                .filter(ReachableAddress::isUsable);
+    }
+
+    private Stream<InetAddress> namedAmong(List<InetAddress> nodes) {
         return Stream.of(InterfaceKind.PHYSICAL, InterfaceKind.TUNNEL)
                 .flatMap(this::candidates)
                 .filter(candidate -> nodes.contains(candidate.address().ip()))
-                .min(Comparator.comparing(candidate -> bytes(candidate.address().ip())))
                 .map(this::primaryAddress);
     }
 
@@ -130,7 +141,7 @@ public final class ReachableAddress {
         return Optional.of(MachineNetwork.address(bytes));
     }
 
-    private static boolean isUsable(InetAddress address) {
+    static boolean isUsable(InetAddress address) {
         return !address.isLoopbackAddress() && !address.isLinkLocalAddress() && !address.isAnyLocalAddress();
     }
 

@@ -59,6 +59,16 @@ final class GuardedListener implements TransportListener {
     }
 
     @Override
+    public void onLinkSilent(Peer peer) {
+        guard("a silent link", () -> target.onLinkSilent(peer));
+    }
+
+    @Override
+    public void onLinkReplaced(Peer peer) {
+        guard("a replaced link", () -> target.onLinkReplaced(peer));
+    }
+
+    @Override
     public void onMoved(InetSocketAddress address) {
         guard("a changed address", () -> target.onMoved(address));
     }

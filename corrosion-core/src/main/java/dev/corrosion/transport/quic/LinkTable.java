@@ -7,15 +7,18 @@ import dev.corrosion.transport.Contact;
 import dev.corrosion.transport.quic.socket.ChannelOperations;
 import dev.corrosion.transport.quic.socket.DialSockets;
 import dev.corrosion.transport.quic.socket.ErrorCode;
+import dev.corrosion.transport.quic.socket.Probes;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoop;
 import io.netty.handler.codec.quic.QuicChannel;
 import io.netty.handler.codec.quic.QuicStreamChannel;
 import io.netty.util.NetUtil;
 import io.netty.util.concurrent.Future;
 import io.netty.util.concurrent.ScheduledFuture;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
@@ -29,6 +32,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -63,6 +67,7 @@ final class LinkTable implements QuicLink.Owner {
     private static final Logger log = LoggerFactory.getLogger(LinkTable.class);
 
     private final LocalNode node;
+    private final DeadLinks deadLinks;
     private @Nullable DialSockets dialSockets;
     private Set<InetSocketAddress> ownAddresses;
     private final Map<InetSocketAddress, Route> routes = new HashMap<>();
@@ -78,8 +83,9 @@ final class LinkTable implements QuicLink.Owner {
 
     private @Nullable ScheduledFuture<?> deadline;
 
-    LinkTable(LocalNode node, Set<InetSocketAddress> ownAddresses) {
+    LinkTable(LocalNode node, Set<InetSocketAddress> ownAddresses, Probes probes, EventLoop loop) {
         this.node = node;
+        this.deadLinks = new DeadLinks(this, probes, loop);
         this.ownAddresses = ownAddresses;
     }
 
@@ -104,6 +110,14 @@ final class LinkTable implements QuicLink.Owner {
     /** Returns whether this node listens at an address. */
     boolean isOwn(InetSocketAddress address) {
         return ownAddresses.contains(address);
+    }
+
+    /** Returns the addresses that the ready links were opened to, or have come from. */
+    Set<InetAddress> peerHosts() {
+        return links.stream()
+                .filter(QuicLink::isReady)
+                .map(QuicLink::remoteHost)
+                .collect(Collectors.toSet());
     }
 
     /** See {@link Route#answerer}. */
@@ -179,6 +193,23 @@ final class LinkTable implements QuicLink.Owner {
         Route added = new Route(address, node.limits().connectingBytes());
         routes.put(address, added);
         return added;
+    }
+
+    /** See {@link DeadLinks#check}. */
+    void check(InetSocketAddress address) {
+        Route route = routes.get(address);
+        if (route != null) {
+            deadLinks.check(route);
+        }
+    }
+
+    /** Opens a further link, unless an attempt has just failed. Returns whether it has begun. */
+    boolean redial(Route route) {
+        boolean allowed = onClosed == null && route.canDial(node.nanoTime().getAsLong());
+        if (allowed) {
+            dial(route);
+        }
+        return allowed;
     }
 
     private void dial(Route route) {
@@ -314,22 +345,40 @@ final class LinkTable implements QuicLink.Owner {
         if (candidate.generation() != current.generation()) {
             return candidate.generation() < current.generation() ? current : replaced(current, candidate);
         }
-        // The peer has lost the first link if it opens a second one much later.
-        long age = node.nanoTime().getAsLong() - current.readyAt();
-        if (age > node.options().connectTimeout().toNanos()) {
+        if (deadLinks.contains(current)) {
+            abandon(current, candidate);
             return candidate;
         }
-        return candidate.initiator().compareTo(current.initiator()) < 0 ? candidate : current;
+        boolean isLater = candidate.begunAt() - current.readyAt() > 0;
+        if (isLater) {
+            deadLinks.checkOlder(current, candidate, () -> abandon(current, candidate));
+        }
+        // The peer has lost the first link if it opens a second one much later, or after one of its own.
+        long age = node.nanoTime().getAsLong() - current.readyAt();
+        int order = candidate.initiator().compareTo(current.initiator());
+        return age > node.options().connectTimeout().toNanos() || order < 0 || (order == 0 && isLater)
+                ? candidate
+                : current;
+    }
+
+    /** Closes a dead link at once, so that its exchanges fail and are repeated. */
+    private void abandon(QuicLink dead, QuicLink link) {
+        reroute(dead, link);
+        dead.close(ErrorCode.TIMEOUT, "no answer");
     }
 
     private QuicLink replaced(QuicLink old, QuicLink link) {
+        reroute(old, link);
+        old.retire();
+        return link;
+    }
+
+    private void reroute(QuicLink old, QuicLink link) {
         for (Route route : routes.values()) {
             if (route.link() == old) {
                 assign(route, link);
             }
         }
-        old.retire();
-        return link;
     }
 
     @Override
@@ -423,6 +472,9 @@ final class LinkTable implements QuicLink.Owner {
                 route.use(null);
                 software.remove(route.address());
             }
+        }
+        if (link.hasTimedOut() && linksOf(link.peer().actorId()) > 0) {
+            node.listener().onLinkReplaced(link.peer());
         }
         retryLater(link);
         routes.values().removeIf(Route::isUnused);

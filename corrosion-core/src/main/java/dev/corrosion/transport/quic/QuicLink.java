@@ -1,7 +1,6 @@
 package dev.corrosion.transport.quic;
 
 import dev.corrosion.ActorId;
-import dev.corrosion.internal.Ticks;
 import dev.corrosion.transport.ExchangeHandler;
 import dev.corrosion.transport.Peer;
 import dev.corrosion.transport.Transport;
@@ -22,14 +21,13 @@ import dev.corrosion.transport.quic.socket.EventLoops;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelFuture;
 import io.netty.handler.codec.quic.QuicChannel;
-import io.netty.handler.codec.quic.QuicConnectionPathStats;
-import io.netty.handler.codec.quic.QuicConnectionStats;
 import io.netty.handler.codec.quic.QuicStreamChannel;
 import io.netty.handler.codec.quic.QuicStreamType;
 import io.netty.util.NetUtil;
 import io.netty.util.concurrent.Future;
 import io.netty.util.concurrent.ScheduledFuture;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
@@ -56,12 +54,6 @@ final class QuicLink implements FrameSink {
 
     /** Maximum number of datagrams kept that arrived before the greeting. */
     private static final int MAX_EARLY_DATAGRAMS = 16;
-
-    /** Checks of the packet counters during the time after which a silent peer is considered lost. */
-    private static final int CHECKS_PER_SILENCE = 10;
-
-    /** Time after which a silent peer is considered lost, as a multiple of the connect timeout. */
-    private static final int SILENCE_PER_CONNECT_TIMEOUT = 2;
 
     private static final Logger log = LoggerFactory.getLogger(QuicLink.class);
 
@@ -102,8 +94,8 @@ final class QuicLink implements FrameSink {
     private final @Nullable InetSocketAddress dialled;
     private final InetSocketAddress remote;
     private final ExchangeStreams exchanges;
-    private final SilenceDetector silence;
-    private final long silenceCheckNanos;
+    private final LinkMonitor monitor;
+    private final long begunAt;
     private final List<byte[]> earlyDatagrams = new ArrayList<>();
 
     private LinkState state = LinkState.OPENING;
@@ -111,7 +103,6 @@ final class QuicLink implements FrameSink {
     /** Closes the link if it is opening or retiring for too long. */
     private ScheduledFuture<?> deadline;
 
-    private @Nullable ScheduledFuture<?> silenceCheck;
     private @Nullable ScheduledFuture<?> lingering;
     private @Nullable PeerCertificate certificate;
     private @Nullable FrameWriter frames;
@@ -119,9 +110,9 @@ final class QuicLink implements FrameSink {
     private @Nullable Peer peer;
     private boolean peerEnded;
     private boolean refused;
+    private boolean timedOut;
     private long peerInstance;
     private long readyAt;
-    private long receivedAtCheck;
     private int attempts;
     private int endChecks;
 
@@ -135,9 +126,8 @@ final class QuicLink implements FrameSink {
                 : (InetSocketAddress) Objects.requireNonNull(channel.remoteSocketAddress(), "remote address");
         this.exchanges = new ExchangeStreams(node, channel, this::closeGracefully, this::lingerIfDone);
         this.deadline = closeAfter(node.options().connectTimeout(), ErrorCode.TIMEOUT, "no greeting received in time");
-        Duration silenceTimeout = node.options().connectTimeout().multipliedBy(SILENCE_PER_CONNECT_TIMEOUT);
-        this.silence = new SilenceDetector(silenceTimeout);
-        this.silenceCheckNanos = silenceTimeout.toNanos() / CHECKS_PER_SILENCE;
+        this.monitor = new LinkMonitor(node, channel, () -> close(ErrorCode.TIMEOUT, "no answer"));
+        this.begunAt = node.nanoTime().getAsLong();
         channel.closeFuture().addListener(closed -> onClosed());
     }
 
@@ -149,6 +139,11 @@ final class QuicLink implements FrameSink {
     /** Returns the listening address of the peer if it is known, otherwise the source address of its packets. */
     InetSocketAddress remote() {
         return dialled == null && peer != null ? peer.address() : remote;
+    }
+
+    /** Returns where the packets of this link go, whatever the peer advertises. */
+    InetAddress remoteHost() {
+        return remote.getAddress();
     }
 
     /** Returns a description of the peer for log messages. */
@@ -176,6 +171,11 @@ final class QuicLink implements FrameSink {
         return refused;
     }
 
+    /** Returns whether either side has closed the link for lack of answers, after it was ready. */
+    boolean hasTimedOut() {
+        return timedOut && isReady();
+    }
+
     /** Returns whether the greeting has come from this node. */
     boolean ledToSelf() {
         return peer != null && peerInstance == node.hello().instance();
@@ -193,6 +193,15 @@ final class QuicLink implements FrameSink {
     /** Returns the actor ID of the node that opened the link. */
     ActorId initiator() {
         return dialled != null ? node.actorId() : peer().actorId();
+    }
+
+    /** Returns when this side began the handshake. */
+    long begunAt() {
+        return begunAt;
+    }
+
+    LinkMonitor monitor() {
+        return monitor;
     }
 
     long readyAt() {
@@ -375,45 +384,7 @@ final class QuicLink implements FrameSink {
         earlyDatagrams.forEach(this::deliver);
         earlyDatagrams.clear();
         exchanges.start();
-        measureRoundTrip();
-        checkLater();
-    }
-
-    private void measureRoundTrip() {
-        channel.collectPathStats(0).addListener((Future<QuicConnectionPathStats> collected) -> {
-            if (collected.isSuccess()) {
-                node.roundTrips()
-                        .measured(
-                                peer().address(),
-                                Duration.ofNanos(collected.getNow().rtt()));
-            } else {
-                log.debug("Failed to measure the round trip to {}: {}", remote(), String.valueOf(collected.cause()));
-            }
-        });
-    }
-
-    private void checkLater() {
-        long untilNext = Ticks.untilNext(silenceCheckNanos, node.nanoTime().getAsLong());
-        silenceCheck = channel.eventLoop().schedule(this::checkSilence, untilNext, TimeUnit.NANOSECONDS);
-    }
-
-    private void checkSilence() {
-        channel.collectStats().addListener((Future<QuicConnectionStats> collected) -> {
-            if (state.isClosed() || !collected.isSuccess()) {
-                return;
-            }
-            QuicConnectionStats stats = collected.getNow();
-            if (silence.isSilent(stats.sent(), stats.recv(), node.nanoTime().getAsLong())) {
-                log.debug("{} no longer answers", remote());
-                close(ErrorCode.TIMEOUT, "no answer");
-            } else {
-                if (stats.recv() != receivedAtCheck) {
-                    receivedAtCheck = stats.recv();
-                    measureRoundTrip();
-                }
-                checkLater();
-            }
-        });
+        monitor.start(peer);
     }
 
     private ScheduledFuture<?> closeAfter(Duration delay, ErrorCode code, String reason) {
@@ -516,6 +487,7 @@ final class QuicLink implements FrameSink {
             return;
         }
         state = state.close();
+        timedOut |= code == ErrorCode.TIMEOUT;
         log.debug("Closing the link to {}: {} {}", remote(), code, reason);
         // Deferred, because a codec that is sending now would skip the closing packet, for example the TLS alert that
         // tells the peer the cause.
@@ -572,6 +544,7 @@ final class QuicLink implements FrameSink {
             refused = true;
             node.refusals().reportRefusedBy(remote(), remoteNode(), CloseReason.printable(reason));
         } else {
+            timedOut = byApplication && error == ErrorCode.TIMEOUT.code();
             log.debug("{} closed the link: error {} {}", remote(), error, CloseReason.printable(reason));
         }
         // Netty would wait for the draining period, in which everything that is sent is lost.
@@ -587,9 +560,7 @@ final class QuicLink implements FrameSink {
     private void onClosed() {
         state = state.close();
         deadline.cancel(false);
-        if (silenceCheck != null) {
-            silenceCheck.cancel(false);
-        }
+        monitor.stop();
         exchanges.close(new IOException("the link to " + remote() + " was closed"));
         owner.onClosed(this);
     }

@@ -161,7 +161,7 @@ public final class QuicTransport implements Transport {
                 new RefusalLog(guarded, System::nanoTime),
                 roundTrips,
                 System::nanoTime);
-        LinkTable links = new LinkTable(local, ownAddresses(initialAddresses));
+        LinkTable links = new LinkTable(local, ownAddresses(initialAddresses), probes, sockets.loop());
         node = local;
         table = links;
         linkRenewer = new LinkRenewer(links, sockets.loop(), new SecureRandom());
@@ -174,11 +174,11 @@ public final class QuicTransport implements Transport {
         // A node without security must never leave loopback.
         boolean followsNetwork = !options.advertised().networks().isEmpty() && !options.loopbackOnly();
         if (followsNetwork || sockets.bound().getAddress().isAnyLocalAddress()) {
-            monitorAddresses(links, guarded, receive);
+            monitorAddresses(links, receive);
         }
     }
 
-    private void monitorAddresses(LinkTable links, TransportListener listener, Runnable receive) {
+    private void monitorAddresses(LinkTable links, Runnable receive) {
         InetAddress bound = sockets.bound().getAddress();
         AddressMonitor started = new AddressMonitor(
                 options.advertised(),
@@ -190,6 +190,11 @@ public final class QuicTransport implements Transport {
                     public void onAddresses(List<InetAddress> present) {
                         sockets.update(present);
                         links.setOwnAddresses(ownAddresses(present));
+                    }
+
+                    @Override
+                    public Set<InetAddress> peers() {
+                        return links.peerHosts();
                     }
 
                     @Override
@@ -206,15 +211,25 @@ public final class QuicTransport implements Transport {
                             links.setOwnAddresses(ownAddresses(List.of()));
                         });
                     }
-
-                    private void advertise(InetAddress to) {
-                        hello = hello.from(
-                                new InetSocketAddress(to, hello.address().getPort()));
-                        listener.onMoved(hello.address());
-                    }
                 });
         addressMonitor = started;
         started.start();
+    }
+
+    @Override
+    public void moveTo(InetAddress address) {
+        AddressMonitor monitor = addressMonitor;
+        if (monitor != null) {
+            EventLoops.submit(sockets.loop(), () -> advertise(address));
+            monitor.assign(address);
+        }
+    }
+
+    private void advertise(InetAddress to) {
+        if (!to.equals(hello.address().getAddress())) {
+            hello = hello.from(new InetSocketAddress(to, hello.address().getPort()));
+            Objects.requireNonNull(node).listener().onMoved(hello.address());
+        }
     }
 
     private Set<InetSocketAddress> ownAddresses(List<InetAddress> present) {
@@ -278,6 +293,12 @@ public final class QuicTransport implements Transport {
             found.complete(Contact.SILENT);
         }
         return found;
+    }
+
+    @Override
+    public void checkLink(InetSocketAddress to) {
+        LinkTable links = Objects.requireNonNull(table, "not started");
+        EventLoops.submit(sockets.loop(), () -> links.check(to));
     }
 
     @Override

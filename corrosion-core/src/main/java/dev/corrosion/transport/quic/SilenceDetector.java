@@ -18,9 +18,15 @@ final class SilenceDetector {
     private long received = -1;
     private long sentThen;
     private long answeredAt;
+    private boolean unanswered;
 
     SilenceDetector(Duration patience) {
         this.patienceNanos = patience.toNanos();
+    }
+
+    /** Returns whether the last update has found unanswered packets. */
+    boolean isUnanswered() {
+        return unanswered;
     }
 
     /** Updates the counters and returns whether the peer has been silent for too long. */
@@ -29,7 +35,8 @@ final class SilenceDetector {
             received = receivedPackets;
             sentThen = sentPackets;
         }
-        if (sentPackets - sentThen < UNANSWERED_PACKETS) {
+        unanswered = sentPackets - sentThen >= UNANSWERED_PACKETS;
+        if (!unanswered) {
             answeredAt = nowNanos;
             return false;
         }

@@ -69,6 +69,7 @@ class SameHistoryTest {
             selectMethod(NamedDatabaseTest.class, "scalingFromTwoToOneDoesNotStopExpiry"),
             selectMethod(TableMoveTest.class, "waitsForAnInstanceThatIgnores"),
             selectMethod(QuietHistoryTest.class, "slowNodesWithDifferentSchemas"),
+            selectMethod(DeadLinksTest.class, "twoNodesStayAliveAndWritesArrive"),
             selectClass(LongAbsenceTest.class),
             selectClass(WholeRowsTest.class));
 

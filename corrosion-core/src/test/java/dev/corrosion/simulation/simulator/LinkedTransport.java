@@ -26,17 +26,24 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets messages onto the {@link SimulatedNetwork} only over an open link, by the rules of {@code LinkTable} and {@code Route}
- * of the QUIC transport. Each node has its own end of a link, so a crash leaves the ends of the peers open for a while.
+ * Lets messages onto the {@link SimulatedNetwork} only over an open link, by the rules of {@code LinkTable}, {@code Route} and
+ * {@code DeadLinks} of the QUIC transport. Each node has its own end of a link, so a crash leaves the ends of the peers open for a while.
  */
 public final class LinkedTransport implements Transport {
 
     private static final Duration CONNECT_TIMEOUT = QuicOptions.DEFAULT_CONNECT_TIMEOUT;
     private static final Duration IDLE_TIMEOUT = QuicOptions.DEFAULT_IDLE_TIMEOUT;
     private static final Duration SILENCE_TIMEOUT = CONNECT_TIMEOUT.multipliedBy(2);
+
+    /** The transport reads its counters once a second, and needs two readings without an answer. */
+    private static final Duration SILENCE_NOTICED = Duration.ofSeconds(2);
+
     private static final Duration RETRANSMISSION = Duration.ofSeconds(1);
     private static final Duration FIRST_RETRY = Duration.ofMillis(250);
     private static final Duration LAST_RETRY = Duration.ofSeconds(5);
+    private static final Duration CHECK_PAUSE = Duration.ofMillis(50);
+    private static final int CHECK_PROBES = 3;
+    private static final Duration OLDER_LINK_PATIENCE = Duration.ofSeconds(1);
     private static final int MAX_WAITING = 1024;
     private static final int FLIGHT_BYTES = 1500;
     private static final int PROBE_BYTES = 1200;
@@ -70,6 +77,7 @@ public final class LinkedTransport implements Transport {
     private final Map<InetSocketAddress, Route> routes = new HashMap<>();
     private final Set<End> ends = new LinkedHashSet<>();
     private @Nullable TransportListener listener;
+    private @Nullable End beingReplaced;
     private long dialled;
     private long opened;
     private long failed;
@@ -124,11 +132,56 @@ public final class LinkedTransport implements Transport {
         } else {
             route.waiting.add(new Message(send, drop));
             if (!route.dialling) {
-                route.dialling = true;
-                dialled++;
-                begin(to, null).dial();
+                dial(to);
             }
         }
+    }
+
+    private void dial(InetSocketAddress to) {
+        route(to).dialling = true;
+        dialled++;
+        begin(to, null).dial();
+    }
+
+    @Override
+    public void checkLink(InetSocketAddress to) {
+        Route route = route(to);
+        End link = route.link;
+        if (link != null && !route.dialling) {
+            check(link, 1);
+        }
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored") // a probe does not fail
+    private void check(End link, int number) {
+        probe(link.to).thenAccept(contact -> {
+            if (contact != Contact.ANSWERED || route(link.to).link != link || link.works()) {
+                return;
+            }
+            if (number == CHECK_PROBES) {
+                replace(link);
+            } else {
+                thread.schedule(CHECK_PAUSE, () -> check(link, number + 1));
+            }
+        });
+    }
+
+    private void replace(End link) {
+        Route route = route(link.to);
+        if (route.link != link || link.works() || route.dialling) {
+            return;
+        }
+        if (beingReplaced != null && route(beingReplaced.to).dialling) {
+            thread.schedule(CHECK_PAUSE, () -> replace(link));
+        } else if (world.time.now() >= route.retryAt) {
+            beingReplaced = link;
+            dial(link.to);
+        }
+    }
+
+    /** Lets the present links of this node lose all packets, as a NAT does that forgets its flows. New links work. */
+    public void loseFlows() {
+        ends.forEach(end -> end.lost = true);
     }
 
     private Route route(InetSocketAddress to) {
@@ -234,8 +287,10 @@ public final class LinkedTransport implements Transport {
         private final Set<Answers> exchanges = new LinkedHashSet<>();
         private @Nullable End other;
         private boolean ready;
+        private boolean lost;
         private long readyAt;
         private long heardAt;
+        private long silentSince = -1;
 
         End(InetSocketAddress to, @Nullable End dialler) {
             this.to = to;
@@ -326,8 +381,40 @@ public final class LinkedTransport implements Transport {
                 current.closeThisEnd();
                 return this;
             }
+            if (current == beingReplaced && !current.works()) {
+                current.abandonFor(this);
+                return this;
+            }
+            boolean isLater = begunAt > current.readyAt;
+            if (isLater && !current.works()) {
+                thread.schedule(OLDER_LINK_PATIENCE, () -> current.abandonFor(this));
+            }
+            if (isLater && outgoing == current.outgoing) {
+                return this;
+            }
             boolean isSmaller = self.actorId().compareTo(peer().self.actorId()) < 0;
             return outgoing == isSmaller || readyAt - current.readyAt > CONNECT_TIMEOUT.toNanos() ? this : current;
+        }
+
+        private void abandonFor(End newer) {
+            if (isOpen() && newer.isOpen() && !works()) {
+                if (route(to).link == this) {
+                    route(to).link = newer;
+                }
+                closeThisEnd();
+                tell(node -> node.onLinkReplaced(peer().self));
+            }
+        }
+
+        private boolean isLost() {
+            return lost || other().lost;
+        }
+
+        private boolean works() {
+            return !isLost()
+                    && other().isOpen()
+                    && !world.links.apply(address(), to).cut()
+                    && !world.links.apply(to, address()).cut();
         }
 
         private void closeWhenIdle() {
@@ -344,13 +431,19 @@ public final class LinkedTransport implements Transport {
             thread.charge(costs.message());
             if (!acknowledge()) {
                 long before = heardAt;
+                thread.schedule(SILENCE_NOTICED, () -> {
+                    if (isOpen() && heardAt == before && silentSince != before && !works()) {
+                        silentSince = before;
+                        tell(node -> node.onLinkSilent(peer().self));
+                    }
+                });
                 thread.schedule(SILENCE_TIMEOUT, () -> {
                     if (isOpen() && heardAt == before && !acknowledge()) {
                         closeBothEnds();
                     }
                 });
             }
-            if (other().isOpen()) {
+            if (other().isOpen() && !isLost()) {
                 send.run();
             }
         }
@@ -359,7 +452,7 @@ public final class LinkedTransport implements Transport {
         private boolean acknowledge() {
             Link there = world.links.apply(address(), to);
             Link back = world.links.apply(to, address());
-            if (there.cut() || back.cut() || !other().isOpen()) {
+            if (!works()) {
                 return false;
             }
             heardAt = world.time.now();
@@ -379,7 +472,7 @@ public final class LinkedTransport implements Transport {
         }
 
         private void closeBothEnds() {
-            if (isOpen() && other != null) {
+            if (isOpen() && other != null && !isLost()) {
                 sendPacket(to, costs.message(), receiver -> other().closeThisEnd());
             }
             closeThisEnd();

@@ -16,9 +16,11 @@ import dev.corrosion.transport.network.AdvertisedHost;
 import dev.corrosion.transport.network.DescribedNetwork;
 import java.net.BindException;
 import java.net.DatagramSocket;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
@@ -116,6 +118,48 @@ class AddressSocketsTest {
     }
 
     @Test
+    void advertisesAddressTowardsSeedWhoseNameResolvesLater() {
+        network.with("eth0", "10.0.1.5/24").with("eth1", "172.18.0.2/16");
+        network.route("0.0.0.0/0", "172.18.0.2").route("127.0.0.9/32", "10.0.1.5");
+        List<InetAddress> answer = new CopyOnWriteArrayList<>();
+        AdvertisedHost host = new AdvertisedHost(null, List.of(), () -> answer, network, List.of());
+        try (TestNode all = TestNode.open(SECRET, options -> options.withBind(new InetSocketAddress(0))
+                        .withAdvertisedHost(host));
+                TestNode seed =
+                        TestNode.open(SECRET, options -> options.withBind(new InetSocketAddress(ip("127.0.0.9"), 0)))) {
+            send(all, seed, "127.0.0.9", 1);
+            await().until(() -> !seed.listener().frames.isEmpty());
+            all.transport().checkAddresses();
+            assertThat(all.address().getAddress()).isEqualTo(ip("172.18.0.2"));
+
+            answer.add(ip("127.0.0.9"));
+            all.transport().checkAddresses();
+
+            assertThat(all.listener().moves)
+                    .containsExactly(
+                            new InetSocketAddress(ip("10.0.1.5"), all.address().getPort()));
+        }
+    }
+
+    @Test
+    void listensAtAndAdvertisesAnAssignedAddress() {
+        network.with("eth0", "127.1.0.2/16").with("eth1", "127.1.0.3/16");
+        AdvertisedHost host =
+                new AdvertisedHost("127.1.0.2", List.of(), List::of, network, List.of(IpNetwork.parse("127.1.0.0/16")));
+        try (TestNode named =
+                        TestNode.open(SECRET, options -> options.withBind(new InetSocketAddress(ip("127.1.0.2"), 0))
+                                .withAdvertisedHost(host));
+                TestNode a = TestNode.open(SECRET, options -> options)) {
+            named.transport().moveTo(ip("127.1.0.3"));
+            named.transport().checkAddresses();
+
+            assertThat(named.address().getAddress()).isEqualTo(ip("127.1.0.3"));
+            send(a, named, "127.1.0.3", 1);
+            await().until(() -> !named.listener().frames.isEmpty());
+        }
+    }
+
+    @Test
     void preventsOthersFromBindingThePort() {
         network.with("eth0", "127.0.0.2/8");
         try (TestNode all = openOnAllAddresses("127.0.0.1")) {
@@ -196,13 +240,17 @@ class AddressSocketsTest {
 
     private TestNode openInNetworks(String bound) {
         AdvertisedHost host = new AdvertisedHost(
-                null, List.of(), network, List.of(IpNetwork.parse("127.1.0.0/16"), IpNetwork.parse("127.2.0.0/16")));
+                null,
+                List.of(),
+                List::of,
+                network,
+                List.of(IpNetwork.parse("127.1.0.0/16"), IpNetwork.parse("127.2.0.0/16")));
         return TestNode.open(SECRET, options -> options.withBind(new InetSocketAddress(ip(bound), 0))
                 .withAdvertisedHost(host));
     }
 
     private TestNode openOnAllAddresses(@Nullable String advertised) {
-        AdvertisedHost host = new AdvertisedHost(advertised, List.of(), network, List.of());
+        AdvertisedHost host = new AdvertisedHost(advertised, List.of(), List::of, network, List.of());
         return TestNode.open(
                 SECRET, options -> options.withBind(new InetSocketAddress(0)).withAdvertisedHost(host));
     }

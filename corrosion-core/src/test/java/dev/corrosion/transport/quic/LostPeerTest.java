@@ -24,15 +24,19 @@ class LostPeerTest {
         try (TestNode b = TestNode.open();
                 Relay relay = new Relay(b.address());
                 TestNode a = TestNode.open(LostPeerTest::shortTimeout)) {
-            a.transport().sendFrame(relay.address(), Payloads.raw(numbered(0, 8)));
-            await().until(() -> b.listener().frames.size() == 1);
+            await().until(
+                            () -> { // the first handshake of a busy JVM can outlast the short timeout
+                                a.transport().sendFrame(relay.address(), Payloads.raw(numbered(0, 8)));
+                                return !b.listener().frames.isEmpty();
+                            });
             relay.interrupted = true;
             a.transport().sendFrame(relay.address(), Payloads.raw(numbered(1, 8)));
             await().until(() -> a.stats().connections() == 0);
+            assertThat(a.listener().silent).isNotEmpty();
             relay.interrupted = false;
             await().until(() -> {
                 a.transport().sendFrame(relay.address(), Payloads.raw(numbered(2, 8)));
-                return b.listener().frames.size() > 1;
+                return QuicTransportTest.numbers(b).contains(2);
             });
         }
     }

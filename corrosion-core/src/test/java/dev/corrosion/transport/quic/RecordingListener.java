@@ -24,6 +24,8 @@ public final class RecordingListener implements TransportListener {
     final List<Delivered> frames = new CopyOnWriteArrayList<>();
     final List<InetSocketAddress> shed = new CopyOnWriteArrayList<>();
     final List<InetSocketAddress> links = new CopyOnWriteArrayList<>();
+    final List<Peer> silent = new CopyOnWriteArrayList<>();
+    final List<Peer> replaced = new CopyOnWriteArrayList<>();
     final List<InetSocketAddress> moves = new CopyOnWriteArrayList<>();
     public final List<String> refusals = new CopyOnWriteArrayList<>();
     volatile Function<byte[], CompletionStage<?>> onFrame = frame -> CompletableFuture.completedFuture(null);
@@ -58,6 +60,16 @@ public final class RecordingListener implements TransportListener {
     @Override
     public void onLinked(Peer peer, InetSocketAddress at) {
         links.add(at);
+    }
+
+    @Override
+    public void onLinkSilent(Peer peer) {
+        silent.add(peer);
+    }
+
+    @Override
+    public void onLinkReplaced(Peer peer) {
+        replaced.add(peer);
     }
 
     @Override

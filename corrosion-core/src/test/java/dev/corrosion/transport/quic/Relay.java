@@ -11,11 +11,13 @@ import io.netty.channel.socket.nio.NioDatagramChannel;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Forwards packets between a client and a node. It can drop them, or delay those of the node. */
+/** Forwards packets between a client and a node. It can drop them, delay those of the node, or change its source port. */
 final class Relay implements AutoCloseable {
 
     /** Bit in the first byte of the packets of a handshake (RFC 9000 section 17.2). */
@@ -29,8 +31,11 @@ final class Relay implements AutoCloseable {
     private final MultiThreadIoEventLoopGroup group = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
     private final InetSocketAddress target;
     private final Channel front;
-    private final Channel back;
+    private volatile Channel back;
     private final Queue<DatagramPacket> answers = new ConcurrentLinkedQueue<>();
+    private final Set<Long> requestIds = ConcurrentHashMap.newKeySet();
+    private final Set<Long> answerIds = ConcurrentHashMap.newKeySet();
+    private final Set<Long> droppedIds = ConcurrentHashMap.newKeySet();
     private volatile boolean delaying;
     private volatile @Nullable InetSocketAddress client;
 
@@ -42,6 +47,32 @@ final class Relay implements AutoCloseable {
 
     InetSocketAddress address() {
         return (InetSocketAddress) front.localAddress();
+    }
+
+    /** Sends from another port from now on, like a NAT that has forgotten its flows. */
+    void changeSourcePort() throws InterruptedException {
+        Channel old = back;
+        back = open();
+        old.close().sync();
+    }
+
+    /** Drops what the client sends on the present connections. New connections pass. */
+    void dropRequestsOfConnections() {
+        droppedIds.addAll(requestIds);
+    }
+
+    /** Drops what the node sends on the present connections. New connections pass. */
+    void dropAnswersOfConnections() {
+        droppedIds.addAll(answerIds);
+    }
+
+    private boolean isOfDroppedConnection(Channel from, DatagramPacket packet) {
+        if ((packet.content().getByte(0) & LONG_HEADER) != 0) {
+            return false;
+        }
+        long id = packet.content().getLong(1); // the start of the connection ID
+        (from == front ? requestIds : answerIds).add(id);
+        return droppedIds.contains(id);
     }
 
     /** Holds the packets of the node back until {@link #resume}. */
@@ -80,7 +111,7 @@ final class Relay implements AutoCloseable {
     }
 
     private void forward(Channel from, DatagramPacket packet) {
-        if (interrupted) {
+        if (interrupted || isOfDroppedConnection(from, packet)) {
             return;
         }
         if (from == front) {

@@ -4,6 +4,7 @@ import dev.corrosion.Corrosion;
 import dev.corrosion.DataSourceOptions;
 import dev.corrosion.Statement;
 import dev.corrosion.WriteResult;
+import java.net.InetAddress;
 import java.sql.Connection;
 import java.time.Duration;
 import java.util.List;
@@ -102,6 +103,14 @@ public interface NodeInternals {
 
     /** Sets the longest wait of a stop until another member has all transactions. With zero, the node neither waits nor warns. */
     default void limitHandOver(Duration limit) {}
+
+    /** Returns the advertised IP address. Unlike the status, it does not read the database. */
+    default Optional<InetAddress> advertisedHost() {
+        return Optional.empty();
+    }
+
+    /** Lets the node of a named database advertise the address to which the global node has moved. Does not block. */
+    default void moveTo(InetAddress address) {}
 
     /** Declares that the cluster belongs to a test. */
     default void markDisposable() {}

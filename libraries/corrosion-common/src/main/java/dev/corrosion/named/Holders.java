@@ -12,6 +12,7 @@ import dev.corrosion.internal.DatabaseNames;
 import dev.corrosion.internal.NodeInternals;
 import dev.corrosion.internal.SeedRegistry;
 import dev.corrosion.sql.Untraced;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -124,12 +125,16 @@ final class Holders implements SeedRegistry {
     /** IDs of the holders with which this node is current, or was until their node left in order. */
     private Set<String> caughtUp = Set.of();
 
+    /** Address of the global node with which the named one was configured, or to which it was last moved. */
+    private Optional<InetAddress> globalHost;
+
     private boolean hasWarned;
 
     Holders(NamedDatabase database) {
         this.database = database;
         this.global = database.global();
         this.self = global.actorId().toString();
+        this.globalHost = NodeInternals.of(global).advertisedHost();
         this.preparing = Optional.of("the database " + database.name() + " is not synced yet on this node");
     }
 
@@ -216,6 +221,7 @@ final class Holders implements SeedRegistry {
 
     private Mono<Void> update(Corrosion followed, Map<String, Member> now) {
         members = now;
+        followGlobalAddress(followed);
         // In this order, since the entries are evidence only if the node was current before.
         SyncState cluster = global.syncState();
         List<Entry> all = all();
@@ -234,6 +240,18 @@ final class Holders implements SeedRegistry {
         boolean isMissing = !all.contains(own) && all.size() < MAX_ENTRIES;
         return (isMissing || !removed.isEmpty() ? announce(null, removed) : Mono.<Void>empty())
                 .doOnSuccess(done -> warn("update", null));
+    }
+
+    /** Moves the node along with the global one. Its entry is then missing, and is announced anew. */
+    private synchronized void followGlobalAddress(Corrosion followed) {
+        Optional<InetAddress> now = NodeInternals.of(global).advertisedHost();
+        Entry last = own;
+        if (last != null && now.isPresent() && !now.equals(globalHost)) {
+            globalHost = now;
+            NodeInternals.of(followed).moveTo(now.get());
+            String host = host(new InetSocketAddress(now.get(), last.port()));
+            own = new Entry(last.id(), self, last.name(), host, last.port(), last.hasData());
+        }
     }
 
     private void noteCaughtUp(Corrosion followed, SyncState state, List<Entry> holding) {

@@ -36,6 +36,7 @@ import dev.corrosion.spring.internal.LatestValue;
 import dev.corrosion.spring.internal.StreamEnd;
 import dev.corrosion.spring.internal.SubscriberErrors;
 import java.lang.ref.WeakReference;
+import java.net.InetAddress;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.time.Duration;
@@ -262,6 +263,16 @@ public final class RestartableCorrosion
         } catch (CorrosionException stalled) {
             // The node warns of its disk when it is closed.
         }
+    }
+
+    @Override
+    public Optional<InetAddress> advertisedHost() {
+        return NodeInternals.of(node).advertisedHost();
+    }
+
+    @Override
+    public void moveTo(InetAddress address) {
+        NodeInternals.of(node).moveTo(address);
     }
 
     @Override

@@ -1,0 +1,116 @@
+package dev.corrosion.transport.quic;
+
+import static dev.corrosion.transport.quic.QuicTransportTest.numbered;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.corrosion.feature.Payloads;
+import java.time.Duration;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The timeouts of these nodes are longer than a test waits, so only a check can replace a link. */
+class LinkCheckTest {
+
+    private final TestNode server = TestNode.open();
+    private final Relay relay = new Relay(server.address());
+    private final TestNode client = TestNode.open();
+    private final AtomicInteger numbers = new AtomicInteger();
+
+    LinkCheckTest() throws InterruptedException {}
+
+    @AfterEach
+    void close() {
+        client.close();
+        relay.close();
+        server.close();
+    }
+
+    @Test
+    void survivesChangesOfTheSourcePort() throws InterruptedException {
+        awaitBothDirections(() -> {});
+        for (int i = 0; i < 3; i++) {
+            relay.changeSourcePort();
+            awaitBothDirections(this::checkAtClient);
+        }
+    }
+
+    @Tag("long")
+    @ParameterizedTest
+    @CsvSource({
+        "client, true, true",
+        "client, true, false",
+        "client, false, true",
+        "server, true, true",
+        "server, true, false"
+    })
+    void eitherEndReplacesADeadLink(String checker, boolean dropsRequests, boolean dropsAnswers) {
+        awaitBothDirections(() -> {});
+        if (dropsRequests) {
+            relay.dropRequestsOfConnections();
+        }
+        if (dropsAnswers) {
+            relay.dropAnswersOfConnections();
+        }
+
+        await().until(() -> {
+            if (checker.equals("client")) {
+                checkAtClient();
+            } else {
+                server.transport().checkLink(client.address());
+            }
+            return client.stats().connectionsOpened() > 1;
+        });
+
+        await().until(() -> !client.listener().replaced.isEmpty()
+                && !server.listener().replaced.isEmpty());
+        awaitBothDirections(() -> {});
+    }
+
+    @Tag("long")
+    @Test
+    void beginsNoHandshakeWithAnUnreachablePeer() {
+        awaitBothDirections(() -> {});
+        relay.interrupted = true;
+        checkAtClient();
+        client.transport().probe(relay.address(), Duration.ofSeconds(2)).join();
+
+        relay.interrupted = false;
+        awaitBothDirections(() -> {});
+        await().during(Duration.ofSeconds(2)).until(() -> server.stats().connectionsOpened() == 1);
+    }
+
+    @Tag("long")
+    @Test
+    void keepsALinkThatWorks() {
+        awaitBothDirections(() -> {});
+        await().during(Duration.ofSeconds(1)).until(() -> {
+            checkAtClient();
+            return client.stats().connectionsOpened() == 1;
+        });
+        assertThat(client.listener().replaced).isEmpty();
+    }
+
+    private void checkAtClient() {
+        client.transport().checkLink(relay.address());
+    }
+
+    /** Sends frames until one of them has arrived at each end. */
+    private void awaitBothDirections(Runnable meanwhile) {
+        int number = numbers.incrementAndGet();
+        await().until(() -> {
+            meanwhile.run();
+            client.transport().sendFrame(relay.address(), Payloads.raw(numbered(number, 8)));
+            return QuicTransportTest.numbers(server).contains(number);
+        });
+        await().until(() -> {
+            meanwhile.run();
+            server.transport().sendFrame(client.address(), Payloads.raw(numbered(number, 8)));
+            return QuicTransportTest.numbers(client).contains(number);
+        });
+    }
+}
