@@ -30,6 +30,7 @@ class MovedAddressTests {
                     ORDERS,
                     "corrosion.database.name=shop",
                     "corrosion.cluster.bootstrap=",
+                    "corrosion.cluster.network=127.0.0.0/8",
                     "corrosion.security.secret=random-key:AAECAwQFBgcICQoLDA0ODxAREhMUFRYXGBkaGxwdHh8=");
             InetAddress moved = InetAddress.getByName("127.0.0.9");
 
