@@ -224,11 +224,8 @@ final class CorrosionNode implements Corrosion, NodeInternals, SpooledRows.Sourc
             parts.identity().complete(state.unfinished(), () -> syncState().isCurrent());
         }
         reload().followTableOptions();
-        log.debug(
-                "Node {} ({}) listens on {}",
-                options.name(),
-                actorId(),
-                context.transport().address());
+        var address = context.transport().address();
+        log.debug("Node {} ({}) listens on {}", options.name(), actorId(), address);
     }
 
     @Override
