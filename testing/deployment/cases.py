@@ -95,6 +95,7 @@ def memory(cleanup, name, java, web):
         peers.run("INSERT INTO files VALUES (hex(randomblob(16)), randomblob(200000))")
         converged(65)
     measure("30 peers", first)
+    assert min(peaks.values()) > 0, "the application does not see its direct memory"
     assert web == "webflux" or max(peaks.values()) <= 5, "the process takes more than half of its direct memory"
 
 

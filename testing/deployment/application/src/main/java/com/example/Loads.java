@@ -3,6 +3,7 @@ package com.example;
 import dev.corrosion.Statement;
 import dev.corrosion.SubscriptionOptions;
 import dev.corrosion.spring.CorrosionTemplate;
+import io.netty.util.internal.PlatformDependent;
 import java.lang.management.BufferPoolMXBean;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
@@ -34,9 +35,10 @@ class Loads {
                 .filter(pool -> pool.getName().equals("direct"))
                 .findFirst()
                 .orElseThrow();
-        Executors.newSingleThreadScheduledExecutor()
-                .scheduleAtFixedRate(
-                        () -> peak.accumulateAndGet(direct.getTotalCapacity(), Math::max), 0, 5, TimeUnit.MILLISECONDS);
+        // On Java 25, Netty's buffers are not in the JVM's pool, and Netty applies the limit itself.
+        Runnable sample = () -> peak.accumulateAndGet(
+                Math.max(direct.getTotalCapacity(), PlatformDependent.usedDirectMemory()), Math::max);
+        Executors.newSingleThreadScheduledExecutor().scheduleAtFixedRate(sample, 0, 5, TimeUnit.MILLISECONDS);
     }
 
     /** Returns the peak in bytes since the last call. */
