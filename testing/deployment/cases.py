@@ -103,14 +103,15 @@ def limits(_, name):
     """Health has a status while the application has used up a resource."""
     # Root has no limit of threads, and another user has one for all of its processes.
     launcher = ["prlimit", "--nofile=600"]
-    resources = ["direct-memory", "files"]
+    resources = ["direct-memory", "metaspace", "files"]
     if os.geteuid() == 0:
         launcher += ["--nproc=300", "setpriv", "--reuid=61234", "--inh-caps=+dac_override", "--ambient-caps=+dac_override"]
         resources.append("threads")
     else:
         print("  NOT TESTED: the limit of threads, which needs root")
     # Tomcat has one thread, since a new one could not read a request at these limits.
-    options = [*buildpack_options(JAVA_17, "webmvc"), "-Dserver.tomcat.threads.max=1", "-Dserver.tomcat.threads.min-spare=1"]
+    options = [*buildpack_options(JAVA_17, "webmvc"), "-Dserver.tomcat.threads.max=1", "-Dserver.tomcat.threads.min-spare=1",
+               "-XX:-ExitOnOutOfMemoryError"]
     for resource in resources:
         with contextlib.ExitStack() as own:
             application = Application(own, f"{name}-{resource}", JAVA_17, "webmvc", options, launcher=launcher).ready()
@@ -133,7 +134,7 @@ def tracing(cleanup, name):
     """OpenTelemetry's agent records each statement of the application once, in its request, and none of Corrosion's."""
     options = [f"-javaagent:{FOLDER}/opentelemetry-javaagent.jar", "-Dotel.traces.exporter=logging-otlp", "-Dotel.metrics.exporter=none",
                "-Dotel.logs.exporter=none", "-Dotel.bsp.schedule.delay=100", "-Dotel.bsp.max.queue.size=100000"]
-    application = Application(cleanup, name, JAVA_17, "webmvc", options).ready()
+    application = Application(cleanup, f"{name}-named", JAVA_17, "webmvc", [*options, "-Dcorrosion.database.name=orders"]).ready()
     seen, faults = set(), []
 
     def new_traces():
@@ -155,6 +156,9 @@ def tracing(cleanup, name):
         if traces != wanted:
             faults.append(f"{what}: {str(traces)[:300]}")
 
+    expect("start with a named database", [])
+    application.kill()
+    application = Application(cleanup, name, JAVA_17, "webmvc", options).ready()
     expect("start", [])
     time.sleep(30)
     expect("30 idle seconds", [])

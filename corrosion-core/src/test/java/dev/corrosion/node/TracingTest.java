@@ -11,6 +11,7 @@ import dev.corrosion.sql.Untraced;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -69,6 +70,31 @@ class TracingTest {
 
         assertThat(runners).noneMatch(name -> name.startsWith("corrosion-writer"));
         assertThat(Untraced.isApplication()).isTrue();
+    }
+
+    @Test
+    void hookThatFailsDoesNotFailAWrite() {
+        Runnable failure = () -> {
+            throw new IllegalStateException("no user");
+        };
+        List<UnaryOperator<Runnable>> hooks = List.of(
+                task -> {
+                    failure.run();
+                    return task;
+                },
+                task -> failure,
+                task -> () -> {
+                    task.run();
+                    failure.run();
+                });
+        Thread caller = Thread.currentThread();
+
+        for (UnaryOperator<Runnable> hook : hooks) {
+            Schedulers.onScheduleHook(HOOK, task -> Thread.currentThread().equals(caller) ? hook.apply(task) : task);
+            node.write(Statement.of("INSERT INTO notes SELECT count(*) FROM notes"));
+        }
+
+        assertThat(node.query(Statement.of("SELECT * FROM notes"))).hasSize(hooks.size());
     }
 
     @Test

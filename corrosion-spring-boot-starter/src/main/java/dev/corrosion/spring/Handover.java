@@ -81,7 +81,7 @@ final class Handover implements TransactionSynchronization {
         Task task = new Task(owners);
         for (Task earlier : withResources) {
             if (earlier.bind()) {
-                task.owners.addAll(earlier.synchronizations);
+                task.ofEarlierTasks.addAll(earlier.synchronizations);
             }
         }
         Set<Object> given =
@@ -176,7 +176,10 @@ final class Handover implements TransactionSynchronization {
      */
     private final class Task implements TransactionSynchronization {
 
+        /** Shared by the tasks of a transaction. */
         final List<TransactionSynchronization> owners;
+
+        final List<TransactionSynchronization> ofEarlierTasks = new ArrayList<>();
 
         final SynchronizationSet ofThread = new SynchronizationSet() {
             @Override
@@ -205,18 +208,20 @@ final class Handover implements TransactionSynchronization {
         volatile boolean handedOver;
 
         Task(List<TransactionSynchronization> owners) {
-            this.owners = new ArrayList<>(owners);
+            this.owners = owners;
         }
 
         @Override
         public void suspend() {
             owners.forEach(TransactionSynchronization::suspend);
+            ofEarlierTasks.forEach(TransactionSynchronization::suspend);
         }
 
         @Override
         public void resume() {
             ofThread.install();
             owners.forEach(TransactionSynchronization::resume);
+            ofEarlierTasks.forEach(TransactionSynchronization::resume);
         }
 
         void finish(Set<Object> given) {

@@ -181,8 +181,7 @@ class ModuleDependenciesTests {
                 .accessTargetWhere(DescribedPredicate.describe(
                         "runs a statement on a node",
                         access -> access.getTargetOwner().isAssignableTo(Corrosion.class)
-                                && Set.of("query", "forEachRow", "write", "submit")
-                                        .contains(access.getName())))
+                                && Set.of("query", "forEachRow", "write").contains(access.getName())))
                 .because("only the statements of users may bypass Untraced")
                 .check(classes);
     }

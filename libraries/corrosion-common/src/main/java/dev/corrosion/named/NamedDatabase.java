@@ -7,6 +7,7 @@ import dev.corrosion.internal.NodeInternals;
 import dev.corrosion.sql.Untraced;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
 import reactor.core.publisher.Mono;
@@ -36,7 +37,9 @@ public record NamedDatabase(
 
     /** Submits a transaction at once, and completes on the scheduler. */
     Mono<Void> write(Corrosion node, List<Statement> statements) {
-        CompletableFuture<WriteResult> submitted = NodeInternals.of(node).submit(statements);
+        CompletableFuture<WriteResult> submitted = Untraced.call(
+                        () -> Optional.ofNullable(NodeInternals.of(node).submit(statements)))
+                .orElse(null);
         if (submitted == null) {
             Untraced.write(node, statements.toArray(Statement[]::new));
             return Mono.empty();

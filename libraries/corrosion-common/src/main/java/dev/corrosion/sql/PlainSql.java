@@ -33,7 +33,11 @@ public final class PlainSql {
                 : Untraced.call(() -> connection.prepareStatement(sql)); // a node's DataSource reads the mark
     }
 
-    /** @param traced whether tracing agents record each run; true only for the first run of a statement of the application */
+    /**
+     * Prepares a statement.
+     *
+     * @param traced whether tracing agents record it; true for those of the application, except in a trial or a replay
+     */
     public static PreparedStatement prepare(Connection connection, String sql, boolean traced) throws SQLException {
         return traced ? connection.prepareStatement(sql) : prepare(connection, sql);
     }
