@@ -12,7 +12,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Finds the links that get no answer although their peer is reachable, as after a NAT has changed a source port. The old link stays in use
- * until a new one is ready, so a wrong verdict costs only a handshake. Event loop only.
+ * until a new one is ready, and stays open for its exchanges as long as packets arrive on it. Event loop only.
  */
 final class DeadLinks {
 
@@ -93,12 +93,28 @@ final class DeadLinks {
         return last != null && last.link() == link && last.isSilent().getAsBoolean();
     }
 
-    /** Checks a link after which another to the same process has opened, since the peer may have found the first one dead. */
+    /**
+     * Checks a link after which another to the same process has opened, since either side may have found the first one dead. After an
+     * outage, a full congestion window can hold back the answer for seconds. So both sides go on pinging, and any packet is a sign of life.
+     */
     void checkOlder(QuicLink older, QuicLink newer, Runnable ifDead) {
-        BooleanSupplier isSilent = older.monitor().ping();
-        after(PATIENCE.plusNanos(2 * (newer.readyAt() - newer.begunAt())), () -> {
-            if (isSilent.getAsBoolean() && newer.isOpen()) {
+        LinkMonitor monitor = older.monitor();
+        Duration patience = PATIENCE.plusNanos(2 * (newer.readyAt() - newer.begunAt()));
+        BooleanSupplier isSilent = monitor.ping();
+        long received = monitor.receivedPackets();
+        after(patience.dividedBy(2), () -> {
+            if (isSilent.getAsBoolean()) {
+                monitor.ping(); // so that one arrives within the patience of the peer
+            }
+        });
+        after(patience, () -> {
+            if (!isSilent.getAsBoolean() || !newer.isOpen()) {
+                return;
+            }
+            if (monitor.receivedPackets() == received) {
                 ifDead.run();
+            } else {
+                checkOlder(older, newer, ifDead);
             }
         });
     }

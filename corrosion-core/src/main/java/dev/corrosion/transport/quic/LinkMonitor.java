@@ -76,6 +76,17 @@ final class LinkMonitor {
         return () -> opened.isSuccess() && opened.getNow().isOpen();
     }
 
+    /** Returns the number of packets that have arrived, or -1 if the link is closed. */
+    long receivedPackets() {
+        QuicConnectionStats stats = stats();
+        return stats == null ? -1 : stats.recv();
+    }
+
+    /** On the event loop, Netty collects the counters at once. */
+    private @Nullable QuicConnectionStats stats() {
+        return channel.isOpen() ? channel.collectStats().getNow() : null;
+    }
+
     private static final class CloseOnReset extends ChannelInboundHandlerAdapter {
 
         @Override
@@ -107,8 +118,7 @@ final class LinkMonitor {
     }
 
     private void check(Peer peer) {
-        // On the event loop, Netty collects the counters at once.
-        QuicConnectionStats stats = channel.isOpen() ? channel.collectStats().getNow() : null;
+        QuicConnectionStats stats = stats();
         if (stats == null) {
             return;
         }

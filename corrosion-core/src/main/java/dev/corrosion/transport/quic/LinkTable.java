@@ -345,13 +345,17 @@ final class LinkTable implements QuicLink.Owner {
         if (candidate.generation() != current.generation()) {
             return candidate.generation() < current.generation() ? current : replaced(current, candidate);
         }
-        if (deadLinks.contains(current)) {
-            abandon(current, candidate);
-            return candidate;
+        if (current.hasOldAddress() && !candidate.hasOldAddress()) {
+            return replaced(current, candidate);
         }
+        boolean isDead = deadLinks.contains(current);
         boolean isLater = candidate.begunAt() - current.readyAt() > 0;
-        if (isLater) {
+        if (isDead || isLater) {
             deadLinks.checkOlder(current, candidate, () -> abandon(current, candidate));
+        }
+        if (isDead) {
+            reroute(current, candidate);
+            return candidate;
         }
         // The peer has lost the first link if it opens a second one much later, or after one of its own.
         long age = node.nanoTime().getAsLong() - current.readyAt();

@@ -108,6 +108,7 @@ final class QuicLink implements FrameSink {
     private @Nullable FrameWriter frames;
     private @Nullable FrameReader reader;
     private @Nullable Peer peer;
+    private @Nullable InetSocketAddress greetedAs;
     private boolean peerEnded;
     private boolean refused;
     private boolean timedOut;
@@ -195,6 +196,11 @@ final class QuicLink implements FrameSink {
         return dialled != null ? node.actorId() : peer().actorId();
     }
 
+    /** Returns whether this node has moved since its greeting, so that the peer would send its replies to a wrong address. */
+    boolean hasOldAddress() {
+        return !node.hello().address().equals(greetedAs);
+    }
+
     /** Returns when this side began the handshake. */
     long begunAt() {
         return begunAt;
@@ -271,6 +277,7 @@ final class QuicLink implements FrameSink {
 
     private void greet(QuicStreamChannel stream) {
         frames = new FrameWriter(stream, node.limits().queuedBytes(), () -> {});
+        greetedAs = node.hello().address();
         frames.offer(node.hello().encode(), null);
         readyIfGreeted();
     }

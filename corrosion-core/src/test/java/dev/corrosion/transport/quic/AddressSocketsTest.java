@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import dev.corrosion.ActorId;
 import dev.corrosion.IpNetwork;
 import dev.corrosion.build.Capability;
 import dev.corrosion.build.Needs;
@@ -20,11 +21,14 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
+import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Nodes that listen on all addresses. On Linux all of 127.0.0.0/8 is local, and a socket bound to all addresses answers
@@ -156,6 +160,34 @@ class AddressSocketsTest {
             assertThat(named.address().getAddress()).isEqualTo(ip("127.1.0.3"));
             send(a, named, "127.1.0.3", 1);
             await().until(() -> !named.listener().frames.isEmpty());
+        }
+    }
+
+    /** Of two links that open shortly after each other, the smaller actor ID usually decides which one is used. */
+    @ParameterizedTest
+    @CsvSource({"1, 2", "2, 1"})
+    @Needs(Capability.SHARED_UDP_PORTS)
+    void sendsWithItsNewAddressAfterAMove(long moverId, long peerId) {
+        network.with("eth0", "127.0.0.2/8", "127.0.0.9/8");
+        AdvertisedHost host = new AdvertisedHost("127.0.0.2", List.of(), List::of, network, List.of());
+        try (TestNode peer =
+                        TestNode.open(new ActorId(new UUID(0, peerId)), SECRET, options -> options, hello -> hello);
+                TestNode mover = TestNode.open(
+                        new ActorId(new UUID(0, moverId)),
+                        SECRET,
+                        options -> options.withBind(new InetSocketAddress(0)).withAdvertisedHost(host),
+                        hello -> hello)) {
+            send(mover, peer, "127.0.0.1", 1);
+            await().until(() -> !peer.listener().frames.isEmpty());
+
+            mover.transport().moveTo(ip("127.0.0.9"));
+            await().until(() -> !mover.listener().moves.isEmpty());
+            send(peer, mover, "127.0.0.9", 2);
+            await().until(() -> !mover.listener().frames.isEmpty());
+            send(mover, peer, "127.0.0.1", 3);
+
+            await().until(() -> peer.listener().frames.size() == 2);
+            assertThat(peer.listener().frames.get(1).from().address()).isEqualTo(mover.address());
         }
     }
 

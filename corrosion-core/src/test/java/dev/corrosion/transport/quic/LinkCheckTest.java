@@ -5,7 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.corrosion.feature.Payloads;
+import dev.corrosion.transport.ExchangeHandler;
+import dev.corrosion.transport.ExchangeResponder;
 import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -93,6 +101,46 @@ class LinkCheckTest {
             return client.stats().connectionsOpened() == 1;
         });
         assertThat(client.listener().replaced).isEmpty();
+    }
+
+    /** The server's congestion window is full and its retransmissions have backed off, so it cannot answer a ping for some seconds. */
+    @Tag("long")
+    @Test
+    void exchangeSurvivesAShortOutage() {
+        server.listener().answer = (request, responder) -> sendEndlessly(responder);
+        AtomicInteger frames = new AtomicInteger();
+        List<Throwable> failures = new CopyOnWriteArrayList<>();
+        client.transport().exchange(relay.address(), Payloads.raw(new byte[8]), new ExchangeHandler() {
+            @Override
+            public CompletionStage<?> onFrame(byte[] frame) {
+                frames.incrementAndGet();
+                return CompletableFuture.completedFuture(true);
+            }
+
+            @Override
+            public void onEnd() {}
+
+            @Override
+            public void onFailure(Throwable failure) {
+                failures.add(failure);
+            }
+        });
+        await().until(() -> frames.get() > 10);
+
+        relay.interrupted = true;
+        await().during(Duration.ofMillis(4500)).until(failures::isEmpty);
+        int before = frames.get();
+        relay.interrupted = false;
+        checkAtClient();
+
+        await().until(() -> frames.get() > before + 100 || !failures.isEmpty());
+        assertThat(failures).isEmpty();
+    }
+
+    /** The pace keeps the congestion window smaller than that of flow control. */
+    private static void sendEndlessly(ExchangeResponder responder) {
+        Executor later = CompletableFuture.delayedExecutor(20, TimeUnit.MILLISECONDS);
+        var unused = responder.send(new byte[1 << 16]).thenRunAsync(() -> sendEndlessly(responder), later);
     }
 
     private void checkAtClient() {

@@ -1,6 +1,7 @@
 package dev.corrosion.transport.quic.socket;
 
 import dev.corrosion.internal.FailureLog;
+import dev.corrosion.internal.Threads;
 import dev.corrosion.transport.network.AddressChoice;
 import dev.corrosion.transport.network.AdvertisedHost;
 import dev.corrosion.transport.network.LocalNetwork;
@@ -10,6 +11,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -26,6 +28,10 @@ public final class AddressMonitor {
 
     /** Number of consecutive checks that choose another address, after which that one is advertised. */
     private static final int MAX_MISSES = 2;
+
+    /** A slow lookup must not occupy the common pool of the application. */
+    private static final Executor OWN_THREAD =
+            check -> Threads.daemon("corrosion-addresses", check).start();
 
     private static final Logger log = LoggerFactory.getLogger(AddressMonitor.class);
 
@@ -90,7 +96,8 @@ public final class AddressMonitor {
     private CompletableFuture<Void> checkNow() {
         InetAddress before = advertised;
         Set<InetAddress> peers = listener.peers();
-        return CompletableFuture.supplyAsync(() -> determine(before, peers)).thenComposeAsync(this::found, loop);
+        return CompletableFuture.supplyAsync(() -> determine(before, peers), OWN_THREAD)
+                .thenComposeAsync(this::found, loop);
     }
 
     private Result determine(InetAddress before, Set<InetAddress> peers) {
