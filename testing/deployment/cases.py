@@ -100,18 +100,17 @@ def memory(cleanup, name, java, web):
 
 
 def limits(_, name):
-    """Health has a status while the application has used up a resource."""
+    """Health has a status while the application has used up a resource. A full heap or metaspace ends the process instead."""
     # Root has no limit of threads, and another user has one for all of its processes.
     launcher = ["prlimit", "--nofile=600"]
-    resources = ["direct-memory", "metaspace", "files"]
+    resources = ["direct-memory", "files"]
     if os.geteuid() == 0:
         launcher += ["--nproc=300", "setpriv", "--reuid=61234", "--inh-caps=+dac_override", "--ambient-caps=+dac_override"]
         resources.append("threads")
     else:
         print("  NOT TESTED: the limit of threads, which needs root")
     # Tomcat has one thread, since a new one could not read a request at these limits.
-    options = [*buildpack_options(JAVA_17, "webmvc"), "-Dserver.tomcat.threads.max=1", "-Dserver.tomcat.threads.min-spare=1",
-               "-XX:-ExitOnOutOfMemoryError"]
+    options = [*buildpack_options(JAVA_17, "webmvc"), "-Dserver.tomcat.threads.max=1", "-Dserver.tomcat.threads.min-spare=1"]
     for resource in resources:
         with contextlib.ExitStack() as own:
             application = Application(own, f"{name}-{resource}", JAVA_17, "webmvc", options, launcher=launcher).ready()

@@ -78,7 +78,8 @@ class Application(Process):
         self.port, self.api, self.address = free_port(), free_port(), f"127.0.0.1:{free_port(socket.SOCK_DGRAM)}"
         settings = {"server.address": "127.0.0.1", "server.port": self.port, "corrosion.http.port": self.api,
                     "corrosion.cluster.host": "127.0.0.1", "corrosion.cluster.port": self.address.split(":")[1],
-                    "corrosion.cluster.bootstrap": (seed or self).address, "corrosion.security.secret": SECRET}
+                    "corrosion.cluster.bootstrap": (seed or self).address, "corrosion.security.secret": SECRET,
+                    "corrosion.config.first-sync-timeout": "5m" if seed else "1s"}
         super().__init__(cleanup, name, java, web, options, [f"--{key}={value}" for key, value in settings.items()], launcher)
 
     def ready(self):

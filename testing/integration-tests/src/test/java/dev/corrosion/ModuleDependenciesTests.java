@@ -176,7 +176,8 @@ class ModuleDependenciesTests {
                 .and()
                 .areNotAssignableTo(Corrosion.class)
                 .and()
-                .haveNameNotMatching(".*\\.(Untraced|CorrosionTemplate|QueryResults|Transactions|SessionOperations)")
+                .haveNameNotMatching(
+                        ".*\\.(Untraced|CorrosionTemplate|QueryResults|SpooledRows|Transactions|SessionOperations)")
                 .should()
                 .accessTargetWhere(DescribedPredicate.describe(
                         "runs a statement on a node",

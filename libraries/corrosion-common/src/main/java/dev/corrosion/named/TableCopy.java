@@ -221,7 +221,8 @@ final class TableCopy {
             unexplained.addAll(texts(other, "SELECT json_array(" + parameters(key) + ")", asInView));
         }
         if (!unexplained.isEmpty()) {
-            other.forEachRow(
+            Untraced.forEachRow(
+                    other,
                     Statement.of("SELECT pk FROM corrosion_changes WHERE lower(\"table\") = ? AND cl % 2 = 0", table),
                     tombstone -> unexplained.remove(String.valueOf(tombstone.get(0))));
         }
@@ -232,7 +233,8 @@ final class TableCopy {
     }
 
     private List<Row> find(Corrosion other, Row row) {
-        return other.query(Statement.of(select() + whereKey("="), keyOf(row).toArray()));
+        return Untraced.query(
+                other, Statement.of(select() + whereKey("="), keyOf(row).toArray()));
     }
 
     private static boolean isAmong(Row row, List<Row> rows) {

@@ -1,7 +1,6 @@
 package com.example;
 
 import java.io.FileInputStream;
-import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,7 +15,7 @@ import org.springframework.web.bind.annotation.RestController;
 class Limits {
 
     /** More than the cases allow of any resource. */
-    private static final int MAX_PIECES = 100_000;
+    private static final int MAX_PIECES = 5000;
 
     private final List<Object> taken = new ArrayList<>();
 
@@ -26,7 +25,6 @@ class Limits {
         Callable<Object> take =
                 switch (resource) {
                     case "direct-memory" -> () -> ByteBuffer.allocateDirect(4096);
-                    case "metaspace" -> Limits::defineClass;
                     case "files" -> () -> new FileInputStream("/dev/null");
                     case "threads" -> Limits::startThread;
                     default -> throw new IllegalArgumentException(resource);
@@ -36,13 +34,9 @@ class Limits {
                 taken.add(take.call());
             }
             return "no limit";
-        } catch (Exception | VirtualMachineError e) {
+        } catch (Exception | OutOfMemoryError e) {
             return e.toString();
         }
-    }
-
-    private static Object defineClass() {
-        return Proxy.newProxyInstance(new ClassLoader() {}, new Class<?>[] {Runnable.class}, (proxy, method, arguments) -> null);
     }
 
     private static Thread startThread() {
