@@ -38,13 +38,16 @@ class LinkCheckTest {
         server.close();
     }
 
+    /** A further change could hit a handshake, which would wait for its timeout. The simulation has repeated changes. */
     @Test
-    void survivesChangesOfTheSourcePort() throws InterruptedException {
+    void survivesAChangeOfTheSourcePort() throws InterruptedException {
         awaitBothDirections(() -> {});
-        for (int i = 0; i < 3; i++) {
-            relay.changeSourcePort();
-            awaitBothDirections(this::checkAtClient);
-        }
+
+        relay.changeSourcePort();
+        relay.dropAnswersOfConnections(); // the server sometimes follows a connection to its new port
+
+        awaitBothDirections(this::checkAtClient);
+        assertThat(client.stats().connectionsOpened()).isGreaterThan(1);
     }
 
     @Tag("long")
