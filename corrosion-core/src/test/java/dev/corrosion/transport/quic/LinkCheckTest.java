@@ -38,7 +38,6 @@ class LinkCheckTest {
         server.close();
     }
 
-    /** A further change could hit a handshake, which would wait for its timeout. The simulation has repeated changes. */
     @Test
     void survivesAChangeOfTheSourcePort() throws InterruptedException {
         awaitBothDirections(() -> {});
