@@ -90,6 +90,9 @@ public record Feature(int number) {
     /** Adds the requests by which a node that is behind follows the tables with priority of a peer. */
     public static final Feature PEER_LOOKUPS = new Feature(15);
 
+    /** Adds to the answer of such a peer which versions have not changed those tables. */
+    public static final Feature UNRELATED_VERSIONS = new Feature(16);
+
     /** Features that this version supports. */
     public static final Set<Feature> SUPPORTED = Set.of(
             MEMBER_SOFTWARE,
@@ -106,7 +109,8 @@ public record Feature(int number) {
             FETCH_LEDGER,
             SNAPSHOT_CRC,
             UNWRITABLE_MEMBERS,
-            PEER_LOOKUPS);
+            PEER_LOOKUPS,
+            UNRELATED_VERSIONS);
 
     /** Highest feature number. */
     public static final int MAX_NUMBER = 0xFFFF;

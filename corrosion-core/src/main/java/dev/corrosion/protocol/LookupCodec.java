@@ -1,8 +1,10 @@
 package dev.corrosion.protocol;
 
+import dev.corrosion.feature.Feature;
 import dev.corrosion.protocol.sync.LookupMessage;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Encodes and decodes each {@link LookupMessage}. */
@@ -35,6 +37,9 @@ final class LookupCodec {
             out.type(MessageType.LOOKUP_END);
             out.bool(end.complete());
             SyncCodec.writeHolds(out, end.versions());
+            if (!end.unrelated().isEmpty()) {
+                out.field(Feature.UNRELATED_VERSIONS, field -> Wire.writeVersions(field, end.unrelated()));
+            }
         }
     }
 
@@ -61,7 +66,9 @@ final class LookupCodec {
     }
 
     static LookupMessage.End readEnd(ByteReader in) {
-        return new LookupMessage.End(in.bool(), SyncCodec.readHolds(in));
+        ByteReader field = in.field(Feature.UNRELATED_VERSIONS);
+        return new LookupMessage.End(
+                in.bool(), SyncCodec.readHolds(in), field == null ? Map.of() : Wire.readVersions(field));
     }
 
     private static void writeRow(ByteWriter out, List<@Nullable Object> row) {

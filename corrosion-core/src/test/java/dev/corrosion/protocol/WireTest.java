@@ -12,6 +12,7 @@ import dev.corrosion.crdt.SiteStamp;
 import dev.corrosion.crdt.compare.KeyRange;
 import dev.corrosion.crdt.compare.RowDigest;
 import dev.corrosion.crdt.replica.IncompleteRow;
+import dev.corrosion.feature.Feature;
 import dev.corrosion.feature.Software;
 import dev.corrosion.ledger.ActorVersions;
 import dev.corrosion.ledger.Fingerprint;
@@ -116,7 +117,7 @@ class WireTest {
                         true,
                         List.of(List.of(1L, "ü"), List.of(2L, 0.5)),
                         List.of(List.of(3L))),
-                new LookupMessage.End(true, Map.of(A, new ActorVersions(7, RangeSet.EMPTY.plus(3, 4)))),
+                new LookupMessage.End(true, Map.of(A, new ActorVersions(7, RangeSet.EMPTY.plus(3, 4))), Map.of()),
                 new SyncEqual(),
                 new KnownTables(
                         List.of(-1L),
@@ -203,6 +204,15 @@ class WireTest {
     @MethodSource("messages")
     void decodesEncodedMessage(Message message) {
         assertThat(Wire.decode(Wire.payload(message).complete())).isEqualTo(message);
+    }
+
+    @Test
+    void sendsUnrelatedVersionsOnlyToPeersThatUnderstandThem() {
+        Message end = new LookupMessage.End(true, Map.of(), Map.of(A, RangeSet.EMPTY.plus(5, 6)));
+
+        assertThat(Wire.decode(Wire.payload(end).complete())).isEqualTo(end);
+        assertThat(Wire.decode(Wire.encode(end, new Software("1", Set.of(Feature.PEER_LOOKUPS)))))
+                .isEqualTo(new LookupMessage.End(true, Map.of(), Map.of()));
     }
 
     @Test

@@ -51,15 +51,12 @@ public final class SwitchedNode {
     }
 
     /** Shows the present rows of another node. */
-    public void show(Corrosion source, boolean lacksOwnWrites) {
+    public void show(Corrosion source) {
         reader().leaveOwnCopyIf(() -> true);
-        reader().show(new AllRows(source, Map.of(), lacksOwnWrites ? corrosion.actorId() : null));
+        reader().show(new AllRows(source, Map.of()));
     }
 
-    private record AllRows(
-            Corrosion source,
-            Map<ActorId, Long> versions,
-            @Nullable ActorId lacksWritesOf) implements PeerRowsReader.Rows {
+    private record AllRows(Corrosion source, Map<ActorId, Long> versions) implements PeerRowsReader.Rows {
 
         @Override
         public List<Row> query(Statement statement) {

@@ -4,6 +4,8 @@ import dev.corrosion.ActorId;
 import dev.corrosion.crdt.Change;
 import dev.corrosion.crdt.ChangePage;
 import dev.corrosion.crdt.ReplicatedTable;
+import dev.corrosion.ledger.RangeSet;
+import dev.corrosion.ledger.VersionRange;
 import dev.corrosion.store.sqlite.PreparedStatements;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -137,6 +139,23 @@ public final class ChangeReader implements AutoCloseable {
             skips.put(clock, skip);
         }
         return skip.next() <= to && skip.next() != Long.MAX_VALUE ? skip.next() : 0;
+    }
+
+    /** Returns those versions of an actor of which some tables have no change, and can have had no tombstone that was collected. The set must not be empty. */
+    public static RangeSet withoutChanges(
+            PreparedStatements statements, List<Long> tables, ActorId site, RangeSet versions) throws SQLException {
+        Long actor = Actors.find(statements, site);
+        List<VersionRange> changing = new ArrayList<>();
+        for (String clock : ClockTables.names(actor == null ? List.of() : tables)) {
+            statements.forEach(
+                    "SELECT DISTINCT version FROM " + clock + " WHERE actor = ? AND version >= ?",
+                    row -> changing.add(new VersionRange(row.getLong(1), row.getLong(1))),
+                    actor,
+                    versions.ranges().get(0).first());
+        }
+        Long horizon = statements.number("SELECT version FROM __corrosion_horizon WHERE actor = ?", site.bytes());
+        RangeSet rest = horizon == null || horizon == 0 ? versions : versions.minus(1, horizon);
+        return rest.minus(RangeSet.of(changing));
     }
 
     /** A single index lookup, however many versions without a record lie in between. */

@@ -4,6 +4,7 @@ import dev.corrosion.ActorId;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.Row;
 import dev.corrosion.Statement;
+import dev.corrosion.crdt.TouchedRow;
 import dev.corrosion.internal.PeerRowsReader;
 import dev.corrosion.ledger.ActorVersions;
 import dev.corrosion.ledger.RangeSet;
@@ -12,7 +13,6 @@ import dev.corrosion.protocol.Wire;
 import dev.corrosion.protocol.membership.MemberRecord;
 import dev.corrosion.protocol.message.Message;
 import dev.corrosion.protocol.sync.LookupMessage;
-import dev.corrosion.subscription.Subscriptions;
 import dev.corrosion.transport.ExchangeHandler;
 import dev.corrosion.transport.Peer;
 import java.sql.SQLException;
@@ -28,13 +28,14 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Runs a {@link FollowerStateMachine} for one reader, from when the own copy falls behind until it has been current for a while.
- * Confined to its thread, which never reads the disk.
+ * Confined to its thread, which never waits for a stalled disk.
  */
 final class Follower {
 
@@ -52,18 +53,20 @@ final class Follower {
     private final long id;
     private final Set<ActorId> untrusted = new HashSet<>();
 
-    /** Changes of the own copy since the last answer. */
-    private final ChangedKeys ownChanges;
+    private final OwnChanges ownChanges;
 
-    private final Runnable unwatch;
+    /** The own writes that lookups show on top of the rows of the source. */
+    private List<TouchedRow> unsent = List.of();
+
+    private long shownOwnVersion;
+    private long ownVersionAtAnswer;
     private @Nullable MemoryCopy copy;
     private boolean readerHasCopy;
-    private boolean lackedOwnWrites;
     private @Nullable ActorId logged;
     private volatile @Nullable String warning;
     private volatile boolean closed;
 
-    Follower(OwnCopy own, Sources sources, Subscriptions subscriptions, PeerRowsReader reader) {
+    Follower(OwnCopy own, Sources sources, OwnChanges ownChanges, PeerRowsReader reader) {
         this.context = own.context();
         this.own = own;
         this.sources = sources;
@@ -73,9 +76,8 @@ final class Follower {
         this.id = random.nextLong();
         this.machine = new FollowerStateMachine(
                 context.self(), random, reader.shownVersions(), context.loop().now());
-        this.ownChanges = new ChangedKeys(reader.tables(), () -> {});
-        ownChanges.take();
-        this.unwatch = subscriptions.watch(ownChanges);
+        this.ownChanges = ownChanges;
+        this.ownVersionAtAnswer = ownChanges.version();
     }
 
     /** Any thread. */
@@ -101,11 +103,19 @@ final class Follower {
             }
         }
         report();
+        try {
+            if (copy != null && readerHasCopy && ownChanges.version() > shownOwnVersion) {
+                showIfAllowed(copy);
+            }
+        } catch (SQLException | RuntimeException e) {
+            reportFailure("the changes of this node", e);
+        }
     }
 
     private FollowerStateMachine.Facts facts() {
         return new FollowerStateMachine.Facts(
                 own.obstacle() != null || own.isIncomplete(),
+                own.canWrite() ? ownChanges.forgotten() : 0,
                 sources.candidates(untrusted),
                 context.ledger()::snapshot,
                 actor -> sources.members().find(actor).isPresent());
@@ -118,13 +128,14 @@ final class Follower {
     }
 
     /**
-     * A node that reaches nobody has no evidence that the versions are lost. It keeps the last rows until its own tables change, since
+     * A node that reaches nobody has no evidence that the versions are lost. It keeps the last rows until it writes to the tables, since
      * lookups must not hide new registrations for ever.
      */
     @SuppressWarnings("FutureReturnValueIgnored") // both outcomes are reported
     private void search(Map<ActorId, RangeSet> missing) {
         boolean hasEvidence = sources.witnesses(missing).stream().anyMatch(MemberRecord::canWrite)
-                || (!facts().behind() && (own.progress().state().isCurrent() || !ownChanges.isEmpty()));
+                || (!facts().behind()
+                        && (own.progress().state().isCurrent() || ownChanges.version() > ownVersionAtAnswer));
         sources.search(hasEvidence ? missing : Map.of())
                 .exceptionally(failure -> Map.of())
                 .thenAcceptAsync(nowhere -> machine.searched(nowhere, now()), thread);
@@ -136,47 +147,51 @@ final class Follower {
                 copy = new MemoryCopy(TableSql.of(context.replica().tables(), reader.tables()));
             }
             machine.answered(copy.apply(frames), now());
-            ownChanges.take();
-            FollowerStateMachine.Facts facts = facts();
-            BooleanSupplier mayShow = () -> !closed && machine.mayShowCopy(facts);
-            if (machine.showsOwnCopy() ? reader.leaveOwnCopyIf(mayShow) : mayShow.getAsBoolean()) {
-                show(copy);
-            }
+            ownVersionAtAnswer = ownChanges.version();
+            showIfAllowed(copy);
         } catch (SQLException | RuntimeException e) {
-            log.debug("Failed to use the rows of {}", ask.source(), e);
-            context.host()
-                    .incidents()
-                    .report(
-                            "lookups",
-                            "lookups failed to use the rows of member " + sources.describe(ask.source())
-                                    + ", and have asked again: " + e.getMessage());
             if (machine.awaits(ask)) {
                 machine.failed(now());
             }
+            reportFailure("the rows of member " + sources.describe(ask.source()), e);
         }
     }
 
-    private void show(MemoryCopy rows) {
-        boolean lacksOwnWrites = machine.copied()
-                        .getOrDefault(context.self(), ActorVersions.NONE)
-                        .prefix()
-                < context.replica().own().version();
-        if (readerHasCopy && rows.changed.isEmpty() && (lacksOwnWrites || !lackedOwnWrites)) {
+    private void reportFailure(String rows, Exception e) {
+        context.host()
+                .incidents()
+                .report("lookups", "lookups failed to use " + rows + ", and try again: " + e.getMessage());
+        log.debug("Failed to use {}", rows, e);
+    }
+
+    private void showIfAllowed(MemoryCopy rows) throws SQLException {
+        FollowerStateMachine.Facts facts = facts();
+        BooleanSupplier mayShow = () -> !closed && machine.mayShowCopy(facts);
+        if (machine.showsOwnCopy() ? reader.leaveOwnCopyIf(mayShow) : mayShow.getAsBoolean()) {
+            show(rows);
+        }
+    }
+
+    private void show(MemoryCopy rows) throws SQLException {
+        shownOwnVersion = ownChanges.version();
+        List<TouchedRow> before = unsent;
+        unsent = ownChanges.missingIn(machine.copied().getOrDefault(context.self(), ActorVersions.NONE));
+        if (!unsent.equals(before)) {
+            Stream.concat(before.stream(), unsent.stream())
+                    .forEach(row -> rows.changed.add(row.table().name(), row.key()));
+        }
+        if (readerHasCopy && rows.changed.isEmpty()) {
             return;
         }
-        lackedOwnWrites = lacksOwnWrites;
         Map<ActorId, Long> versions = new TreeMap<>();
         machine.copied().forEach((actor, held) -> versions.put(actor, held.prefix()));
+        versions.merge(context.self(), shownOwnVersion, Math::max);
         ChangedKeys.Taken changed = rows.changed.take();
-        Shown shown = new Shown(
-                rows,
-                readerHasCopy ? changed : ChangedKeys.Taken.ALL,
-                versions,
-                lacksOwnWrites ? context.self() : null);
+        Shown shown = new Shown(rows, readerHasCopy ? changed : ChangedKeys.Taken.ALL, versions);
         machine.copyShown();
         report();
         readerHasCopy = false; // if the reader fails, it gets all rows with the next answer
-        reader.show(shown);
+        rows.with(ownChanges.withValues(unsent), () -> reader.show(shown));
         readerHasCopy = true;
     }
 
@@ -211,7 +226,6 @@ final class Follower {
     /** Any thread. */
     void close() {
         closed = true;
-        unwatch.run();
         thread.execute(() -> {
             if (copy != null) {
                 copy.close();
@@ -224,11 +238,8 @@ final class Follower {
         return context.loop().now();
     }
 
-    private record Shown(
-            MemoryCopy copy,
-            ChangedKeys.Taken keys,
-            Map<ActorId, Long> versions,
-            @Nullable ActorId lacksWritesOf) implements PeerRowsReader.Rows {
+    private record Shown(MemoryCopy copy, ChangedKeys.Taken keys, Map<ActorId, Long> versions)
+            implements PeerRowsReader.Rows {
 
         @Override
         public List<Row> query(Statement statement) {

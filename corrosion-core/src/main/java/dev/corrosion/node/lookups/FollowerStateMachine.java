@@ -38,6 +38,8 @@ final class FollowerStateMachine {
     /** Time for which shown versions may be missing before the members are asked whether any has them. */
     static final Duration SEARCH_DELAY = Duration.ofSeconds(5);
 
+    private static final int MAX_RANGES = 256;
+
     private static final BackOff PAUSE = new BackOff(Duration.ofMillis(100), Duration.ofSeconds(3));
 
     /** Time without a failure after which the pauses are short again. */
@@ -49,12 +51,14 @@ final class FollowerStateMachine {
     /**
      * What the other components know at one moment.
      *
+     * @param ownRequired own version up to which a source must have all, before lookups leave the own copy
      * @param sources the members that may be asked, in groups of falling preference
      * @param own returns the versions of the own copy
      * @param isMember whether membership knows an actor. A source may have forgotten the others
      */
     record Facts(
             boolean behind,
+            long ownRequired,
             List<List<ActorId>> sources,
             Supplier<Map<ActorId, ActorVersions>> own,
             Predicate<ActorId> isMember) {}
@@ -79,9 +83,12 @@ final class FollowerStateMachine {
     /** The versions of the copy in memory. */
     private final Map<ActorId, ActorVersions> copied = new TreeMap<>();
 
+    /** Those of its versions that have not changed the rows, as far as the source has told. */
+    private final Map<ActorId, RangeSet> unrelated = new TreeMap<>();
+
     private final Map<ActorId, RangeSet> lost = new TreeMap<>();
 
-    /** The versions that lookups have shown; null while they show the own copy. */
+    /** The versions that may have changed what lookups have shown; null while they show the own copy. */
     private @Nullable Map<ActorId, RangeSet> shown;
 
     private @Nullable Ask pending;
@@ -199,9 +206,17 @@ final class FollowerStateMachine {
         tried.clear();
         if (end.complete()) {
             copied.clear();
+            unrelated.clear();
         }
+        VersionSets.add(unrelated, end.unrelated());
+        unrelated.values().removeIf(FollowerStateMachine::isScattered);
         copied.putAll(end.versions());
         copied.values().removeIf(versions -> versions.head() == 0);
+    }
+
+    /** Such unrelated versions are dropped to bound the memory. The return to the own copy then waits for them, too. */
+    static boolean isScattered(RangeSet versions) {
+        return versions.ranges().size() > MAX_RANGES;
     }
 
     /** Returns whether lookups need the copy in memory, and it would undo nothing that they have shown. */
@@ -214,7 +229,7 @@ final class FollowerStateMachine {
         if (shown == null) {
             shown = new TreeMap<>();
         }
-        VersionSets.add(shown, ofOthers(copied));
+        VersionSets.add(shown, VersionSets.minus(ofOthers(copied), unrelated));
     }
 
     /** Records the result of a {@link Search}; it is empty if a member has not answered. */
@@ -245,6 +260,9 @@ final class FollowerStateMachine {
         lacking.keySet()
                 .removeIf(actor ->
                         !ofSource.containsKey(actor) && !facts.isMember().test(actor));
+        if (shown == null && facts.ownRequired() > 0) {
+            lacking.putAll(missing(Map.of(self, RangeSet.EMPTY.plus(1, facts.ownRequired())), ofSource));
+        }
         return lacking;
     }
 
@@ -253,7 +271,7 @@ final class FollowerStateMachine {
                 VersionSets.missing(wanted, actor -> held.getOrDefault(actor, ActorVersions.NONE)), lost);
     }
 
-    /** A node with a bad disk may be unable to send its own versions, so no source can be required to have them. */
+    /** A node with a bad disk may be unable to send its own versions, so lookups do not wait for a source that has them. */
     private Map<ActorId, RangeSet> ofOthers(Map<ActorId, ActorVersions> held) {
         Map<ActorId, RangeSet> versions = new TreeMap<>();
         held.forEach((actor, ofActor) -> versions.put(actor, ofActor.applied()));

@@ -3,6 +3,7 @@ package dev.corrosion.node.lookups;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.Row;
 import dev.corrosion.Statement;
+import dev.corrosion.crdt.TouchedRow;
 import dev.corrosion.protocol.ProtocolException;
 import dev.corrosion.protocol.Wire;
 import dev.corrosion.protocol.message.Message;
@@ -86,6 +87,39 @@ final class MemoryCopy implements AutoCloseable {
             }
             statements.bound(replace, values).executeUpdate();
             changed.add(table.name(), values.subList(0, table.key().size()));
+        }
+    }
+
+    /** Runs a task while the copy has some writes of this node, too. These must have their values. */
+    void with(List<TouchedRow> writes, Runnable task) throws SQLException {
+        PlainSql.execute(connection, "BEGIN");
+        try (PreparedStatements statements = new PreparedStatements(connection)) {
+            for (TouchedRow write : writes) {
+                repeat(write, statements);
+            }
+            task.run();
+        } catch (SQLException | RuntimeException e) {
+            PlainSql.rollBackAfter(connection, e);
+            throw e;
+        }
+        PlainSql.execute(connection, "ROLLBACK");
+    }
+
+    /** An update leaves the other columns alone, since they may have later changes of other nodes. */
+    private static void repeat(TouchedRow write, PreparedStatements statements) throws SQLException {
+        TableSql table = TableSql.of(write.table());
+        List<@Nullable Object> values = new ArrayList<>(write.key());
+        if (write.kind() == TouchedRow.Kind.GONE) {
+            statements.bound(table.delete() + table.whereKey(), values).executeUpdate();
+        } else if (write.kind() == TouchedRow.Kind.UPDATED) {
+            values.add(0, null);
+            for (String column : write.columns()) {
+                values.set(0, write.values().get(column));
+                statements.bound(table.update(column), values).executeUpdate();
+            }
+        } else {
+            write.table().columns().forEach(column -> values.add(write.values().get(column)));
+            statements.bound(table.replace(), values).executeUpdate();
         }
     }
 

@@ -15,11 +15,15 @@ record OwnCopy(NodeContext context, SyncProgress progress, ApplyQueue queue) {
 
     /** Returns why changes do not reach the copy, or null if they do. */
     @Nullable String obstacle() {
-        if (!progress.state().may(SyncState.Permission.WRITE)
-                || context.database().diskError().isPresent()) {
+        if (!canWrite()) {
             return "this node cannot write";
         }
         return queue.priorityDelay().compareTo(PATIENCE) >= 0 ? "changes wait for the writer of this node" : null;
+    }
+
+    boolean canWrite() {
+        return progress.state().may(SyncState.Permission.WRITE)
+                && context.database().diskError().isEmpty();
     }
 
     /** Returns whether the node is joining or healing, or fetches what it has missed before its start. */

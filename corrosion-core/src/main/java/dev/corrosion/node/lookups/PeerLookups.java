@@ -68,10 +68,14 @@ public final class PeerLookups {
     private final class Watch {
 
         private final PeerRowsReader reader;
+        private final OwnChanges ownChanges;
+        private final Runnable unwatch;
         private @Nullable Follower follower;
 
         Watch(PeerRowsReader reader) {
             this.reader = reader;
+            this.ownChanges = new OwnChanges(own.context(), reader.tables());
+            this.unwatch = subscriptions.watch(ownChanges);
         }
 
         /** On the event loop. */
@@ -84,7 +88,7 @@ public final class PeerLookups {
             }
             Duration waited = own.queue().priorityDelay();
             if (follower == null && (own.obstacle() != null || own.isIncomplete() || reader.shownVersions() != null)) {
-                follower = new Follower(own, sources, subscriptions, reader);
+                follower = new Follower(own, sources, ownChanges, reader);
                 follower.start();
             }
             if (follower == null && !waited.isZero() && waited.compareTo(OwnCopy.PATIENCE) < 0) {
@@ -100,6 +104,7 @@ public final class PeerLookups {
 
         synchronized void close() {
             watches.remove(this);
+            unwatch.run();
             if (follower != null) {
                 follower.close();
             }

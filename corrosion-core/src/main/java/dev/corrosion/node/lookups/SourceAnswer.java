@@ -79,14 +79,14 @@ final class SourceAnswer {
     }
 
     /** Completes when the frames are sent, or the follower no longer waits. */
-    CompletableFuture<?> send(LookupMessage.End end, ExchangeResponder responder) {
+    CompletableFuture<?> send(byte[] end, ExchangeResponder responder) {
         CompletableFuture<Void> sent = CompletableFuture.completedFuture(null);
         for (byte[] frame : frames) {
             sent = sent.thenCompose(room -> responder.send(frame));
         }
         return sent.whenComplete((room, failure) -> {
             if (failure == null) {
-                responder.sendLast(Wire.payload(end).complete());
+                responder.sendLast(end);
             } else {
                 responder.fail();
             }

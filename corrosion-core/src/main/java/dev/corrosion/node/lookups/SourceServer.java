@@ -2,9 +2,12 @@ package dev.corrosion.node.lookups;
 
 import dev.corrosion.ActorId;
 import dev.corrosion.CorrosionException;
+import dev.corrosion.crdt.replica.ChangeReader;
 import dev.corrosion.ledger.ActorVersions;
+import dev.corrosion.ledger.RangeSet;
 import dev.corrosion.node.replication.PriorityTables;
 import dev.corrosion.node.runtime.NodeContext;
+import dev.corrosion.protocol.Wire;
 import dev.corrosion.protocol.sync.LookupMessage;
 import dev.corrosion.store.sqlite.PreparedStatements;
 import dev.corrosion.subscription.Subscriptions;
@@ -15,6 +18,7 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
@@ -39,7 +43,7 @@ final class SourceServer {
 
     private record FollowerId(ActorId node, long follower, List<String> tables) {}
 
-    private record Held(LookupMessage.Request request, ExchangeResponder responder) {}
+    private record Held(Peer from, LookupMessage.Request request, ExchangeResponder responder) {}
 
     private final NodeContext context;
     private final OwnCopy own;
@@ -68,7 +72,7 @@ final class SourceServer {
                 room.release();
                 accept(
                         new FollowerId(from.actorId(), request.follower(), request.tables()),
-                        new Held(request, responder));
+                        new Held(from, request, responder));
             });
         } else {
             responder.end();
@@ -169,7 +173,7 @@ final class SourceServer {
                 held = null;
                 answered = 0;
                 try {
-                    answer(tables, complete, waiting.responder());
+                    answer(tables, complete, waiting);
                     answered = request.number();
                 } catch (CorrosionException e) {
                     log.debug("Failed to read rows for the lookups of another member", e);
@@ -184,17 +188,27 @@ final class SourceServer {
             }
         }
 
-        private void answer(List<TableSql> tables, boolean complete, ExchangeResponder responder) {
+        private void answer(List<TableSql> tables, boolean complete, Held to) {
             Map<ActorId, ActorVersions> before = complete ? Map.of() : versions;
             Runnable betweenCommits = () -> {
                 keys = changed.take();
                 versions = context.committedVersions();
             };
+            Map<ActorId, RangeSet> unrelated = new TreeMap<>();
             SourceAnswer answer = context.database().readReserved(betweenCommits, connection -> {
                 SourceAnswer rows = new SourceAnswer();
                 try (PreparedStatements statements = new PreparedStatements(connection)) {
                     for (TableSql table : tables) {
                         rows.read(statements, table, complete ? null : keys.of(table.name()));
+                    }
+                    List<Long> ids = tables.stream().map(TableSql::id).toList();
+                    for (ActorId actor : versions.keySet()) {
+                        RangeSet added = Objects.requireNonNull(versions.get(actor))
+                                .missingAt(before.getOrDefault(actor, ActorVersions.NONE))
+                                .minus(to.request().wanted().getOrDefault(actor, RangeSet.EMPTY));
+                        if (!added.isEmpty()) {
+                            unrelated.put(actor, ChangeReader.withoutChanges(statements, ids, actor, added));
+                        }
                     }
                 }
                 return rows;
@@ -208,9 +222,12 @@ final class SourceServer {
             // A local write that is not on disk may never reach another node (rule V7).
             long written =
                     versions.getOrDefault(context.self(), ActorVersions.NONE).head();
+            unrelated.values().removeIf(ofActor -> ofActor.isEmpty() || FollowerStateMachine.isScattered(ofActor));
+            byte[] end = Wire.encode(
+                    new LookupMessage.End(complete, news, unrelated), to.from().software());
             sending = context.ledger()
                     .whenHeld(context.self(), written)
-                    .thenCompose(durable -> answer.send(new LookupMessage.End(complete, news), responder));
+                    .thenCompose(durable -> answer.send(end, to.responder()));
         }
     }
 }

@@ -7,18 +7,20 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The statements by which a source reads a table, and a follower keeps it in memory. */
-record TableSql(String name, List<String> key, List<String> columns) {
+record TableSql(long id, String name, List<String> key, List<String> columns) {
 
     /** Returns those of the named tables that exist. The columns of each begin with its key. */
     static List<TableSql> of(List<ReplicatedTable> all, List<String> names) {
         return all.stream()
                 .filter(table -> names.contains(table.name()))
-                .map(table -> new TableSql(
-                        table.name(),
-                        table.key(),
-                        Stream.concat(table.key().stream(), table.columns().stream())
-                                .toList()))
+                .map(TableSql::of)
                 .toList();
+    }
+
+    static TableSql of(ReplicatedTable table) {
+        List<String> columns =
+                Stream.concat(table.key().stream(), table.columns().stream()).toList();
+        return new TableSql(table.id(), table.name(), table.key(), columns);
     }
 
     /** The columns have no types, so that they keep the values of the source as they are. */
@@ -28,6 +30,10 @@ record TableSql(String name, List<String> key, List<String> columns) {
 
     String replace() {
         return "REPLACE INTO " + SqlNames.quote(name) + " VALUES (?" + ", ?".repeat(columns.size() - 1) + ")";
+    }
+
+    String update(String column) {
+        return "UPDATE " + SqlNames.quote(name) + " SET " + SqlNames.quote(column) + " = ?" + whereKey();
     }
 
     String select() {

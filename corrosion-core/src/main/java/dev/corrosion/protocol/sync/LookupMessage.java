@@ -42,6 +42,8 @@ public sealed interface LookupMessage extends Message {
      *
      * @param complete whether the response depends on no earlier one
      * @param versions the entries of the member's ledger that have changed, as of the time at which the rows were read
+     * @param unrelated some of those versions, of which the rows have no change; empty if the sender does not tell
      */
-    record End(boolean complete, Map<ActorId, ActorVersions> versions) implements LookupMessage {}
+    record End(boolean complete, Map<ActorId, ActorVersions> versions, Map<ActorId, RangeSet> unrelated)
+            implements LookupMessage {}
 }

@@ -30,6 +30,7 @@ class FollowerStateMachineTest {
             new HashMap<>(Map.of(SELF, upTo(9), SOURCE, upTo(5), FORGOTTEN, upTo(1)));
     private FollowerStateMachine machine = new FollowerStateMachine(SELF, new Random(1), null, 0);
     private boolean behind = true;
+    private long ownRequired;
     private long now;
 
     private static ActorVersions upTo(long version) {
@@ -41,7 +42,7 @@ class FollowerStateMachineTest {
     }
 
     private Facts facts() {
-        return new Facts(behind, List.of(List.of(SOURCE)), () -> own, SOURCE::equals);
+        return new Facts(behind, ownRequired, List.of(List.of(SOURCE)), () -> own, SOURCE::equals);
     }
 
     private List<Effect> tick() {
@@ -50,7 +51,7 @@ class FollowerStateMachineTest {
     }
 
     private void answer(long version) {
-        machine.answered(new LookupMessage.End(false, Map.of(SOURCE, upTo(version))), now);
+        machine.answered(new LookupMessage.End(false, Map.of(SOURCE, upTo(version)), Map.of()), now);
     }
 
     @Test
@@ -79,6 +80,29 @@ class FollowerStateMachineTest {
         assertThat(machine.mayShowCopy(facts())).isFalse();
         now += FollowerStateMachine.RETENTION.toNanos();
         assertThat(tick()).containsExactly(new Finish());
+    }
+
+    @Test
+    void returnsWithoutUnrelatedVersions() {
+        tick();
+        machine.answered(new LookupMessage.End(true, Map.of(SOURCE, upTo(9)), ofSource(6, 8)), now);
+        machine.copyShown();
+        behind = false;
+        assertThat(tick()).hasOnlyElementsOfType(Ask.class);
+        own.put(SOURCE, upTo(5).applied(9, 9));
+        assertThat(tick()).containsExactly(new ReturnToOwnCopy());
+    }
+
+    @Test
+    void waitsForASourceWithTheOwnVersionsThatAreNotRecorded() {
+        ownRequired = 9;
+        tick();
+        answer(5);
+        assertThat(machine.mayShowCopy(facts())).isFalse();
+
+        tick();
+        machine.answered(new LookupMessage.End(false, Map.of(SELF, upTo(9)), Map.of()), now);
+        assertThat(machine.mayShowCopy(facts())).isTrue();
     }
 
     @Test

@@ -3,6 +3,7 @@ package dev.corrosion.simulation.scenarios;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.corrosion.CorrosionOptions;
+import dev.corrosion.Statement;
 import dev.corrosion.build.LongerAtNight;
 import dev.corrosion.build.Seeds;
 import dev.corrosion.build.Tier;
@@ -83,6 +84,8 @@ class LookupFaultsTest {
                 } else if (random.nextInt(calm) == 0) {
                     lookups.requireOnlyReplicatedRows(machine);
                     changeFault(world, machine, random);
+                } else if (random.nextInt(8) == 0) {
+                    writeNote(machine, step);
                 } else if (own.size() < 4) {
                     own.add(step);
                     lookups.put(machine, step);
@@ -92,6 +95,7 @@ class LookupFaultsTest {
                     lookups.put(machine, own.get(random.nextInt(own.size())));
                 }
                 world.run(Duration.ofMillis(random.nextInt(random.nextBoolean() ? 20 : 1000)));
+                lookups.requireOwnChanges();
             }
             world.links.heal();
             world.machines.forEach(LookupFaultsTest::mend);
@@ -107,6 +111,13 @@ class LookupFaultsTest {
         } finally {
             world.close();
         }
+    }
+
+    /** A note that is too large to be pushed lets changes of the catalogue overtake it. */
+    @SuppressWarnings("FutureReturnValueIgnored") // a write may fail
+    private static void writeNote(Machine machine, long id) {
+        String sql = "INSERT INTO note VALUES (?1, hex(zeroblob(?1 % 2 * 50000)))";
+        machine.process().node().write(List.of(Statement.of(sql, id)));
     }
 
     private static void changeFault(World world, Machine machine, Random random) {
@@ -134,6 +145,10 @@ class LookupFaultsTest {
                 machine.diskFull = true;
                 machine.reportsDiskErrors = false; // so it falls behind without knowing
             }
+            case 9 -> {
+                machine.flushTime = Duration.ofSeconds(2);
+                machine.commitTime = Duration.ofMillis(random.nextInt(1500));
+            }
             default -> {}
         }
     }
@@ -142,6 +157,8 @@ class LookupFaultsTest {
         machine.resumeDisk();
         machine.diskFull = false;
         machine.reportsDiskErrors = true;
+        machine.flushTime = Duration.ofMillis(2);
+        machine.commitTime = Duration.ZERO;
     }
 
     @Test

@@ -17,6 +17,8 @@ import dev.corrosion.simulation.simulator.Invariant;
 import dev.corrosion.simulation.simulator.Machine;
 import dev.corrosion.simulation.simulator.NodeRun;
 import dev.corrosion.simulation.simulator.World;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -32,7 +34,7 @@ import reactor.core.Disposables;
 
 /**
  * A catalogue of which each row has one author, and the lookups of each node. Checks that the rows of a source are neither stored nor
- * cause a write (I8), and that lookups never go back (I9).
+ * cause a write (I8), that lookups never go back (I9), and that they show the changes of their own node (I10).
  */
 final class Lookups implements Invariant {
 
@@ -44,6 +46,11 @@ final class Lookups implements Invariant {
 
     private static final Statement ALL = Statement.of("SELECT id, revision FROM instance");
     private static final long DELETED = Long.MAX_VALUE;
+
+    /** Time after the commit of a change within which the lookups of its node show it. */
+    private static final Duration OWN_DELAY = Duration.ofMillis(300);
+
+    private record OwnChange(NodeRun author, long id, long revision, long committedAt) {}
 
     /** The messages of followers and sources, their size, and the answers with all rows. */
     long messages;
@@ -59,6 +66,7 @@ final class Lookups implements Invariant {
     private final Map<Long, NodeRun> authors = new HashMap<>();
     private final Set<Long> deleted = new HashSet<>();
     private final Map<List<Long>, WriteResult> writes = new HashMap<>();
+    private final List<OwnChange> unchecked = new ArrayList<>();
     private long revisions;
 
     Lookups(World world) {
@@ -98,18 +106,38 @@ final class Lookups implements Invariant {
     @SuppressWarnings("FutureReturnValueIgnored") // a write may fail
     void put(Machine author, long id) {
         long revision = ++revisions;
-        authors.put(id, author.process());
+        NodeRun process = author.process();
+        authors.put(id, process);
         String sql = "INSERT INTO instance (id, revision) VALUES (?1, ?2) ON CONFLICT DO UPDATE SET revision = ?2";
-        author.process()
-                .node()
-                .write(List.of(Statement.of(sql, id, revision)))
-                .thenAccept(result -> writes.put(List.of(id, revision), result));
+        process.node().write(List.of(Statement.of(sql, id, revision))).thenAccept(result -> {
+            writes.put(List.of(id, revision), result);
+            unchecked.add(new OwnChange(process, id, revision, world.time.now()));
+        });
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // a write may fail
     void delete(Machine author, long id) {
         deleted.add(id);
-        author.process().node().write(List.of(Statement.of("DELETE FROM instance WHERE id = ?", id)));
+        NodeRun process = author.process();
+        process.node()
+                .write(List.of(Statement.of("DELETE FROM instance WHERE id = ?", id)))
+                .thenRun(() -> unchecked.add(new OwnChange(process, id, DELETED, world.time.now())));
+    }
+
+    /** Checks I10 for the changes that are old enough. I9 then keeps them. */
+    void requireOwnChanges() {
+        unchecked.removeIf(change -> {
+            long since = Math.max(change.committedAt(), change.author().machine().pausedUntil);
+            boolean due = world.time.now() - since >= OWN_DELAY.toNanos();
+            if (due && !change.author().isDead()) {
+                assertThat(Objects.requireNonNull(views.get(change.author())).revision(change.id()))
+                        .as(
+                                "I10: row %d at its author %s",
+                                change.id(), change.author().machine())
+                        .isGreaterThanOrEqualTo(change.revision());
+            }
+            return due;
+        });
     }
 
     Map<Long, Long> shown(Machine machine) {
@@ -219,16 +247,20 @@ final class Lookups implements Invariant {
         }
 
         private void display(Map<Long, Long> rows) {
+            shown = rows;
             rows.forEach(highest::putIfAbsent);
             highest.replaceAll((id, before) -> {
-                long now = rows.getOrDefault(id, deleted.contains(id) ? DELETED : 0);
-                if (now < before && !authors.getOrDefault(id, process).equals(process)) {
+                long now = revision(id);
+                if (now < before && authors.containsKey(id)) {
                     world.violated(new AssertionError("I9: row " + id + " goes from " + before + " back to " + now
                             + " at " + process.machine() + (versions == null ? ", in its own copy" : ", at a source")));
                 }
                 return now;
             });
-            shown = rows;
+        }
+
+        long revision(long id) {
+            return shown.getOrDefault(id, deleted.contains(id) ? DELETED : 0);
         }
     }
 }

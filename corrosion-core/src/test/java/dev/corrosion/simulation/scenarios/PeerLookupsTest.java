@@ -198,6 +198,48 @@ class PeerLookupsTest {
     }
 
     @Test
+    void returnsBeforeTheBacklogOfOtherTablesIsApplied() {
+        start();
+        caller.commitTime = Duration.ofMillis(400);
+        caller.process().occupyWriter(Duration.ofSeconds(5));
+        for (int id = 0; id < 400; id++) {
+            world.write(author, "INSERT INTO note VALUES (" + id + ", zeroblob(30000))");
+            world.run(Duration.ofMillis(5));
+        }
+        lookups.put(author, 2);
+        assertThat(world.runUntil(() -> lookups.followsPeer(caller), Duration.ofSeconds(2)))
+                .isTrue();
+
+        recover();
+        awaitShown(1, 1L, 2L);
+        assertThat(Crowd.count(caller, "note")).isLessThan(200);
+    }
+
+    /** A transaction with these details is too large to keep its values in memory. */
+    @ParameterizedTest
+    @ValueSource(ints = {1, 300_000})
+    void showsOwnChangesThatTheSourceLacks(int details) {
+        start();
+        lookups.put(caller, 5);
+        lookups.put(caller, 6);
+        awaitShown(1, 1L, 5L, 6L);
+        world.run(Duration.ofSeconds(1));
+        crowd.runningExcept(List.of(caller, author)).forEach(Machine::leave);
+        caller.hangDisk();
+        lookups.delete(caller, 5);
+        awaitShown(1, 1L, 6L);
+        caller.process().occupyWriter(Duration.ofSeconds(3));
+        lookups.put(author, 2);
+        awaitShown(2, 1L, 2L, 6L);
+        assertThat(lookups.followsPeer(caller)).isTrue();
+        world.cutOff(caller);
+
+        caller.process().occupyWriter(Duration.ZERO);
+        world.write(caller, "INSERT INTO instance VALUES (7, 1, zeroblob(" + details + "))");
+        awaitShown(1, 1L, 2L, 6L, 7L);
+    }
+
+    @Test
     void seriesOfLongStatementsCostsOneCopy() {
         start();
         for (long id = 2; id < 8; id++) {

@@ -12,7 +12,7 @@ import java.util.Map;
  *
  * @param nodes members by ID
  * @param revision increases with each snapshot
- * @param fromPeer whether the rows are those of another member, which must not justify a write
+ * @param fromPeer whether the rows are those of another member, which must not justify a write to the database
  */
 public record Catalog(
         SnapshotMap<Namespace> namespaces,

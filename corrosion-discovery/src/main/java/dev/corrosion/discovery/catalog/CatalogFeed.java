@@ -109,6 +109,10 @@ final class CatalogFeed {
                 row -> namespace == null ? row.get("namespace") : namespace, revisions::incrementAndGet);
     }
 
+    Catalog withNextRevision(Catalog of) {
+        return new Catalog(of.namespaces(), of.nodes(), of.nodesRevision(), revisions.incrementAndGet(), of.fromPeer());
+    }
+
     /** Reads the current catalogue. Blocks while SQLite runs the queries. */
     Catalog read() {
         CatalogBuilder builder = builder();

@@ -35,7 +35,7 @@ final class CatalogSwitch implements PeerRowsReader {
     private @Nullable PeerCatalog peer;
 
     private Disposable members = Disposables.disposed();
-    private Catalog shown = Catalog.EMPTY;
+    private long revision;
     private volatile @Nullable Map<ActorId, Long> shownVersions;
 
     CatalogSwitch(
@@ -111,7 +111,7 @@ final class CatalogSwitch implements PeerRowsReader {
             PeerCatalog catalog =
                     peer == null ? new PeerCatalog(feed, Untraced.query(corrosion, MemberQueries.DETAILS)) : peer;
             shownVersions = rows.versions();
-            publish(new CatalogFeed.Update(catalog.applyRows(rows, shown), rows.versions()));
+            publish(new CatalogFeed.Update(catalog.applyRows(rows), rows.versions()));
             peer = catalog;
             followMembers();
         }
@@ -146,8 +146,11 @@ final class CatalogSwitch implements PeerRowsReader {
         }
     }
 
+    /** The first snapshot of the own copy may have been built before the last one of the other member, but readers ignore older revisions. */
     private void publish(CatalogFeed.Update update) {
-        shown = update.catalog();
-        onUpdate.accept(update);
+        Catalog catalog =
+                update.catalog().revision() > revision ? update.catalog() : feed.withNextRevision(update.catalog());
+        revision = catalog.revision();
+        onUpdate.accept(new CatalogFeed.Update(catalog, update.versions()));
     }
 }

@@ -134,7 +134,8 @@ public final class LiveCatalog implements AutoCloseable {
         return (complete || isFromPeer()) && corrosion.unavailable().isEmpty();
     }
 
-    private boolean isFromPeer() {
+    /** Returns whether the latest snapshot has the rows of another member. */
+    public boolean isFromPeer() {
         Catalog now = catalog;
         return now != null && now.fromPeer();
     }

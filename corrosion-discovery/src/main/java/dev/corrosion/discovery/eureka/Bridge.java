@@ -60,20 +60,19 @@ final class Bridge {
         this.clock = clock;
     }
 
-    /** While Eureka does not answer, the copies of its instances stay. */
-    void exchange(Catalog catalog) throws IOException {
+    /**
+     * While Eureka does not answer, the copies of its instances stay. The listing may have the rows of another member, since {@link
+     * Registry#edit} decides each write by the rows of the database.
+     */
+    void exchange(Catalog catalog, boolean writable) throws IOException {
         fetch();
-        List<Entry> entries =
-                listing.ofOwnCopy(() -> listing.select(entry -> true)).orElse(null);
-        if (entries == null || catalog.fromPeer()) {
-            return;
+        if (writable) {
+            originals.values().forEach(instance -> copyIn(instance, catalog));
+            listing.select(entry -> entry.registration.origin() == Origin.COPY
+                            && registry.owns(entry.registration)
+                            && !originals.containsKey(entry.name()))
+                    .forEach(entry -> removeCopy(entry.name()));
         }
-        originals.values().forEach(instance -> copyIn(instance, catalog));
-        entries.stream()
-                .filter(entry -> entry.registration.origin() == Origin.COPY
-                        && registry.owns(entry.registration)
-                        && !originals.containsKey(entry.name()))
-                .forEach(entry -> removeCopy(entry.name()));
         copyOut();
     }
 
@@ -148,12 +147,7 @@ final class Bridge {
     }
 
     private void copyOut() throws IOException {
-        List<Entry> entries = listing.ofOwnCopy(
-                        () -> listing.select(entry -> entry.registration.origin() != Origin.COPY))
-                .orElse(null);
-        if (entries == null) {
-            return;
-        }
+        List<Entry> entries = listing.select(entry -> entry.registration.origin() != Origin.COPY);
         Set<Name> gone = new HashSet<>(sent.keySet());
         gone.addAll(listedCopies.keySet());
         for (Entry entry : entries) {

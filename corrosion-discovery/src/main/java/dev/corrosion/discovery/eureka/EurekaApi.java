@@ -103,8 +103,8 @@ public final class EurekaApi implements ApiExtension, NodeFollower {
         } else {
             Bridge bridge = new Bridge(new EurekaServers(bridgeUrls), registry, listing, clock);
             this.tasks = List.of(monitoring, repeated("exchange instances with Eureka", () -> {
-                if (catalog.followsCluster()) {
-                    bridge.exchange(update(false));
+                if (catalog.followsCluster() || (catalog.problem() == null && catalog.isFromPeer())) {
+                    bridge.exchange(update(false), catalog.followsCluster());
                 }
                 return Bridge.INTERVAL;
             }));

@@ -42,7 +42,7 @@ final class LeaseMonitor {
     /** For the absent nodes that own instances, the time of the leases at which they were first missed. */
     private Map<String, Long> absentSince = Map.of();
 
-    private List<List<Registration>> leased = List.of();
+    private Listing.Leased leased = Listing.Leased.NONE;
     private List<String> absentAgents = List.of();
     private long revision;
 
@@ -63,20 +63,17 @@ final class LeaseMonitor {
      */
     Duration check(Catalog catalog, boolean used) {
         Duration suspended = leases.tick();
-        if (catalog.fromPeer()) {
-            return BUSY;
-        }
         boolean changed = catalog.revision() != revision;
         revision = catalog.revision();
-        if (used || !leased.isEmpty() || (changed && hasLeases(catalog))) {
+        if (used || !leased.rows().isEmpty() || (changed && hasLeases(catalog))) {
             listing.update(catalog);
-            leased = changed ? listing.ofOwnCopy(listing::leased).orElse(leased) : leased;
+            leased = changed ? listing.leased() : leased;
         }
-        Agents.View known = leased.isEmpty() ? Agents.View.NONE : agents.read();
+        Agents.View known = leased.rows().isEmpty() ? Agents.View.NONE : agents.read();
         noteAbsent(known.absent(catalog));
         Map<String, Long> absent = new HashMap<>();
         CatalogWrite marks = new CatalogWrite();
-        for (List<Registration> rows : leased) {
+        for (List<Registration> rows : leased.rows()) {
             for (Registration row : rows) {
                 if (registry.owns(row)) {
                     keepLease(row, known, suspended);
@@ -85,7 +82,7 @@ final class LeaseMonitor {
                             row.node(), node -> absentSince.getOrDefault(node, leases.time() + delay(catalog)));
                     Duration timeout = Registry.timeout(row.instance(), row.origin())
                             .plus(row.origin() == Registration.Origin.CLIENT ? Leases.MAX_EXTENSION : Duration.ZERO);
-                    if (leases.time() - since > timeout.toMillis() && marks.size() < MAX_MARKED) {
+                    if (!leased.fromPeer() && leases.time() - since > timeout.toMillis() && marks.size() < MAX_MARKED) {
                         mark(marks, catalog, row);
                     }
                 }
@@ -98,13 +95,13 @@ final class LeaseMonitor {
                     marks.size());
         }
         leases.expired().forEach(this::expire);
-        leased.stream()
+        leased.rows().stream()
                 .filter(this::needsRepair)
                 .forEach(rows -> repair(rows.get(0).name()));
         if (used && !known.announced() && catalog.nodes().size() > 1) {
             agents.announce();
         }
-        return leased.isEmpty() ? IDLE : BUSY;
+        return leased.rows().isEmpty() ? IDLE : BUSY;
     }
 
     private void noteAbsent(List<String> now) {
@@ -137,7 +134,7 @@ final class LeaseMonitor {
         if (failed) {
             listing.clear();
         }
-        leased = List.of();
+        leased = Listing.Leased.NONE;
         revision = 0;
         return IDLE;
     }
@@ -182,7 +179,8 @@ final class LeaseMonitor {
 
     private boolean needsRepair(List<Registration> rows) {
         Registration first = rows.get(0);
-        return (rows.size() > 1 || first.state() != State.INTACT)
+        return !leased.fromPeer()
+                && (rows.size() > 1 || first.state() != State.INTACT)
                 && registry.owns(first)
                 && (first.state() != State.EXPIRED || leases.isConfirmed(first.name()));
     }

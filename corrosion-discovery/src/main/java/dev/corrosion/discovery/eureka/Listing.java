@@ -26,12 +26,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -54,6 +52,16 @@ final class Listing {
 
     /** The two answers that all clients ask for, which are kept. */
     record Kept(boolean delta, Format format) {}
+
+    /**
+     * The rows of each instance that has a lease, listed or not; the row that counts is the first.
+     *
+     * @param fromPeer whether they are those of another member. Leases expire nevertheless, since the timer of this node decides that
+     */
+    record Leased(List<List<Registration>> rows, boolean fromPeer) {
+
+        static final Leased NONE = new Leased(List.of(), false);
+    }
 
     /** @param status null if it is not listed */
     private record Candidate(
@@ -87,11 +95,6 @@ final class Listing {
     /** Returns whether this has been updated to a snapshot, or to a later one. Does not block. */
     boolean isAt(Catalog snapshot) {
         return catalog.revision() >= snapshot.revision();
-    }
-
-    /** Reads the listing in order to write. Is empty while the listing has the rows of another member. */
-    synchronized <T> Optional<T> ofOwnCopy(Supplier<T> read) {
-        return catalog.fromPeer() ? Optional.empty() : Optional.of(read.get());
     }
 
     /** @throws OverloadedException if a further instance could exhaust the heap, of this node and of others like it */
@@ -304,8 +307,7 @@ final class Listing {
         }
     }
 
-    /** Returns the rows of each instance that has a lease, listed or not; the row that counts is the first. */
-    synchronized List<List<Registration>> leased() {
+    synchronized Leased leased() {
         List<List<Registration>> all = new ArrayList<>();
         for (List<Candidate> candidates : byName.values()) {
             List<Registration> rows = new ArrayList<>(1);
@@ -316,7 +318,7 @@ final class Listing {
                 all.add(rows);
             }
         }
-        return all;
+        return new Leased(all, catalog.fromPeer());
     }
 
     /** Returns Eureka's hash code: the number of instances with each status, as in {@code DOWN_1_UP_5_}. */

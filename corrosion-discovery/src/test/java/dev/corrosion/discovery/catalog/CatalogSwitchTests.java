@@ -18,10 +18,13 @@ import dev.corrosion.discovery.SwitchedNode;
 import dev.corrosion.spring.LiveStreams;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import reactor.core.Disposable;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
 
@@ -66,7 +69,7 @@ class CatalogSwitchTests {
                 CorrosionDiscovery discovery =
                         new CorrosionDiscovery(node.corrosion, new LiveStreams(), DiscoveryOptions.DEFAULT, catalog)) {
             CompletableFuture<?> lookup = discovery.whenLoaded().toFuture();
-            node.show(source, false);
+            node.show(source);
             lookup.join();
 
             assertThat(discovery.instances("stock")).hasSize(1);
@@ -84,20 +87,9 @@ class CatalogSwitchTests {
     }
 
     @Test
-    void keepsOwnInstancesThatTheSourceHasNotReceived() {
-        own.write(ServiceRows.instance(own, "stock", "mine", 2));
-        try (LiveCatalog catalog = LiveCatalog.ofNamespace(node.corrosion, "default")) {
-            node.show(source, true);
-            assertThat(ids(catalog)).containsExactly("mine", "theirs");
-            node.show(source, false);
-            assertThat(ids(catalog)).containsExactly("theirs");
-        }
-    }
-
-    @Test
     void keepsTheRowsOfTheSourceWhenTheNodeIsOpenedAgain() {
         try (LiveCatalog catalog = LiveCatalog.ofNamespace(node.corrosion, "default")) {
-            node.show(source, false);
+            node.show(source);
             restart(catalog);
             assertThat(ids(catalog)).containsExactly("theirs");
             assertThat(node.reader().shownVersions()).isNotNull();
@@ -105,6 +97,29 @@ class CatalogSwitchTests {
             node.reader().returnToOwnCopy();
             await().until(() -> ids(catalog).isEmpty());
         }
+    }
+
+    @Test
+    void ownSnapshotHasAHigherRevisionThanAChangeOfMembersThatHasOvertakenIt() {
+        List<Catalog> published = new CopyOnWriteArrayList<>();
+        CatalogSwitch catalogs = new CatalogSwitch(
+                node.corrosion, new CatalogFeed(own, null), update -> published.add(update.catalog()), failure -> {});
+        Disposable following = catalogs.followPeers();
+        node.show(source);
+        following.dispose();
+        catalogs.returnToOwnCopy();
+        Runnable showOwn = Objects.requireNonNull(catalogs.followOwnCopy().blockFirst());
+
+        int before = published.size();
+        following = catalogs.followPeers(); // reads the members again
+        await().until(() -> published.size() > before);
+        showOwn.run();
+        following.dispose();
+
+        assertThat(published.get(published.size() - 1).fromPeer()).isFalse();
+        assertThat(published.stream().map(Catalog::revision).toList())
+                .isSorted()
+                .doesNotHaveDuplicates();
     }
 
     private static void restart(LiveCatalog catalog) {

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  */
 public interface PeerRowsReader {
 
-    /** The tables of the other member, in memory and without views. Valid only during the call that gets them. */
+    /** The tables of the other member with the changes of this node, in memory and without views. Valid only during the call that gets them. */
     interface Rows {
 
         List<Row> query(Statement statement);
@@ -24,9 +24,6 @@ public interface PeerRowsReader {
 
         /** Returns for each actor the version up to which the rows have all transactions. */
         Map<ActorId, Long> versions();
-
-        /** Returns the ID of this node if the other member lacks some of its transactions; otherwise null. */
-        @Nullable ActorId lacksWritesOf();
     }
 
     /** Returns the names of the wanted tables, which are declared with priority. */
