@@ -6,6 +6,7 @@ import dev.corrosion.ActorId;
 import dev.corrosion.NodeStatus;
 import dev.corrosion.Row;
 import dev.corrosion.Statement;
+import dev.corrosion.SyncState;
 import dev.corrosion.WriteResult;
 import dev.corrosion.internal.NodeInternals;
 import dev.corrosion.internal.PeerRowsReader;
@@ -251,12 +252,20 @@ final class Lookups implements Invariant {
             rows.forEach(highest::putIfAbsent);
             highest.replaceAll((id, before) -> {
                 long now = revision(id);
-                if (now < before && authors.containsKey(id)) {
+                if (now < before && !mayGoBack(authors.get(id))) {
                     world.violated(new AssertionError("I9: row " + id + " goes from " + before + " back to " + now
                             + " at " + process.machine() + (versions == null ? ", in its own copy" : ", at a source")));
                 }
                 return now;
             });
+        }
+
+        /** A node that cannot write takes a source that lacks the changes of its earlier runs, since it may be unable to send them. */
+        private boolean mayGoBack(@Nullable NodeRun author) {
+            return author == null
+                    || (author.isDead()
+                            && author.machine().equals(process.machine())
+                            && process.node().syncState().phase() == SyncState.Phase.UNWRITABLE);
         }
 
         long revision(long id) {
