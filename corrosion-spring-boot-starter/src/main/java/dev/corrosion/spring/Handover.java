@@ -1,8 +1,9 @@
 package dev.corrosion.spring;
 
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
-import java.util.LinkedHashSet;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -129,7 +130,7 @@ final class Handover implements TransactionSynchronization {
         for (Task task = withResources.poll(); task != null; task = withResources.poll()) {
             task.handedOver = task.bind();
         }
-        List<TransactionSynchronization> late = arrivals();
+        List<TransactionSynchronization> late = new ArrayList<>(arrivals());
         if (TransactionSynchronizationManager.isSynchronizationActive()) {
             late.forEach(TransactionSynchronizationManager::registerSynchronization);
         }
@@ -137,8 +138,8 @@ final class Handover implements TransactionSynchronization {
         return late;
     }
 
-    private List<TransactionSynchronization> arrivals() {
-        List<TransactionSynchronization> all = new ArrayList<>();
+    private List<OfTask> arrivals() {
+        List<OfTask> all = new ArrayList<>();
         for (OfTask next = arrived.poll(); next != null; next = arrived.poll()) {
             all.add(next);
         }
@@ -148,6 +149,9 @@ final class Handover implements TransactionSynchronization {
     /** The synchronizations on the thread of the transaction. */
     private final class OfMethod extends SynchronizationSet {
 
+        /** What Spring sees in place of the synchronizations whose task is not handed over yet. */
+        private final Map<TransactionSynchronization, OfTask> placeholders = new IdentityHashMap<>();
+
         @Override
         Handover handover() {
             return Handover.this;
@@ -155,17 +159,28 @@ final class Handover implements TransactionSynchronization {
 
         @Override
         public boolean add(TransactionSynchronization synchronization) {
-            registered.addAll(arrivals());
-            return registered.add(synchronization);
+            arrivals().forEach(this::put);
+            return synchronization instanceof OfTask ofTask ? put(ofTask) : registered.add(synchronization);
         }
 
-        @Override
-        Set<TransactionSynchronization> content() {
-            registered.addAll(arrivals());
-            Set<TransactionSynchronization> content = new LinkedHashSet<>();
-            for (TransactionSynchronization one : registered) {
-                content.add(one instanceof OfTask ofTask && ofTask.task.handedOver ? ofTask.owner : one);
+        private boolean put(OfTask ofTask) {
+            boolean added = registered.add(ofTask.owner);
+            if (added && !ofTask.task.handedOver) {
+                placeholders.put(ofTask.owner, ofTask);
             }
+            return added;
+        }
+
+        /** Spring calls this for each savepoint, so it usually copies nothing. */
+        @Override
+        Collection<TransactionSynchronization> content() {
+            arrivals().forEach(this::put);
+            placeholders.values().removeIf(ofTask -> ofTask.task.handedOver);
+            if (placeholders.isEmpty()) {
+                return registered;
+            }
+            List<TransactionSynchronization> content = new ArrayList<>(registered);
+            content.replaceAll(one -> Objects.requireNonNullElse(placeholders.get(one), one));
             return content;
         }
     }

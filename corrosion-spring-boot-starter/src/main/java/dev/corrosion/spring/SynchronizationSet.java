@@ -2,6 +2,7 @@ package dev.corrosion.spring;
 
 import java.lang.reflect.Field;
 import java.util.AbstractSet;
+import java.util.Collection;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.Set;
@@ -54,7 +55,7 @@ abstract class SynchronizationSet extends AbstractSet<TransactionSynchronization
     abstract Handover handover();
 
     /** Returns what Spring is to see. */
-    abstract Set<TransactionSynchronization> content();
+    abstract Collection<TransactionSynchronization> content();
 
     @Override
     public final Iterator<TransactionSynchronization> iterator() {
