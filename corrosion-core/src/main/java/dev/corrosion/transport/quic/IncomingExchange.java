@@ -9,6 +9,7 @@ import dev.corrosion.transport.quic.socket.ChannelOperations;
 import dev.corrosion.transport.quic.socket.ErrorCode;
 import dev.corrosion.transport.quic.socket.EventLoops;
 import io.netty.handler.codec.quic.QuicStreamChannel;
+import java.io.EOFException;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -67,6 +68,11 @@ final class IncomingExchange implements FrameSink, ExchangeResponder {
 
     @Override
     public void onAborted(Throwable cause) {
+        if (!requested && cause instanceof EOFException) {
+            // A ping of LinkMonitor. A reset would count towards ExchangeStreams.MAX_RESETS.
+            ChannelOperations.logFailure("answering a ping", stream.close());
+            return;
+        }
         log.debug("Exchange opened by {} was aborted: {}", peer.address(), cause.toString());
         ChannelOperations.reset(stream, ErrorCode.PROTOCOL);
     }

@@ -61,8 +61,8 @@ final class LinkMonitor {
     }
 
     /**
-     * Sends an exchange without a request, which peers of all versions answer with a reset. The packet counters would not show a link
-     * that is dead in one direction, and Netty cannot send a PING frame.
+     * Sends an exchange without a request, which the peer answers with the end of the stream, or with a reset in older versions. The
+     * packet counters would not show a link that is dead in one direction, and Netty cannot send a PING frame.
      *
      * @return tells whether the link is open and the answer is missing
      */

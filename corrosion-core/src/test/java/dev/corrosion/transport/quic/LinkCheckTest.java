@@ -112,21 +112,7 @@ class LinkCheckTest {
         server.listener().answer = (request, responder) -> sendEndlessly(responder);
         AtomicInteger frames = new AtomicInteger();
         List<Throwable> failures = new CopyOnWriteArrayList<>();
-        client.transport().exchange(relay.address(), Payloads.raw(new byte[8]), new ExchangeHandler() {
-            @Override
-            public CompletionStage<?> onFrame(byte[] frame) {
-                frames.incrementAndGet();
-                return CompletableFuture.completedFuture(true);
-            }
-
-            @Override
-            public void onEnd() {}
-
-            @Override
-            public void onFailure(Throwable failure) {
-                failures.add(failure);
-            }
-        });
+        exchange(frames, failures);
         await().until(() -> frames.get() > 10);
 
         relay.interrupted = true;
@@ -143,6 +129,43 @@ class LinkCheckTest {
     private static void sendEndlessly(ExchangeResponder responder) {
         Executor later = CompletableFuture.delayedExecutor(20, TimeUnit.MILLISECONDS);
         var unused = responder.send(new byte[1 << 16]).thenRunAsync(() -> sendEndlessly(responder), later);
+    }
+
+    /** A link on a lossy path is checked again and again. */
+    @Test
+    void exchangeSurvivesAnyNumberOfChecks() {
+        server.listener().answer = (request, responder) -> sendEndlessly(responder);
+        AtomicInteger frames = new AtomicInteger();
+        List<Throwable> failures = new CopyOnWriteArrayList<>();
+        exchange(frames, failures);
+        await().until(() -> frames.get() > 0);
+
+        for (int i = 0; i < ExchangeStreams.MAX_RESETS + 100; i++) {
+            checkAtClient();
+            client.transport().probe(relay.address(), Duration.ofSeconds(1)).join(); // sets the pace
+        }
+
+        int before = frames.get();
+        await().until(() -> frames.get() > before + 3 || !failures.isEmpty());
+        assertThat(failures).isEmpty();
+    }
+
+    private void exchange(AtomicInteger frames, List<Throwable> failures) {
+        client.transport().exchange(relay.address(), Payloads.raw(new byte[8]), new ExchangeHandler() {
+            @Override
+            public CompletionStage<?> onFrame(byte[] frame) {
+                frames.incrementAndGet();
+                return CompletableFuture.completedFuture(true);
+            }
+
+            @Override
+            public void onEnd() {}
+
+            @Override
+            public void onFailure(Throwable failure) {
+                failures.add(failure);
+            }
+        });
     }
 
     private void checkAtClient() {
