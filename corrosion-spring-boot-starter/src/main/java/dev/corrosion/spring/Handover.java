@@ -130,6 +130,7 @@ final class Handover implements TransactionSynchronization {
         for (Task task = withResources.poll(); task != null; task = withResources.poll()) {
             task.handedOver = task.bind();
         }
+        ofMethod.lastGroups.clear(); // Spring is about to run them, so they must not grow
         List<TransactionSynchronization> late = new ArrayList<>(arrivals());
         if (TransactionSynchronizationManager.isSynchronizationActive()) {
             late.forEach(TransactionSynchronizationManager::registerSynchronization);
@@ -152,6 +153,9 @@ final class Handover implements TransactionSynchronization {
         /** What Spring sees in place of the synchronizations whose task is not handed over yet. */
         private final Map<TransactionSynchronization, OfTask> placeholders = new IdentityHashMap<>();
 
+        /** The groups after which nothing else has been registered, by their order. */
+        final Map<Integer, EventGroup> lastGroups = new HashMap<>();
+
         @Override
         Handover handover() {
             return Handover.this;
@@ -160,11 +164,24 @@ final class Handover implements TransactionSynchronization {
         @Override
         public boolean add(TransactionSynchronization synchronization) {
             arrivals().forEach(this::put);
-            return synchronization instanceof OfTask ofTask ? put(ofTask) : registered.add(synchronization);
+            return synchronization instanceof OfTask ofTask ? put(ofTask) : append(synchronization);
+        }
+
+        private boolean append(TransactionSynchronization synchronization) {
+            boolean added = registered.add(synchronization);
+            if (added) {
+                lastGroups.clear();
+            }
+            return added;
         }
 
         private boolean put(OfTask ofTask) {
-            boolean added = registered.add(ofTask.owner);
+            if (EventGroup.accepts(ofTask.owner)) {
+                EventGroup group = lastGroups.computeIfAbsent(ofTask.getOrder(), EventGroup::new);
+                group.add(ofTask);
+                return registered.add(group);
+            }
+            boolean added = append(ofTask.owner);
             if (added && !ofTask.task.handedOver) {
                 placeholders.put(ofTask.owner, ofTask);
             }

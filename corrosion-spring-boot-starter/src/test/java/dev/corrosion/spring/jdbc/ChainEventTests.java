@@ -1,6 +1,7 @@
 package dev.corrosion.spring.jdbc;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.springframework.transaction.TransactionDefinition.PROPAGATION_NESTED;
 import static org.springframework.transaction.TransactionDefinition.PROPAGATION_REQUIRES_NEW;
 
 import java.util.ArrayList;
@@ -25,6 +26,7 @@ import reactor.core.scheduler.Schedulers;
 @NullUnmarked
 class ChainEventTests extends TransactionFixture {
 
+    private static final String REFUSED = "refused";
     private static final Mono<?> REMOTE = Mono.empty().hide().subscribeOn(Schedulers.parallel());
 
     private final AnnotationConfigApplicationContext context =
@@ -46,6 +48,9 @@ class ChainEventTests extends TransactionFixture {
         @TransactionalEventListener
         void afterCommit(String event) {
             afterCommit.add(event);
+            if (event.equals(REFUSED)) {
+                throw new IllegalStateException("refused by a test");
+            }
         }
 
         @Order(2)
@@ -115,6 +120,36 @@ class ChainEventTests extends TransactionFixture {
     }
 
     @Test
+    void anEventThatArrivesDuringTheCommitIsHeardOnce() {
+        CompletableFuture<Boolean> created = new CompletableFuture<>();
+        CompletableFuture<Boolean> committing = new CompletableFuture<>();
+        Mono<?> slow = REMOTE.then(published("created")).doOnNext(result -> {
+            created.complete(true);
+            committing.join();
+            context.publishEvent("sent");
+        });
+
+        committed(() -> {
+            TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+                @Override
+                public int getOrder() {
+                    return HIGHEST_PRECEDENCE;
+                }
+
+                @Override
+                public void beforeCommit(boolean readOnly) {
+                    committing.complete(true);
+                }
+            });
+            Mono.firstWithSignal(slow, Mono.fromFuture(created).publishOn(Schedulers.parallel()))
+                    .block();
+        });
+
+        assertThat(heard.afterCommit).containsExactly("created", "sent");
+        assertThat(heard.beforeCommit).containsExactlyInAnyOrder("created", "sent");
+    }
+
+    @Test
     void innerTransactionsKeepTheOrderAndTheirOwnEvents() {
         committed(() -> {
             REMOTE.then(published("created"))
@@ -130,6 +165,29 @@ class ChainEventTests extends TransactionFixture {
 
         assertThat(heard.afterCommit)
                 .containsExactly("inner of chain", "inner of method", "created", "checked", "packed", "paid");
+    }
+
+    /** Spring sorts all synchronizations for each savepoint, so a batch would take quadratic time. */
+    @Test
+    void theEventsOfABatchAddNoWorkToItsSavepoints() {
+        List<String> rows = List.of("a", "b", "c", "d");
+        List<Integer> listed = new ArrayList<>();
+
+        committed(() -> rows.forEach(row -> {
+            within(PROPAGATION_NESTED, REMOTE.then(published(row))::block);
+            listed.add(TransactionSynchronizationManager.getSynchronizations().size());
+        }));
+
+        assertThat(listed).containsOnly(listed.get(0));
+        assertThat(heard.beforeCommit).isEqualTo(rows);
+        assertThat(heard.afterCommit).isEqualTo(rows);
+    }
+
+    @Test
+    void aListenerThatFailsAfterTheCommitHearsTheNextEvent() {
+        committed(() -> REMOTE.then(published(REFUSED)).then(published("next")).block());
+
+        assertThat(heard.afterCommit).containsExactly(REFUSED, "next");
     }
 
     @Test
