@@ -151,7 +151,7 @@ final class Handover implements TransactionSynchronization {
     private final class OfMethod extends SynchronizationSet {
 
         /** What Spring sees in place of the synchronizations whose task is not handed over yet. */
-        private final Map<TransactionSynchronization, OfTask> placeholders = new IdentityHashMap<>();
+        private final IdentityHashMap<TransactionSynchronization, OfTask> placeholders = new IdentityHashMap<>();
 
         /** The groups after which nothing else has been registered, by their order. */
         final Map<Integer, EventGroup> lastGroups = new HashMap<>();

@@ -132,6 +132,7 @@ class LinkCheckTest {
     }
 
     /** A link on a lossy path is checked again and again. */
+    @Tag("medium")
     @Test
     void exchangeSurvivesAnyNumberOfChecks() {
         server.listener().answer = (request, responder) -> sendEndlessly(responder);
