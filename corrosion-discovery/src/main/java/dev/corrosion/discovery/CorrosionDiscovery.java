@@ -4,6 +4,8 @@ import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.Internal;
 import dev.corrosion.Row;
+import dev.corrosion.Statement;
+import dev.corrosion.client.CorrosionClient;
 import dev.corrosion.discovery.catalog.Catalog;
 import dev.corrosion.discovery.catalog.Columns;
 import dev.corrosion.discovery.catalog.LiveCatalog;
@@ -161,7 +163,12 @@ public final class CorrosionDiscovery implements AutoCloseable {
         if (!hasTables()) {
             await(source.whenLoaded());
         }
-        return parse(withoutStopped(Untraced.query(corrosion, query.statement(options.namespace()))));
+        Statement statement = query.statement(options.namespace());
+        // It may read the tables of the application, so a client must wait for the writes to them.
+        return parse(withoutStopped(
+                corrosion instanceof CorrosionClient
+                        ? corrosion.query(statement)
+                        : Untraced.query(corrosion, statement)));
     }
 
     /**

@@ -157,7 +157,7 @@ final class CatalogFeed {
     }
 
     private Flux<List<Row>> members() {
-        return hasAllNamespaces() ? NodeRows.live(corrosion) : corrosion.live(MemberQueries.DETAILS);
+        return hasAllNamespaces() ? NodeRows.live(corrosion) : Untraced.live(corrosion, MemberQueries.DETAILS);
     }
 
     /** One pair of subscriptions. */

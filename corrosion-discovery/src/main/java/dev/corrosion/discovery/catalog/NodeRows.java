@@ -38,7 +38,10 @@ public final class NodeRows {
 
     /** Emits the rows now and after every change. */
     public static Flux<List<Row>> live(Corrosion corrosion) {
-        return Flux.combineLatest(corrosion.live(MemberQueries.DETAILS), corrosion.live(MACHINES), NodeRows::join)
+        return Flux.combineLatest(
+                        Untraced.live(corrosion, MemberQueries.DETAILS),
+                        Untraced.live(corrosion, MACHINES),
+                        NodeRows::join)
                 .distinctUntilChanged()
                 .onBackpressureLatest();
     }

@@ -7,6 +7,7 @@ import dev.corrosion.Row;
 import dev.corrosion.Statement;
 import dev.corrosion.SubscriptionEvent;
 import dev.corrosion.SubscriptionOptions;
+import dev.corrosion.sql.Untraced;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -35,8 +36,7 @@ record RowChanges(boolean complete, List<RowChange> changes, Map<ActorId, Long> 
     static Flux<RowChanges> subscribe(Corrosion corrosion, Statement query) {
         return Flux.defer(() -> {
             Collector collector = new Collector();
-            return corrosion
-                    .subscribe(query, SubscriptionOptions.DEFAULT.coalescing())
+            return Untraced.call(() -> corrosion.subscribe(query, SubscriptionOptions.DEFAULT.coalescing()))
                     .handle(collector::handle);
         });
     }

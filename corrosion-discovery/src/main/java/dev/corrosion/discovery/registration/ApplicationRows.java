@@ -392,7 +392,7 @@ final class ApplicationRows {
         if (client != null) {
             // The agent may have many clients: they share one query, instead of one for the rows of each.
             return Flux.merge(
-                    client.updates("services").filter(this::concernsOwnRow),
+                    Untraced.call(() -> client.updates("services")).filter(this::concernsOwnRow),
                     client.connections().switchMap(agent -> nodeAddresses(agent.toString())),
                     interfaces,
                     Flux.interval(CLIENT_CHECK_INTERVAL, Pool.elastic()));
@@ -415,9 +415,11 @@ final class ApplicationRows {
     }
 
     private Flux<List<Row>> nodeAddresses(String nodeId) {
-        return corrosion.live(FixedQuery.select("host, port", "corrosion_members")
-                .whereEqual("id")
-                .statement(nodeId));
+        return Untraced.live(
+                corrosion,
+                FixedQuery.select("host, port", "corrosion_members")
+                        .whereEqual("id")
+                        .statement(nodeId));
     }
 
     /** Leaves out what other processes have registered with this node, which may be thousands of rows. */

@@ -176,8 +176,7 @@ final class ConfigRefresher implements NodeFollower {
 
     private Disposable follow(ConfigSelection selection, Scheduler thread) {
         FailureLog failures = new FailureLog(log);
-        return corrosion
-                .live(ConfigTable.watchQuery(selection.namespace()))
+        return Untraced.live(corrosion, ConfigTable.watchQuery(selection.namespace()))
                 .delaySubscription(lacksRows ? caughtUp(selection) : Flux.empty())
                 .onBackpressureLatest()
                 .publishOn(thread, 1)
@@ -197,8 +196,7 @@ final class ConfigRefresher implements NodeFollower {
     private Flux<?> caughtUp(ConfigSelection selection) {
         return Flux.merge(
                 corrosion.syncStates().filter(SyncState::synced),
-                corrosion
-                        .live(ConfigTable.watchQuery(selection.namespace()))
+                Untraced.live(corrosion, ConfigTable.watchQuery(selection.namespace()))
                         .skip(1)
                         .filter(rows -> corrosion.unavailable().isEmpty()));
     }

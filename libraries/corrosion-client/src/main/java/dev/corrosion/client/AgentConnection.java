@@ -6,6 +6,7 @@ import dev.corrosion.client.protocol.AgentMessage;
 import dev.corrosion.client.protocol.ClientMessage;
 import dev.corrosion.client.protocol.Operation;
 import dev.corrosion.client.protocol.SessionCodec;
+import dev.corrosion.internal.Pool;
 import dev.corrosion.internal.Quietly;
 import dev.corrosion.internal.SlicedIo;
 import java.io.IOException;
@@ -15,6 +16,7 @@ import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.security.NoSuchAlgorithmException;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
@@ -28,6 +30,7 @@ import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
 
 /** Established session with an agent. Any thread may send; one thread runs {@link #receive}. */
 final class AgentConnection implements AutoCloseable {
@@ -37,6 +40,9 @@ final class AgentConnection implements AutoCloseable {
     /** Maximum time without a message to the agent, and time without one from it after which it is expected to answer. */
     private static final int SILENCE_MILLIS = 5_000;
 
+    /** Time in which the last writes at the previous agent arrive, unless they are lost. */
+    private static final Duration REPLICATION_LAG = Duration.ofSeconds(2);
+
     private final URI agent;
     private final Socket socket;
     private final LineReader in;
@@ -44,6 +50,10 @@ final class AgentConnection implements AutoCloseable {
     private final AgentMessage.Welcome welcome;
     private final AtomicLong lastId = new AtomicLong();
     private final Map<Long, RunningCall> calls = new ConcurrentHashMap<>();
+    private final Mono<Void> settled = Mono.delay(REPLICATION_LAG, Pool.elastic())
+            .flatMap(tick -> states().any(SyncState::hasCaughtUp))
+            .then()
+            .cache();
     private volatile long lastSentNanos;
     private volatile boolean closed;
 
@@ -217,6 +227,11 @@ final class AgentConnection implements AutoCloseable {
     /** Emits the states of the agent's node. Completes with the connection, or at once if the agent does not tell them. */
     Flux<SyncState> states() {
         return ResultStream.of(this, new Operation.States(), SyncState.class).onErrorComplete();
+    }
+
+    /** Completes when the agent has had time to receive recent writes, and has caught up with its cluster or does not tell. */
+    Mono<Void> settled() {
+        return settled;
     }
 
     /** Begins no further operations, and ends when the running ones have. */

@@ -1,5 +1,6 @@
 package dev.corrosion.client;
 
+import dev.corrosion.AwaitTimeoutException;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.Statement;
 import dev.corrosion.client.protocol.Operation;
@@ -7,6 +8,7 @@ import dev.corrosion.internal.BackOff;
 import dev.corrosion.internal.Errors;
 import dev.corrosion.internal.NoAgentException;
 import dev.corrosion.internal.Threads;
+import dev.corrosion.sql.Untraced;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.URI;
@@ -24,6 +26,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -261,16 +264,28 @@ final class AgentLink implements AutoCloseable {
 
     /** Like {@link #requireConnection}, to an agent that has the writes of this client. */
     Mono<AgentConnection> withOwnWrites() {
-        return requireConnection()
-                .flatMap(open -> written.require(open).thenReturn(open))
-                .retryWhen(Retries.whenDisconnected());
+        return requireConnection().flatMap(after(written::require)).retryWhen(Retries.whenDisconnected());
     }
 
     /** Like {@link #connection}, to an agent that has what this client has written and its subscribers have received. */
     Mono<AgentConnection> caughtUp() {
-        return connection().flatMap(open -> Mono.whenDelayError(written.await(open), seen.await(open))
-                .onErrorComplete() // the connection is lost, which the caller notices
-                .thenReturn(open));
+        return connection().flatMap(after(open -> Mono.whenDelayError(written.await(open), seen.await(open))
+                .onErrorComplete())); // the connection is lost, which the caller notices
+    }
+
+    /**
+     * Waits for versions on behalf of this thread. A module must follow the cluster, so it only waits until the agent has {@linkplain
+     * AgentConnection#settled settled}. It still counts as waiting, so that a loss fails no call of the application long afterwards.
+     */
+    private static Function<AgentConnection, Mono<AgentConnection>> after(
+            Function<AgentConnection, Mono<Void>> arrival) {
+        return Untraced.isApplication()
+                ? open -> arrival.apply(open).thenReturn(open)
+                : open -> arrival.apply(open)
+                        .onErrorComplete(AwaitTimeoutException.class)
+                        .cache()
+                        .or(open.settled())
+                        .thenReturn(open);
     }
 
     UUID client() {

@@ -313,10 +313,11 @@ public final class CorrosionClient implements Corrosion {
     public Flux<TableUpdate> updates(String table) {
         Operation.Updates follow = new Operation.Updates(table);
         TableUpdate missed = new TableUpdate(table, TableUpdate.Type.ANY, List.of(), null, 0);
+        Mono<AgentConnection> connection = link.caughtUp();
         return delivery.of(Flux.defer(() -> {
             // Unless the agent listens when subscribing returns, ANY follows the call: who then reads misses nothing.
             AtomicReference<@Nullable Thread> subscribing = new AtomicReference<>(Thread.currentThread());
-            return link.caughtUp()
+            return connection
                     .flatMapMany(open -> ResultStream.of(open, follow, TableUpdate.class)
                             .doOnNext(update -> link.seen().add(update.actor(), update.version()))
                             .mergeWith(Mono.fromSupplier(() ->
@@ -444,10 +445,11 @@ public final class CorrosionClient implements Corrosion {
 
     /** Executes an operation that may be repeated on a new connection. */
     private <T> Flux<T> stream(Operation operation, Class<T> type) {
+        Mono<AgentConnection> connection = connectionFor(operation);
         return Flux.defer(() -> {
             Retries retries = new Retries();
-            return retries.run(connectionFor(operation), open -> ResultStream.of(open, operation, type)
-                    .doOnNext(result -> retries.answered()));
+            return retries.run(
+                    connection, open -> ResultStream.of(open, operation, type).doOnNext(result -> retries.answered()));
         });
     }
 

@@ -58,11 +58,12 @@ final class ResumingSubscription {
     }
 
     static Flux<SubscriptionEvent> of(AgentLink link, Statement statement, SubscriptionOptions options) {
-        return Flux.defer(() -> new ResumingSubscription(link, statement, options).events());
+        Mono<AgentConnection> connection = link.caughtUp();
+        return Flux.defer(() -> new ResumingSubscription(link, statement, options).events(connection));
     }
 
-    private Flux<SubscriptionEvent> events() {
-        return retries.run(link.caughtUp(), open -> learnKey(open).thenMany(eventsOn(open)))
+    private Flux<SubscriptionEvent> events(Mono<AgentConnection> connection) {
+        return retries.run(connection, open -> learnKey(open).thenMany(eventsOn(open)))
                 .retryWhen(Retry.indefinitely().filter(this::canCompare));
     }
 

@@ -12,10 +12,13 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import reactor.core.publisher.Flux;
 
 /**
  * Hides the SQL of Corrosion's modules from tracing agents, which would begin a trace for each statement outside a request. The modules
  * use the same interface of a node as an application, whose statements must stay visible, so the modules mark their calls.
+ *
+ * <p>The client of an agent reads the mark too, when a call is made or a stream is created: only the application waits for lost writes.
  */
 public final class Untraced {
 
@@ -38,6 +41,10 @@ public final class Untraced {
 
     public static List<Row> query(Corrosion corrosion, Statement statement) {
         return call(() -> corrosion.query(statement));
+    }
+
+    public static Flux<List<Row>> live(Corrosion corrosion, Statement statement) {
+        return call(() -> corrosion.live(statement));
     }
 
     public static WriteResult write(Corrosion corrosion, Statement... statements) {

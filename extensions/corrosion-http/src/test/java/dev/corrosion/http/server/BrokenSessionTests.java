@@ -3,29 +3,40 @@ package dev.corrosion.http.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
+import static org.mockito.AdditionalAnswers.delegatesTo;
+import static org.mockito.Mockito.doReturn;
+import static org.mockito.Mockito.mock;
 
 import dev.corrosion.AwaitTimeoutException;
+import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.Row;
 import dev.corrosion.Statement;
 import dev.corrosion.SubscriptionEvent;
+import dev.corrosion.SyncState;
 import dev.corrosion.client.ClientOptions;
 import dev.corrosion.client.CorrosionClient;
 import dev.corrosion.client.UnknownOutcomeException;
+import dev.corrosion.http.HttpApi;
+import dev.corrosion.http.HttpApiOptions;
+import dev.corrosion.sql.Untraced;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullUnmarked;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import reactor.core.publisher.Flux;
 import reactor.core.publisher.Sinks;
 
 /** Tests clients whose connection is cut or stalls. */
@@ -197,6 +208,63 @@ class BrokenSessionTests {
                     .isInstanceOf(AwaitTimeoutException.class)
                     .hasMessageContaining("what this client wrote");
             assertThat(both.query(ALL)).isEmpty();
+        }
+    }
+
+    @Test
+    void keepsNoModuleWaitingForALostWrite(@TempDir Path other) throws IOException {
+        try (TestServer lagging = TestServer.start(other);
+                CorrosionClient both = connect(3600, relay.port(), lagging.port())) {
+            both.write(insert(1, 1));
+            assertThat(both.live(ALL).blockFirst()).hasSize(1);
+            relay.close();
+            CompletableFuture<?> ofApplication = both.live(ALL).next().toFuture();
+
+            List<CompletableFuture<?>> ofModules = Stream.<Flux<?>>of(
+                            Untraced.call(() -> both.live(ALL)),
+                            Untraced.call(() -> both.subscribe(ALL)),
+                            Untraced.call(() -> both.updates("todo")))
+                    .<CompletableFuture<?>>map(stream -> stream.next().toFuture())
+                    .toList();
+            await().until(() -> ofModules.get(0).isDone());
+            Untraced.write(both, insert(2, 2));
+
+            assertThat(Untraced.query(both, ALL)).hasSize(1);
+            ofModules.forEach(CompletableFuture::join);
+            assertThat(ofApplication).isNotDone();
+        }
+    }
+
+    @Test
+    void failsNoLaterCallForALossThatAModuleHasMet(@TempDir Path other) throws IOException {
+        try (TestServer lagging = TestServer.start(other);
+                CorrosionClient both = connect(8, relay.port(), lagging.port())) {
+            Untraced.write(both, insert(1, 1));
+            relay.close();
+            assertThat(Untraced.query(both, ALL)).isEmpty();
+            assertThat(both.live(ALL).blockFirst()).isEmpty(); // waits until the write is given up
+            assertThat(both.query(ALL)).isEmpty();
+        }
+    }
+
+    @Test
+    void keepsModulesFromAnAgentThatHasNotCaughtUp(@TempDir Path other) throws IOException {
+        try (TestServer lagging = TestServer.start(other)) {
+            Corrosion stale = mock(Corrosion.class, delegatesTo(lagging.corrosion));
+            doReturn(Flux.just(new SyncState(SyncState.Phase.STALE, false, false, "restarted"))
+                            .concatWith(Flux.never()))
+                    .when(stale)
+                    .syncStates();
+            try (HttpApi api = new HttpApi(stale, HttpApiOptions.DEFAULT);
+                    HttpServer server = HttpServer.start(api, HttpServerOptions.of("127.0.0.1", 0));
+                    CorrosionClient both =
+                            connect(8, relay.port(), server.address().getPort())) {
+                both.write(insert(1, 1));
+                long start = System.nanoTime();
+                relay.close();
+                Untraced.call(() -> both.live(ALL)).blockFirst();
+                assertThat(Duration.ofNanos(System.nanoTime() - start)).isGreaterThan(Duration.ofSeconds(7));
+            }
         }
     }
 
