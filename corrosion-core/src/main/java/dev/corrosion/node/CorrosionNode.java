@@ -25,10 +25,12 @@ import dev.corrosion.TableUpdate;
 import dev.corrosion.WriteException;
 import dev.corrosion.WriteResult;
 import dev.corrosion.crdt.ReplicatedTable;
+import dev.corrosion.internal.DiskWait;
 import dev.corrosion.internal.NodeInternals;
 import dev.corrosion.internal.OpenTransaction;
 import dev.corrosion.internal.PeerRowsReader;
 import dev.corrosion.internal.QueryReport;
+import dev.corrosion.internal.QueuedLog;
 import dev.corrosion.internal.SeedRegistry;
 import dev.corrosion.internal.SpooledRows;
 import dev.corrosion.internal.TransactionHook;
@@ -61,7 +63,6 @@ import dev.corrosion.sql.MemberQueries;
 import dev.corrosion.sql.Untraced;
 import dev.corrosion.store.Database;
 import dev.corrosion.store.DatabaseOptions;
-import dev.corrosion.store.DiskWait;
 import dev.corrosion.store.sqlite.Statements;
 import dev.corrosion.subscription.Subscriptions;
 import java.net.InetAddress;
@@ -490,6 +491,7 @@ final class CorrosionNode implements Corrosion, NodeInternals, SpooledRows.Sourc
         handOver().await();
         NodeStop.awaitLeave(leave());
         NodeStop.close(context.database(), this::release);
+        QueuedLog.flush(1); // the process may end next
     }
 
     @Override
@@ -501,13 +503,8 @@ final class CorrosionNode implements Corrosion, NodeInternals, SpooledRows.Sourc
     }
 
     @Override
-    public boolean stopsOnStalledDisk() {
-        return context.database().isStalled();
-    }
-
-    @Override
-    public <T> T unlessDiskStalls(boolean lastWrite, Supplier<T> work) {
-        return context.database().unlessStalled(lastWrite ? NodeStop.beforeLeave(parts) : DiskWait.STOP, work);
+    public Optional<CorrosionException> unlessDiskStalls(DiskWait wait, Runnable work) {
+        return context.database().unlessStalled(wait == DiskWait.LAST_WRITE ? NodeStop.beforeLeave(parts) : wait, work);
     }
 
     @Override

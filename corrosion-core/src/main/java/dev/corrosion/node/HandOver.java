@@ -3,6 +3,7 @@ package dev.corrosion.node;
 import dev.corrosion.ActorId;
 import dev.corrosion.Member;
 import dev.corrosion.feature.Feature;
+import dev.corrosion.internal.QueuedLog;
 import dev.corrosion.ledger.ActorVersions;
 import dev.corrosion.node.antientropy.PeerVersions;
 import dev.corrosion.node.antientropy.SyncClient;
@@ -35,8 +36,6 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Makes sure, before a node stops, that a member which keeps running has all its versions on disk. That includes the versions of other
@@ -45,7 +44,7 @@ import org.slf4j.LoggerFactory;
  */
 final class HandOver {
 
-    private static final Logger log = LoggerFactory.getLogger(HandOver.class);
+    private static final QueuedLog log = new QueuedLog(HandOver.class);
 
     /** Spring's default for a phase of the shutdown. */
     private static final Duration DEFAULT_LIMIT = Duration.ofSeconds(30);

@@ -4,6 +4,7 @@ import dev.corrosion.ActorId;
 import dev.corrosion.CorrosionOptions;
 import dev.corrosion.crdt.PreviousIdentity;
 import dev.corrosion.crdt.replica.OwnActor;
+import dev.corrosion.internal.QueuedLog;
 import dev.corrosion.ledger.Ledger;
 import dev.corrosion.node.members.MemberRuns;
 import dev.corrosion.node.members.Membership;
@@ -17,8 +18,6 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Gives up an actor ID that a copy of the database has used too (rules V8 to V10). Its versions may have another content on other nodes,
@@ -26,7 +25,7 @@ import org.slf4j.LoggerFactory;
  */
 final class IdentityRenewal implements MemberRuns.Listener {
 
-    private static final Logger log = LoggerFactory.getLogger(IdentityRenewal.class);
+    private static final QueuedLog log = new QueuedLog(IdentityRenewal.class);
 
     private static final Duration RETRY = Duration.ofSeconds(1);
 

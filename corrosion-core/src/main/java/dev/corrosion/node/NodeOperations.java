@@ -6,6 +6,7 @@ import dev.corrosion.NodeMetric;
 import dev.corrosion.NodeStatus;
 import dev.corrosion.Operations;
 import dev.corrosion.TableStatus;
+import dev.corrosion.internal.QueuedLog;
 import dev.corrosion.node.members.SeedResolver;
 import dev.corrosion.protocol.membership.MemberRecord;
 import java.util.Comparator;
@@ -16,13 +17,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Operations that an operator can request. */
 final class NodeOperations implements Operations {
 
-    private static final Logger log = LoggerFactory.getLogger(NodeOperations.class);
+    private static final QueuedLog log = new QueuedLog(NodeOperations.class);
 
     private final NodeParts parts;
     private final NodeGauges gauges;

@@ -1,22 +1,20 @@
 package dev.corrosion.node;
 
 import dev.corrosion.feature.Feature;
+import dev.corrosion.internal.DiskWait;
+import dev.corrosion.internal.QueuedLog;
 import dev.corrosion.protocol.membership.MemberRecord;
 import dev.corrosion.store.Database;
-import dev.corrosion.store.DiskStalledException;
-import dev.corrosion.store.DiskWait;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The waits of a stopping node, which end even if its event loop or its disk has stalled. */
 final class NodeStop {
 
-    private static final Logger log = LoggerFactory.getLogger(NodeStop.class);
+    private static final QueuedLog log = new QueuedLog(NodeStop.class);
     private static final int LEAVE_TIMEOUT_SECONDS = 2;
 
     private NodeStop() {}
@@ -28,7 +26,7 @@ final class NodeStop {
                 || takers.stream()
                         .anyMatch(member ->
                                 parts.context().transport().understands(member.address(), Feature.UNWRITABLE_MEMBERS));
-        return fetchesAfterLeave || parts.context().database().isStalled() ? DiskWait.STOP_WITH_FLUSH : DiskWait.CLOSE;
+        return fetchesAfterLeave || parts.context().database().isStalled() ? DiskWait.LAST_WRITE : DiskWait.CLOSE;
     }
 
     /** Returns whether the other members were told. */
@@ -46,13 +44,8 @@ final class NodeStop {
 
     /** Closes parts that use the disk. If it has stalled, that goes on in the background, and the files stay locked meanwhile. */
     static void close(Database database, Runnable closing) {
-        try {
-            database.unlessStalled(DiskWait.CLOSE, () -> {
-                closing.run();
-                return true;
-            });
-        } catch (DiskStalledException e) {
-            log.warn("The node stops without waiting for its files to be closed: {}", e.getMessage());
-        }
+        database.unlessStalled(DiskWait.CLOSE, closing)
+                .ifPresent(stall ->
+                        log.warn("The node stops without waiting for its files to be closed: {}", stall.getMessage()));
     }
 }

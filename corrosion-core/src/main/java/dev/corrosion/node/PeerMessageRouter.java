@@ -1,6 +1,7 @@
 package dev.corrosion.node;
 
 import dev.corrosion.ActorId;
+import dev.corrosion.internal.QueuedLog;
 import dev.corrosion.membership.SwimEvent;
 import dev.corrosion.node.runtime.NodeCounters;
 import dev.corrosion.node.runtime.RateLimitedLog;
@@ -23,13 +24,11 @@ import dev.corrosion.transport.TransportListener;
 import java.net.InetSocketAddress;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Decodes the messages of peers and dispatches them to the components of the node. */
 final class PeerMessageRouter implements TransportListener {
 
-    private static final Logger log = LoggerFactory.getLogger(PeerMessageRouter.class);
+    private static final QueuedLog log = new QueuedLog(PeerMessageRouter.class);
 
     private final NodeParts parts;
     private final NodeCounters counters;

@@ -13,6 +13,7 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.IntSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -82,6 +83,9 @@ final class Checkpointer {
 
     /** Whether the last checkpoint has moved all of the WAL into the file. */
     private boolean complete;
+
+    /** Checkpoints that have ended. Each flushes the files. */
+    final LongAdder count = new LongAdder();
 
     Checkpointer(
             Connection connection,
@@ -213,6 +217,7 @@ final class Checkpointer {
             complete = ended && row.getLong(2) == row.getLong(3);
             return ended;
         } finally {
+            count.increment();
             files.checkpointed();
             PlainSql.execute(connection, "PRAGMA busy_timeout = " + ConnectionFactory.BUSY_TIMEOUT_MILLIS);
         }

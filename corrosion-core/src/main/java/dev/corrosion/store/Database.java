@@ -2,6 +2,7 @@ package dev.corrosion.store;
 
 import dev.corrosion.CorrosionException;
 import dev.corrosion.OverloadedException;
+import dev.corrosion.internal.DiskWait;
 import dev.corrosion.internal.Errors;
 import dev.corrosion.store.file.FileLostException;
 import dev.corrosion.store.sqlite.ConnectionFactory;
@@ -200,13 +201,10 @@ public interface Database extends AutoCloseable {
     /** Returns whether the {@link #diskError} is that the disk does not answer. {@link #write} then fails at once. */
     boolean isStalled();
 
-    /**
-     * Runs work that uses the disk, and waits for it as long as the disk answers. The work may run on another thread.
-     *
-     * @throws DiskStalledException if the disk does not answer in time
-     */
-    default <T> T unlessStalled(DiskWait wait, Supplier<T> work) {
-        return work.get();
+    /** See {@link dev.corrosion.internal.NodeInternals#unlessDiskStalls}. */
+    default Optional<CorrosionException> unlessStalled(DiskWait wait, Runnable work) {
+        work.run();
+        return Optional.empty();
     }
 
     /** Returns whether {@link #unlessStalled} would give up at once. */
@@ -216,11 +214,11 @@ public interface Database extends AutoCloseable {
 
     /** Collects a report, and does so again if the disk stalls. The report must leave out the disk while that {@link #isSilent}. */
     default <T> T report(Supplier<T> report) {
-        try {
-            return unlessStalled(DiskWait.REPORT, report);
-        } catch (DiskStalledException e) {
-            return report.get();
-        }
+        CompletableFuture<T> first = new CompletableFuture<>();
+        return unlessStalled(DiskWait.REPORT, () -> first.complete(report.get()))
+                        .isEmpty()
+                ? first.join()
+                : report.get();
     }
 
     /** Returns sizes and queue lengths. Does not block. */

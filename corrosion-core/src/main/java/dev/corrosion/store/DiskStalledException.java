@@ -4,7 +4,7 @@ import dev.corrosion.CorrosionException;
 import java.nio.file.Path;
 
 /** A caller has stopped waiting for a disk that does not answer. Work that has begun goes on when the disk recovers. */
-public final class DiskStalledException extends CorrosionException {
+final class DiskStalledException extends CorrosionException {
 
     private static final long serialVersionUID = 1;
 

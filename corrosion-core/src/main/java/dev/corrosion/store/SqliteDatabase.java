@@ -2,6 +2,7 @@ package dev.corrosion.store;
 
 import dev.corrosion.CorrosionException;
 import dev.corrosion.Synchronous;
+import dev.corrosion.internal.DiskWait;
 import dev.corrosion.internal.FileMode;
 import dev.corrosion.sql.PlainSql;
 import dev.corrosion.store.file.DatabaseLock;
@@ -25,8 +26,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.function.Supplier;
-import java.util.stream.LongStream;
+import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -49,7 +49,6 @@ final class SqliteDatabase implements Database {
     private final WriterThread writer;
     private final ReaderPool readers;
     private final DiskStall stall;
-    private final DiskCalls calls;
     private final DamageSigns damageSigns = new DamageSigns();
     private final RunningCopies copies = new RunningCopies(this::checkpoint);
 
@@ -84,11 +83,14 @@ final class SqliteDatabase implements Database {
         Checkpointer checkpoints =
                 new Checkpointer(connection, setup, file, readers, files, copies, () -> whenDurable(() -> {}));
         DiskState disk = new DiskState(file);
-        this.calls = new DiskCalls(file, disk::probe, this::isStalled);
-        this.stall = new DiskStall(file, calls::probe);
         this.writer =
                 new WriterThread(connection, setup, watchdog, checkpoints, files, commits, disk, limits, damageSigns);
         this.flusher = wal == null ? null : new WalFlusher(wal, writer::end);
+        LongSupplier flushes = flusher == null ? writer.activity()::tasks : flusher::flushes;
+        this.stall = new DiskStall(
+                file,
+                threads -> CompletableFuture.runAsync(disk::probe, threads),
+                () -> flushes.getAsLong() + checkpoints.count.sum());
         files.start(new FileGuard.Listener() {
             @Override
             @SuppressWarnings("FutureReturnValueIgnored") // its commit checks the files
@@ -344,33 +346,39 @@ final class SqliteDatabase implements Database {
     @Override
     public void checkDisk() {
         long transactions = writer.activity().tasks();
-        if (++checks % DiskStall.BUSY_CHECKS == 0 && flusher != null && transactions != flushedTransactions) {
-            // A node that only receives seldom flushes, and the page cache would hide a device that hangs.
+        if (++checks % DiskStall.BUSY_CHECKS == 0
+                && flusher != null
+                && transactions != flushedTransactions
+                && !stall.isProbing()) {
+            // A node that only receives seldom flushes, and the page cache would hide a device that hangs. During a
+            // probe,
+            // this flush would mislead: a frozen file system completes it.
             flushedTransactions = transactions;
             flusher.flushSoon();
         }
-        LongStream busySince = Stream.concat(
+        stall.check(Stream.concat(
                         Stream.of(writer.activity()), Stream.ofNullable(flusher).map(WalFlusher::activity))
                 .flatMap(activity -> activity.current().stream())
-                .mapToLong(ThreadActivity.Span::since);
-        stall.check(LongStream.concat(busySince, calls.runningSince()).min());
+                .mapToLong(ThreadActivity.Span::since));
         stall.refusal().ifPresent(refusal -> queuedWrites().forEach(write -> write.refuse(refusal)));
     }
 
     @Override
-    public <T> T unlessStalled(DiskWait wait, Supplier<T> work) {
+    public Optional<CorrosionException> unlessStalled(DiskWait wait, Runnable work) {
         // The work might wait for the writer, and an event loop must not wait for another thread.
-        return writer.isCurrentThread() || Schedulers.isInNonBlockingThread() ? work.get() : calls.call(wait, work);
+        return writer.isCurrentThread() || Schedulers.isInNonBlockingThread()
+                ? Database.super.unlessStalled(wait, work)
+                : stall.call(wait, work);
     }
 
     @Override
     public boolean isSilent(DiskWait wait) {
-        return calls.isSilent(wait);
+        return stall.isSilent(wait);
     }
 
     @Override
     public boolean isStalled() {
-        return stall.error().isPresent();
+        return stall.isSilent(DiskWait.CLOSE);
     }
 
     @Override

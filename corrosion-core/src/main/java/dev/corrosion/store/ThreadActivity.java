@@ -19,22 +19,22 @@ public final class ThreadActivity {
 
     private volatile @Nullable Span current;
 
-    private final LongAdder begun = new LongAdder();
+    private final LongAdder ended = new LongAdder();
 
     /** Records the start of a task; called by the thread itself. */
     public void begin() {
         current = new Span(Thread.currentThread(), System.nanoTime());
-        begun.increment();
     }
 
     /** Records the end of the task. */
     public void end() {
         current = null;
+        ended.increment();
     }
 
-    /** Returns the number of tasks so far. An idle thread wakes up for each of them. */
+    /** Returns the number of tasks that have ended. An idle thread wakes up for each of them. */
     public long tasks() {
-        return begun.sum();
+        return ended.sum();
     }
 
     /** Returns the task in progress; empty if the thread is idle. */

@@ -1,6 +1,7 @@
 package dev.corrosion.subscription;
 
 import dev.corrosion.ActorId;
+import dev.corrosion.internal.QueuedLog;
 import dev.corrosion.query.plan.ReadSet;
 import dev.corrosion.query.routing.QueryRouter;
 import dev.corrosion.query.routing.RoutedColumns;
@@ -23,8 +24,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Keeps queries up to date, in steps. A step routes the new commits to the queries that they can affect, and then updates some of the
@@ -33,7 +32,7 @@ import org.slf4j.LoggerFactory;
  */
 final class QueryUpdater {
 
-    private static final Logger log = LoggerFactory.getLogger(QueryUpdater.class);
+    private static final QueuedLog log = new QueuedLog(QueryUpdater.class);
 
     /** Pause after a step that affected no query. The writer need not wake a thread meanwhile, and several commits share a step. */
     private static final Duration REST = Duration.ofMillis(1);

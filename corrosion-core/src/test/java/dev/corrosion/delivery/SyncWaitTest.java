@@ -7,6 +7,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import dev.corrosion.SyncState;
 import dev.corrosion.SyncState.Phase;
+import dev.corrosion.internal.QueuedLog;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -33,6 +34,7 @@ class SyncWaitTest {
 
     @BeforeEach
     void followLog() {
+        QueuedLog.flush(120);
         lines.start();
         logger.addAppender(lines);
     }
@@ -79,6 +81,7 @@ class SyncWaitTest {
     }
 
     private List<String> log() {
+        QueuedLog.flush(120);
         return lines.list.stream()
                 .map(line -> line.getLevel() + " " + line.getFormattedMessage())
                 .toList();

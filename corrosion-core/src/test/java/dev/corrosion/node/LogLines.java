@@ -4,6 +4,7 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
+import dev.corrosion.internal.QueuedLog;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.slf4j.LoggerFactory;
@@ -19,6 +20,7 @@ public final class LogLines extends AppenderBase<ILoggingEvent> implements AutoC
     private final List<String> warnings = new CopyOnWriteArrayList<>();
 
     public LogLines() {
+        flush(); // lines of earlier tests
         start();
         logger.addAppender(this);
     }
@@ -37,24 +39,35 @@ public final class LogLines extends AppenderBase<ILoggingEvent> implements AutoC
     }
 
     public List<String> all() {
-        return List.copyOf(lines);
+        return written(lines);
     }
 
     /** Returns the warnings and the errors. */
     public List<String> warnings() {
-        return List.copyOf(warnings);
+        return written(warnings);
     }
 
     List<String> errors() {
-        return List.copyOf(errors);
+        return written(errors);
     }
 
     long containing(String text) {
-        return lines.stream().filter(line -> line.contains(text)).count();
+        return all().stream().filter(line -> line.contains(text)).count();
+    }
+
+    /** Waits until the lines that were queued so far have arrived. */
+    public static void flush() {
+        QueuedLog.flush(120);
+    }
+
+    private static List<String> written(List<String> collected) {
+        flush();
+        return List.copyOf(collected);
     }
 
     @Override
     public void close() {
+        flush();
         logger.detachAppender(this);
         stop();
     }

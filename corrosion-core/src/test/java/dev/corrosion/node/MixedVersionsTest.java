@@ -16,6 +16,7 @@ import dev.corrosion.Statement;
 import dev.corrosion.build.FailingDisk;
 import dev.corrosion.feature.Feature;
 import dev.corrosion.feature.Software;
+import dev.corrosion.internal.DiskWait;
 import dev.corrosion.internal.NodeInternals;
 import dev.corrosion.node.snapshot.SnapshotPolicy;
 import dev.corrosion.protocol.NewerMessages;
@@ -100,10 +101,9 @@ class MixedVersionsTest {
         Corrosion b = start("b", Software.UNANNOUNCED);
         awaitMembers(a, 1);
         CompletableFuture<Boolean> written = new CompletableFuture<>();
-        Supplier<Boolean> lastWrite = () -> NodeInternals.of(a).unlessDiskStalls(true, () -> {
-            add(a, "last");
-            return true;
-        });
+        Supplier<Boolean> lastWrite = () -> NodeInternals.of(a)
+                .unlessDiskStalls(DiskWait.LAST_WRITE, () -> add(a, "last"))
+                .isEmpty();
 
         FailingDisk.whileStalled(a, () -> {
             Future<Boolean> waiting = written.completeAsync(lastWrite, task -> new Thread(task).start());

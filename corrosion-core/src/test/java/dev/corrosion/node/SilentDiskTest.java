@@ -9,12 +9,18 @@ import dev.corrosion.CorrosionOptions;
 import dev.corrosion.Statement;
 import dev.corrosion.SyncState.Phase;
 import dev.corrosion.build.FailingDisk;
+import dev.corrosion.internal.DiskWait;
 import dev.corrosion.internal.NodeInternals;
 import dev.corrosion.node.snapshot.SnapshotPolicy;
+import dev.corrosion.sql.MemberQueries;
 import dev.corrosion.store.file.DatabaseLock;
 import java.nio.file.Path;
 import java.time.Clock;
+import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -54,6 +60,54 @@ class SilentDiskTest {
 
             await().until(() -> node.status().problems().isEmpty());
             node.write(INSERT);
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void waitsForTheLastWriteWhileOtherFlushesComplete() {
+        CorrosionOptions options = CorrosionOptions.builder()
+                .database(directory.resolve("a.db"))
+                .port(0)
+                .schema("CREATE TABLE t (k INTEGER PRIMARY KEY, v);")
+                .build();
+        try (Corrosion node = Corrosion.open(options)) {
+            CompletableFuture<Boolean> gaveUp = new CompletableFuture<>();
+            FailingDisk.whileProbesBlock(node, () -> {
+                Future<Boolean> waiting = gaveUp.completeAsync(
+                        () -> NodeInternals.of(node)
+                                .unlessDiskStalls(DiskWait.LAST_WRITE, () -> node.write(INSERT))
+                                .isPresent(),
+                        task -> new Thread(task).start());
+                await().during(Duration.ofSeconds(5))
+                        .failFast("the node has given up", (Callable<Boolean>) waiting::isDone)
+                        .until(() -> node.write(Statement.of("REPLACE INTO t VALUES (2, random())")) != null);
+            });
+
+            assertThat(gaveUp.join()).isFalse();
+        }
+    }
+
+    @Test
+    @Tag("medium")
+    void takesPartInTheClusterWhileItsLogBlocks() {
+        try (Corrosion node = open("a.db")) {
+            String seed = "127.0.0.1:" + node.status().address().getPort();
+            node.write(INSERT);
+            try (Corrosion other = open("b.db", seed);
+                    BlockedLog log = new BlockedLog()) {
+                await().until(() -> other.query(Statement.of("SELECT k FROM t")).size() == 1);
+                FailingDisk.whileStalled(node, () -> {
+                    assertThat(NodeInternals.of(node).submit(List.of(Statement.of("DELETE FROM t"))))
+                            .isNotDone();
+                    await().until(() -> MemberQueries.unwritable(other).contains(node.actorId()));
+                    await().until(log::isBlocking);
+                    try (Corrosion third = open("c.db", seed)) {
+                        await().until(() -> node.status().members().size() == 2);
+                        await().until(() -> MemberQueries.unwritable(third).contains(node.actorId()));
+                    }
+                });
+            }
         }
     }
 

@@ -80,6 +80,7 @@ public final class SimulatedDatabase implements Database {
     private final Set<AutoCloseable> withFiles = new LinkedHashSet<>();
 
     private long begun;
+    private long flushes;
     private long flushedBytes;
 
     /** Snapshots that subscriptions have taken. */
@@ -100,11 +101,14 @@ public final class SimulatedDatabase implements Database {
         this.file = file;
         this.host = host;
         this.setup = setup;
-        this.stall = new DiskStall(file, () -> {
-            CompletableFuture<Boolean> answer = new CompletableFuture<>();
-            host.whenProbed(() -> answer.complete(true));
-            return answer;
-        });
+        this.stall = new DiskStall(
+                file,
+                threads -> {
+                    CompletableFuture<Boolean> answer = new CompletableFuture<>();
+                    host.whenProbed(() -> answer.complete(true));
+                    return answer;
+                },
+                () -> flushes);
         this.connection = ConnectionFactory.openWriter(file, Synchronous.NORMAL);
         SplittableRandom random = new SplittableRandom(host.seed());
         org.sqlite.Function.create(
@@ -159,7 +163,7 @@ public final class SimulatedDatabase implements Database {
 
     @Override
     public void checkDisk() {
-        stall.check(pending.stream().mapToLong(Long::longValue).findFirst());
+        stall.check(pending.stream().mapToLong(Long::longValue));
     }
 
     @Override
@@ -321,6 +325,7 @@ public final class SimulatedDatabase implements Database {
         long written = walBytes();
         long epoch = generation;
         host.whenFlushed(tracked(() -> {
+            flushes++;
             if (closed) {
                 return;
             }

@@ -1,11 +1,10 @@
 package dev.corrosion.discovery;
 
 import dev.corrosion.Row;
+import dev.corrosion.internal.QueuedLog;
 import dev.corrosion.internal.Texts;
 import java.util.HashSet;
 import java.util.Set;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Logs invalid rows and conflicting names, each once and at most {@value #MAX_WARNINGS} in total. Thread-safe. */
 final class InvalidRowLogger {
@@ -14,7 +13,7 @@ final class InvalidRowLogger {
 
     private static final int MAX_TEXT = 500;
 
-    private static final Logger log = LoggerFactory.getLogger(InvalidRowLogger.class);
+    private static final QueuedLog log = new QueuedLog(InvalidRowLogger.class);
 
     private final Set<String> loggedProblems = new HashSet<>();
 

@@ -51,8 +51,8 @@ public final class FailingDisk {
         }
     }
 
-    /** The task gets another thread, since the locks are reentrant. */
-    private static void whileProbesBlock(Object node, Runnable task) {
+    /** Runs a task while probes of the disk block, as behind slow flushes. It gets another thread, since the locks are reentrant. */
+    public static void whileProbesBlock(Object node, Runnable task) {
         synchronized (field(field(database(node), "writer"), "disk")) {
             CompletableFuture.runAsync(task, run -> new Thread(run).start())
                     .orTimeout(150, TimeUnit.SECONDS)

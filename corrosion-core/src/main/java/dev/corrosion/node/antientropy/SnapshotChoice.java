@@ -2,6 +2,7 @@ package dev.corrosion.node.antientropy;
 
 import dev.corrosion.ActorId;
 import dev.corrosion.Member;
+import dev.corrosion.internal.QueuedLog;
 import dev.corrosion.ledger.RangeSet;
 import dev.corrosion.node.replication.LocalWriter;
 import dev.corrosion.node.runtime.MemberView;
@@ -21,8 +22,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Runs the {@link SnapshotScheduler} and carries out its effects. Thread-safe: readers report the horizons of peers, and the
@@ -30,7 +29,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class SnapshotChoice {
 
-    private static final Logger log = LoggerFactory.getLogger(SnapshotChoice.class);
+    private static final QueuedLog log = new QueuedLog(SnapshotChoice.class);
 
     private static final String BEHIND =
             "this node was away for longer than the cluster keeps tombstones, so it may contain rows that were deleted"

@@ -5,6 +5,7 @@ import dev.corrosion.Member;
 import dev.corrosion.NodeActivity;
 import dev.corrosion.SyncState;
 import dev.corrosion.crdt.HiddenTable;
+import dev.corrosion.internal.QueuedLog;
 import dev.corrosion.ledger.RangeSet;
 import dev.corrosion.node.replication.Applier;
 import dev.corrosion.node.runtime.MemberView;
@@ -27,15 +28,13 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Sinks;
 
 /** Runs the {@link SyncStateMachine} on the event loop, and publishes the state of the node to any thread. */
 public final class SyncProgress {
 
-    private static final Logger log = LoggerFactory.getLogger(SyncProgress.class);
+    private static final QueuedLog log = new QueuedLog(SyncProgress.class);
 
     private static final Duration TICK = Duration.ofMillis(100);
 

@@ -2,6 +2,7 @@ package dev.corrosion.node.antientropy;
 
 import dev.corrosion.ActorId;
 import dev.corrosion.feature.Feature;
+import dev.corrosion.internal.QueuedLog;
 import dev.corrosion.node.replication.PriorityTables;
 import dev.corrosion.node.runtime.MemberView;
 import dev.corrosion.node.runtime.NodeContext;
@@ -39,8 +40,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Exchanges the declarations of tables with a peer before versions are fetched from it: once, and again when the peer has
@@ -51,7 +50,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class TableExchange {
 
-    private static final Logger log = LoggerFactory.getLogger(TableExchange.class);
+    private static final QueuedLog log = new QueuedLog(TableExchange.class);
 
     /** Peers whose offers wait for the writer. */
     private static final int MAX_WAITING = 8;

@@ -2,6 +2,7 @@ package dev.corrosion.node.members;
 
 import dev.corrosion.ActorId;
 import dev.corrosion.Member;
+import dev.corrosion.internal.QueuedLog;
 import dev.corrosion.membership.SwimEvent;
 import dev.corrosion.node.runtime.ActiveWarnings;
 import dev.corrosion.node.runtime.EventLoop;
@@ -18,8 +19,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Warnings about nodes that cannot reach each other: addresses that do not answer, and nodes that refuse each other. To
@@ -27,7 +26,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class ConnectivityWarnings {
 
-    private static final Logger log = LoggerFactory.getLogger(ConnectivityWarnings.class);
+    private static final QueuedLog log = new QueuedLog(ConnectivityWarnings.class);
 
     private static final long INTERVAL = Duration.ofSeconds(1).toNanos();
 

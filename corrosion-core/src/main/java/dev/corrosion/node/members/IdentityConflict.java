@@ -1,18 +1,17 @@
 package dev.corrosion.node.members;
 
 import dev.corrosion.ActorId;
+import dev.corrosion.internal.QueuedLog;
 import dev.corrosion.store.sqlite.SqlErrors;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Reports that another live node has the actor ID of this one. Thread-safe. */
 final class IdentityConflict {
 
-    private static final Logger log = LoggerFactory.getLogger(Membership.class);
+    private static final QueuedLog log = new QueuedLog(Membership.class);
 
     /** How long a conflict is reported after it was last seen. */
     private static final long REPORTED_NANOS = Duration.ofMinutes(1).toNanos();

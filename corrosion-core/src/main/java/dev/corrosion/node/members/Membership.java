@@ -3,6 +3,7 @@ package dev.corrosion.node.members;
 import dev.corrosion.ActorId;
 import dev.corrosion.Member;
 import dev.corrosion.feature.Software;
+import dev.corrosion.internal.QueuedLog;
 import dev.corrosion.membership.RoundTrips;
 import dev.corrosion.membership.Swim;
 import dev.corrosion.membership.SwimConfig;
@@ -48,8 +49,6 @@ import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Sinks;
 import reactor.core.scheduler.Scheduler;
@@ -57,7 +56,7 @@ import reactor.core.scheduler.Scheduler;
 /** Runs the SWIM state machine on the event loop, carries out its effects, and publishes the members. */
 public final class Membership implements MemberView {
 
-    private static final Logger log = LoggerFactory.getLogger(Membership.class);
+    private static final QueuedLog log = new QueuedLog(Membership.class);
 
     /**
      * Member records in received messages that wait for the event loop: some hundred bytes each. A packet has a few, a

@@ -4,6 +4,7 @@ import dev.corrosion.CorrosionException;
 import dev.corrosion.CorrosionOptions;
 import dev.corrosion.Member;
 import dev.corrosion.internal.HostAndPort;
+import dev.corrosion.internal.QueuedLog;
 import dev.corrosion.internal.ReadyNodesName;
 import dev.corrosion.internal.SeedRegistry;
 import dev.corrosion.node.runtime.NameLookup;
@@ -24,8 +25,6 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Resolves the seed nodes: all A and AAAA records of every name, again each time, since names move. One lookup at a
@@ -33,7 +32,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class SeedResolver implements AutoCloseable {
 
-    private static final Logger log = LoggerFactory.getLogger(SeedResolver.class);
+    private static final QueuedLog log = new QueuedLog(SeedResolver.class);
 
     /** Addresses tried per round. */
     private static final int MAX_ADDRESSES = 64;

@@ -1,5 +1,6 @@
 package dev.corrosion.node.members;
 
+import dev.corrosion.internal.QueuedLog;
 import dev.corrosion.node.runtime.NodeContext;
 import dev.corrosion.node.runtime.NodeCounters;
 import dev.corrosion.node.runtime.RateLimitedLog;
@@ -8,7 +9,6 @@ import dev.corrosion.protocol.membership.PushPull;
 import dev.corrosion.protocol.membership.SwimPacket;
 import dev.corrosion.protocol.message.Message;
 import dev.corrosion.transport.Peer;
-import org.slf4j.Logger;
 
 /** Rejects membership messages that name another sender than the link does, or a run far in the future. Any thread. */
 final class SenderCheck {
@@ -17,7 +17,7 @@ final class SenderCheck {
     private final NodeCounters counters;
     private final RateLimitedLog warnings;
 
-    SenderCheck(NodeContext context, IncarnationCheck plausible, Logger log) {
+    SenderCheck(NodeContext context, IncarnationCheck plausible, QueuedLog log) {
         this.plausible = plausible;
         this.counters = context.counters();
         this.warnings = new RateLimitedLog(log, RateLimitedLog.MAX_WARNINGS, context.loop()::now);

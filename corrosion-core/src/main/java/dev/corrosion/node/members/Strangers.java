@@ -2,6 +2,7 @@ package dev.corrosion.node.members;
 
 import dev.corrosion.ActorId;
 import dev.corrosion.Member;
+import dev.corrosion.internal.QueuedLog;
 import dev.corrosion.node.runtime.EventLoop;
 import dev.corrosion.node.runtime.MemberView;
 import dev.corrosion.node.runtime.RateLimitedLog;
@@ -16,8 +17,6 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Decides whether the node that answers at an address may get messages. Addresses are reused, and a node of another cluster with the same
@@ -26,7 +25,7 @@ import org.slf4j.LoggerFactory;
  */
 final class Strangers implements MemberView.Listener {
 
-    private static final Logger log = LoggerFactory.getLogger(Strangers.class);
+    private static final QueuedLog log = new QueuedLog(Strangers.class);
 
     /** Time for which a name may still resolve to the address of a member that is gone: the JVM and CoreDNS each cache for 30 s. */
     static final Duration STALE_LOOKUPS = Duration.ofMinutes(1);

@@ -6,6 +6,7 @@ import dev.corrosion.Timing;
 import dev.corrosion.crdt.MergeException;
 import dev.corrosion.crdt.replica.ReplacedRow;
 import dev.corrosion.crdt.replica.Replica;
+import dev.corrosion.internal.QueuedLog;
 import dev.corrosion.ledger.ActorVersions;
 import dev.corrosion.ledger.Ledger;
 import dev.corrosion.ledger.PartialVersions;
@@ -36,8 +37,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Applies remote versions: changes, ledger and incomplete versions in one SQLite transaction, so that a version is
@@ -46,7 +45,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class Applier {
 
-    private static final Logger log = LoggerFactory.getLogger(Applier.class);
+    private static final QueuedLog log = new QueuedLog(Applier.class);
 
     /** Notified of each commit, on the writer thread. */
     public interface Listener {

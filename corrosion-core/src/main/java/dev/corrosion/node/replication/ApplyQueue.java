@@ -4,6 +4,7 @@ import dev.corrosion.ActorId;
 import dev.corrosion.NodeActivity;
 import dev.corrosion.crdt.MergeException;
 import dev.corrosion.crdt.replica.SetMergeException;
+import dev.corrosion.internal.QueuedLog;
 import dev.corrosion.ledger.RangeSet;
 import dev.corrosion.ledger.VersionRange;
 import dev.corrosion.node.replication.Applier.Method;
@@ -32,8 +33,6 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
@@ -52,7 +51,7 @@ import org.slf4j.event.Level;
 @SuppressWarnings("CollectionUndefinedEquality") // a future identifies its message
 public final class ApplyQueue {
 
-    private static final Logger log = LoggerFactory.getLogger(ApplyQueue.class);
+    private static final QueuedLog log = new QueuedLog(ApplyQueue.class);
 
     /** Minimum interval between the begin of two batches without an urgent message. */
     static final Duration GATHERING = Duration.ofMillis(20);
@@ -377,9 +376,10 @@ public final class ApplyQueue {
 
     private void done(List<Item> batch, @Nullable Throwable failure) {
         if (failure != null && !(failure instanceof DatabaseClosedException)) {
-            log.atLevel(SqlErrors.levelOf(failure, Level.ERROR))
-                    .setCause(failure)
-                    .log("Failed to apply changes from peers; they will be requested again");
+            log.log(
+                    SqlErrors.levelOf(failure, Level.ERROR),
+                    "Failed to apply changes from peers; they will be requested again",
+                    failure);
             applier.failed();
         }
         if (failure == null && isHolding() && ticking.compareAndSet(false, true)) {

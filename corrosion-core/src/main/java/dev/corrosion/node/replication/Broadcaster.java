@@ -6,6 +6,7 @@ import dev.corrosion.broadcast.BroadcastEffect;
 import dev.corrosion.broadcast.BroadcastEvent;
 import dev.corrosion.broadcast.BroadcastOptions;
 import dev.corrosion.feature.Payload;
+import dev.corrosion.internal.QueuedLog;
 import dev.corrosion.ledger.Horizon;
 import dev.corrosion.node.runtime.EventLoop;
 import dev.corrosion.node.runtime.MemberView;
@@ -33,8 +34,6 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Runs the broadcast state machine on the event loop: sends local commits, and receives and forwards those of other
@@ -42,7 +41,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class Broadcaster {
 
-    private static final Logger log = LoggerFactory.getLogger(Broadcaster.class);
+    private static final QueuedLog log = new QueuedLog(Broadcaster.class);
 
     /** Received bytes that may wait for the event loop before the peer is held back. */
     private static final long MAX_AHEAD_BYTES = 1L << 20;

@@ -3,6 +3,7 @@ package dev.corrosion.node.replication;
 import dev.corrosion.ActorId;
 import dev.corrosion.NodeActivity;
 import dev.corrosion.crdt.replica.IncompleteRows;
+import dev.corrosion.internal.QueuedLog;
 import dev.corrosion.ledger.RangeSet;
 import dev.corrosion.node.runtime.RateLimitedLog;
 import dev.corrosion.store.sqlite.PreparedStatements;
@@ -16,13 +17,11 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** What a node has received and does not show yet, as of the last commit. Thread-safe. */
 public final class HoldBackStatus {
 
-    private static final Logger log = LoggerFactory.getLogger(HoldBackStatus.class);
+    private static final QueuedLog log = new QueuedLog(HoldBackStatus.class);
 
     /** Wait from which held versions are reported. */
     private static final Duration LONG_WAIT = Duration.ofSeconds(5);

@@ -1,16 +1,15 @@
 package dev.corrosion.node.runtime;
 
 import dev.corrosion.ActorId;
+import dev.corrosion.internal.QueuedLog;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.LongSupplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Limits running and queued work for peers, in total and per peer, so that no peer blocks the others. Thread-safe. */
 public final class PeerQuota {
 
-    private static final Logger log = LoggerFactory.getLogger(PeerQuota.class);
+    private static final QueuedLog log = new QueuedLog(PeerQuota.class);
 
     /** Log lines about peers over their quota, in each {@link RateLimitedLog#QUIET}. */
     public static final int MAX_LINES = 3;

@@ -1,8 +1,8 @@
 package dev.corrosion.node.runtime;
 
+import dev.corrosion.internal.QueuedLog;
 import java.time.Duration;
 import java.util.function.LongSupplier;
-import org.slf4j.Logger;
 
 /**
  * Log whose lines peers can cause. The rate is limited, since one bad message may be followed by a flood. Thread-safe.
@@ -15,14 +15,14 @@ public final class RateLimitedLog {
     /** Usual limit of warnings in each {@link #QUIET}. */
     public static final int MAX_WARNINGS = 20;
 
-    private final Logger log;
+    private final QueuedLog log;
     private final int maxLines;
     private final LongSupplier nanoTime;
     private long quietSince;
     private int lines;
 
     /** @param maxLines in each {@link #QUIET}, plus one that announces the suppression */
-    public RateLimitedLog(Logger log, int maxLines, LongSupplier nanoTime) {
+    public RateLimitedLog(QueuedLog log, int maxLines, LongSupplier nanoTime) {
         this.log = log;
         this.maxLines = maxLines;
         this.nanoTime = nanoTime;

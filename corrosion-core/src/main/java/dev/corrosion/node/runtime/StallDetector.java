@@ -1,5 +1,6 @@
 package dev.corrosion.node.runtime;
 
+import dev.corrosion.internal.QueuedLog;
 import dev.corrosion.store.ThreadActivity;
 import dev.corrosion.store.ThreadActivity.Span;
 import java.time.Duration;
@@ -10,8 +11,6 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Predicate;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Detects when the event loop or the writer thread is stuck in one task. Logs the stack trace once, and a second line
@@ -29,7 +28,7 @@ public final class StallDetector implements AutoCloseable {
 
     private static final Duration INTERVAL = Duration.ofSeconds(1);
 
-    private static final Logger log = LoggerFactory.getLogger(StallDetector.class);
+    private static final QueuedLog log = new QueuedLog(StallDetector.class);
 
     private final Map<String, ThreadActivity> watched;
     private final Predicate<ThreadActivity> copying;

@@ -1,6 +1,7 @@
 package dev.corrosion.node.runtime;
 
 import dev.corrosion.internal.Errors;
+import dev.corrosion.internal.QueuedLog;
 import dev.corrosion.internal.Threads;
 import dev.corrosion.internal.Ticks;
 import dev.corrosion.store.ThreadActivity;
@@ -11,13 +12,11 @@ import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Event loop with one thread. A task that throws is logged and reported, and does not stop the loop. */
 public final class ThreadEventLoop implements EventLoop {
 
-    private static final Logger log = LoggerFactory.getLogger(ThreadEventLoop.class);
+    private static final QueuedLog log = new QueuedLog(ThreadEventLoop.class);
 
     private final ScheduledExecutorService executor;
     private final Consumer<Throwable> onFailure;

@@ -5,6 +5,7 @@ import dev.corrosion.CorrosionObserver;
 import dev.corrosion.NodeActivity;
 import dev.corrosion.Operations;
 import dev.corrosion.Timing;
+import dev.corrosion.internal.QueuedLog;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
@@ -12,13 +13,11 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.LongSupplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Measures durations: keeps the distribution of the last minutes and notifies observers. Thread-safe. */
 public final class Timings {
 
-    private static final Logger log = LoggerFactory.getLogger(Timings.class);
+    private static final QueuedLog log = new QueuedLog(Timings.class);
 
     private final LongSupplier nanoTime;
     private final Map<Timing, DurationHistogram> recent = new EnumMap<>(Timing.class);

@@ -5,6 +5,7 @@ import dev.corrosion.WriteException;
 import dev.corrosion.WriteRule;
 import dev.corrosion.crdt.Change;
 import dev.corrosion.internal.BoundedMap;
+import dev.corrosion.internal.QueuedLog;
 import dev.corrosion.node.runtime.NodeContext;
 import dev.corrosion.node.runtime.NodeCounters;
 import dev.corrosion.protocol.broadcast.Changes;
@@ -21,8 +22,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Enforces the {@link WriteRule}s. Changes carry no proof of their author, but a link proves the identity of the peer.
@@ -30,7 +29,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class WriteGuard {
 
-    private static final Logger log = LoggerFactory.getLogger(WriteGuard.class);
+    private static final QueuedLog log = new QueuedLog(WriteGuard.class);
 
     /** Pause between two reports about the same peer and table. */
     static final Duration QUIET = Duration.ofMinutes(1);

@@ -3,6 +3,7 @@ package dev.corrosion.node.snapshot;
 import dev.corrosion.ActorId;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.feature.Feature;
+import dev.corrosion.internal.QueuedLog;
 import dev.corrosion.node.runtime.EventLoop;
 import dev.corrosion.node.runtime.NodeCounters;
 import dev.corrosion.protocol.Wire;
@@ -30,8 +31,6 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Fetches a snapshot of a peer's database and installs it. After a broken link the transfer resumes with the same peer,
@@ -40,7 +39,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class SnapshotClient {
 
-    private static final Logger log = LoggerFactory.getLogger(SnapshotClient.class);
+    private static final QueuedLog log = new QueuedLog(SnapshotClient.class);
 
     /** Attempts without progress before another peer is asked. */
     static final int ATTEMPTS_PER_PEER = 3;

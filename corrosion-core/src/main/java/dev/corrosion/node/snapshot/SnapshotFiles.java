@@ -3,6 +3,7 @@ package dev.corrosion.node.snapshot;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.feature.Feature;
 import dev.corrosion.feature.Software;
+import dev.corrosion.internal.QueuedLog;
 import dev.corrosion.node.runtime.EventLoop;
 import dev.corrosion.store.Database;
 import dev.corrosion.store.sqlite.CopyProgress;
@@ -17,8 +18,6 @@ import java.time.Duration;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Snapshot files served to peers. A snapshot is created when a peer requests one, shared by all requests that follow
@@ -27,7 +26,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class SnapshotFiles implements AutoCloseable {
 
-    private static final Logger log = LoggerFactory.getLogger(SnapshotFiles.class);
+    private static final QueuedLog log = new QueuedLog(SnapshotFiles.class);
 
     /** Maximum age of a snapshot for a new transfer. */
     static final Duration FRESH = Duration.ofMinutes(1);

@@ -4,6 +4,7 @@ import dev.corrosion.ActorId;
 import dev.corrosion.Member;
 import dev.corrosion.crdt.TableOptions;
 import dev.corrosion.feature.Feature;
+import dev.corrosion.internal.QueuedLog;
 import dev.corrosion.node.runtime.ActiveWarnings;
 import dev.corrosion.node.runtime.MemberView;
 import dev.corrosion.node.runtime.NodeContext;
@@ -22,8 +23,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Measures how far the clocks of other members are from this node's, as NTP does, and warns of differences. It asks one member
@@ -39,7 +38,7 @@ public final class ClockSkew {
     /** Members whose last measurement counts. A node with a wrong clock disagrees with whichever they are. */
     private static final int MAX_MEMBERS = 5;
 
-    private static final Logger log = LoggerFactory.getLogger(ClockSkew.class);
+    private static final QueuedLog log = new QueuedLog(ClockSkew.class);
 
     /**
      * A measurement.

@@ -3,6 +3,7 @@ package dev.corrosion.node.time;
 import dev.corrosion.ActorId;
 import dev.corrosion.Row;
 import dev.corrosion.SyncState;
+import dev.corrosion.internal.QueuedLog;
 import dev.corrosion.ledger.RangeSet;
 import dev.corrosion.node.antientropy.AntiEntropy;
 import dev.corrosion.node.replication.LocalWriter;
@@ -28,8 +29,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Deletes expired rows. A delete beats a concurrent renewal, so a node deletes only while it is current, and after it has checked with other members that it
@@ -60,7 +59,7 @@ public final class RowExpiry {
 
     private static final int ASKED_MEMBERS = 3;
 
-    private static final Logger log = LoggerFactory.getLogger(RowExpiry.class);
+    private static final QueuedLog log = new QueuedLog(RowExpiry.class);
 
     /** The oldest expired row of a table, and since when it has been that. */
     private record Waiting(Row row, long since) {}

@@ -6,6 +6,7 @@ import dev.corrosion.crdt.replica.Replica;
 import dev.corrosion.crdt.replica.Tombstones;
 import dev.corrosion.crdt.replica.Tombstones.Epoch;
 import dev.corrosion.feature.Feature;
+import dev.corrosion.internal.QueuedLog;
 import dev.corrosion.ledger.ActorVersions;
 import dev.corrosion.ledger.Horizon;
 import dev.corrosion.ledger.Ledger;
@@ -26,8 +27,6 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
@@ -35,7 +34,7 @@ import org.slf4j.event.Level;
  */
 public final class HorizonAlignment {
 
-    private static final Logger log = LoggerFactory.getLogger(HorizonAlignment.class);
+    private static final QueuedLog log = new QueuedLog(HorizonAlignment.class);
 
     /** Carries out decisions that concern other components. */
     public interface Listener {
@@ -300,8 +299,10 @@ public final class HorizonAlignment {
             return CompletableFuture.completedFuture(false);
         }
         return database.writeInternal(extension(other)).exceptionally(failure -> {
-            log.atLevel(SqlErrors.levelOf(failure, Level.WARN))
-                    .log("Failed to store the tombstone horizon; it will be tried again: {}", failure.toString());
+            log.log(
+                    SqlErrors.levelOf(failure, Level.WARN),
+                    "Failed to store the tombstone horizon; it will be tried again: {}",
+                    failure.toString());
             return false;
         });
     }

@@ -2,6 +2,7 @@ package dev.corrosion.node.tombstones;
 
 import dev.corrosion.ActorId;
 import dev.corrosion.crdt.replica.Tombstones.Epoch;
+import dev.corrosion.internal.QueuedLog;
 import dev.corrosion.node.runtime.MemberView;
 import dev.corrosion.node.runtime.NodeContext;
 import dev.corrosion.protocol.membership.MemberRecord;
@@ -13,14 +14,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /** Collects tombstones that all members have received (G1). {@link TombstoneRule} decides. Thread-safe. */
 public final class TombstoneCollector {
 
-    private static final Logger log = LoggerFactory.getLogger(TombstoneCollector.class);
+    private static final QueuedLog log = new QueuedLog(TombstoneCollector.class);
 
     private static final Duration LONGEST_PAUSE = Duration.ofMinutes(1);
     private static final Duration SHORTEST_PAUSE = Duration.ofMillis(100);
@@ -135,8 +134,10 @@ public final class TombstoneCollector {
                     if (failure == null) {
                         context.counters().tombstonesCollected.add(done.dropped());
                     } else if (!(failure instanceof DatabaseClosedException)) {
-                        log.atLevel(SqlErrors.levelOf(failure, Level.WARN))
-                                .log("Failed to collect tombstones; it will be tried again: {}", failure.toString());
+                        log.log(
+                                SqlErrors.levelOf(failure, Level.WARN),
+                                "Failed to collect tombstones; it will be tried again: {}",
+                                failure.toString());
                     }
                     TombstoneSweep.Step next = failure == null ? done.next() : null;
                     if (next == null) {

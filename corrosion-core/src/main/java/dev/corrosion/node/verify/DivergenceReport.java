@@ -2,6 +2,7 @@ package dev.corrosion.node.verify;
 
 import dev.corrosion.ActorId;
 import dev.corrosion.crdt.RowKey;
+import dev.corrosion.internal.QueuedLog;
 import dev.corrosion.store.sqlite.SqlErrors;
 import java.time.Clock;
 import java.time.Duration;
@@ -10,8 +11,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Recent divergences for the status: the latest of each table and peer, for a day, or, if it could not be repaired,
@@ -19,7 +18,7 @@ import org.slf4j.LoggerFactory;
  */
 final class DivergenceReport {
 
-    private static final Logger log = LoggerFactory.getLogger(DivergenceReport.class);
+    private static final QueuedLog log = new QueuedLog(DivergenceReport.class);
 
     /** How long a divergence is shown. */
     static final Duration SHOWN = Duration.ofDays(1);

@@ -6,6 +6,7 @@ import dev.corrosion.crdt.RowKey;
 import dev.corrosion.crdt.RowState;
 import dev.corrosion.crdt.compare.ComparedTable;
 import dev.corrosion.crdt.compare.RowReader;
+import dev.corrosion.internal.QueuedLog;
 import dev.corrosion.ledger.ActorVersions;
 import dev.corrosion.node.runtime.NodeContext;
 import dev.corrosion.node.runtime.RateLimitedLog;
@@ -38,8 +39,6 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Compares all tables with those of one peer and repairs diverged rows. Each step reads a bounded number of rows in its
@@ -48,7 +47,7 @@ import org.slf4j.LoggerFactory;
  */
 final class VerifyRound {
 
-    private static final Logger log = LoggerFactory.getLogger(VerifyRound.class);
+    private static final QueuedLog log = new QueuedLog(VerifyRound.class);
 
     /** Rows read by one step. */
     static final int MAX_ROWS = 4096;

@@ -7,6 +7,7 @@ import dev.corrosion.crdt.compare.ComparedTable;
 import dev.corrosion.crdt.compare.RowDigest;
 import dev.corrosion.crdt.compare.RowPage;
 import dev.corrosion.crdt.compare.RowReader;
+import dev.corrosion.internal.QueuedLog;
 import dev.corrosion.ledger.ActorVersions;
 import dev.corrosion.ledger.Fingerprint;
 import dev.corrosion.ledger.Horizon;
@@ -43,8 +44,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Supplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Answers the requests of a {@link VerifyRound}. Keeps no state between requests: each reads a bounded part of one
@@ -52,7 +51,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class VerifyServer {
 
-    private static final Logger log = LoggerFactory.getLogger(VerifyServer.class);
+    private static final QueuedLog log = new QueuedLog(VerifyServer.class);
 
     /** Running requests including their pauses; further ones are rejected. */
     public static final int MAX_QUESTIONS = 4;

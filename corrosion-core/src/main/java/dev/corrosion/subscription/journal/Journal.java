@@ -3,6 +3,7 @@ package dev.corrosion.subscription.journal;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.Statement;
 import dev.corrosion.SubscriptionLimits;
+import dev.corrosion.internal.QueuedLog;
 import dev.corrosion.store.Database;
 import dev.corrosion.store.WriteTask;
 import dev.corrosion.store.file.FileCheck;
@@ -22,8 +23,6 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
@@ -36,7 +35,7 @@ import org.slf4j.event.Level;
  */
 public final class Journal implements AutoCloseable {
 
-    private static final Logger log = LoggerFactory.getLogger(Journal.class);
+    private static final QueuedLog log = new QueuedLog(Journal.class);
 
     /** Stands for none. */
     private static final ByteBuffer MAINTENANCE = ByteBuffer.allocate(0).asReadOnlyBuffer();
@@ -160,8 +159,10 @@ public final class Journal implements AutoCloseable {
 
         @Override
         public void failed(Throwable reason) {
-            log.atLevel(SqlErrors.levelOf(reason, Level.WARN))
-                    .log("Failed to remove old durable queries; it will be tried again: {}", reason.toString());
+            log.log(
+                    SqlErrors.levelOf(reason, Level.WARN),
+                    "Failed to remove old durable queries; it will be tried again: {}",
+                    reason.toString());
         }
 
         @Override
@@ -257,8 +258,10 @@ public final class Journal implements AutoCloseable {
         if (batch.size() > 1) {
             queue.oneByOne(batch);
         } else {
-            log.atLevel(SqlErrors.levelOf(reason, Level.WARN))
-                    .log("Failed to write the journal of durable subscriptions: {}", reason.toString());
+            log.log(
+                    SqlErrors.levelOf(reason, Level.WARN),
+                    "Failed to write the journal of durable subscriptions: {}",
+                    reason.toString());
             queue.remove(batch.get(0));
             tell(() -> batch.get(0).task().failed(reason));
         }

@@ -1,19 +1,18 @@
 package dev.corrosion.transport.quic;
 
 import dev.corrosion.ActorId;
+import dev.corrosion.internal.QueuedLog;
 import dev.corrosion.transport.ExchangeResponder;
 import dev.corrosion.transport.Peer;
 import dev.corrosion.transport.TransportListener;
 import dev.corrosion.transport.quic.frame.FrameReader;
 import java.net.InetSocketAddress;
 import java.util.concurrent.CompletionStage;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Catches and logs exceptions of a listener, so that they do not reach the event loop. */
 final class GuardedListener implements TransportListener {
 
-    private static final Logger log = LoggerFactory.getLogger(GuardedListener.class);
+    private static final QueuedLog log = new QueuedLog(GuardedListener.class);
 
     private final TransportListener target;
 

@@ -1,5 +1,6 @@
 package dev.corrosion.transport.quic;
 
+import dev.corrosion.internal.QueuedLog;
 import dev.corrosion.transport.ExchangeResponder;
 import dev.corrosion.transport.Peer;
 import dev.corrosion.transport.Transport;
@@ -13,8 +14,6 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Exchange that was opened by the peer: receives the request and sends the response. The methods of {@link
@@ -22,7 +21,7 @@ import org.slf4j.LoggerFactory;
  */
 final class IncomingExchange implements FrameSink, ExchangeResponder {
 
-    private static final Logger log = LoggerFactory.getLogger(IncomingExchange.class);
+    private static final QueuedLog log = new QueuedLog(IncomingExchange.class);
 
     private final LocalNode node;
     private final Peer peer;

@@ -3,6 +3,7 @@ package dev.corrosion.transport.quic;
 import dev.corrosion.ActorId;
 import dev.corrosion.feature.Software;
 import dev.corrosion.internal.NettyLoops;
+import dev.corrosion.internal.QueuedLog;
 import dev.corrosion.transport.Contact;
 import dev.corrosion.transport.quic.socket.ChannelOperations;
 import dev.corrosion.transport.quic.socket.DialSockets;
@@ -34,8 +35,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * All links of a node, and the routes that use them. Event loop only.
@@ -64,7 +63,7 @@ final class LinkTable implements QuicLink.Owner {
     /** Maximum number of links. */
     static final int MAX_LINKS = 8192;
 
-    private static final Logger log = LoggerFactory.getLogger(LinkTable.class);
+    private static final QueuedLog log = new QueuedLog(LinkTable.class);
 
     private final LocalNode node;
     private final DeadLinks deadLinks;

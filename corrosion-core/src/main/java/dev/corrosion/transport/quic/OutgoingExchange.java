@@ -1,5 +1,6 @@
 package dev.corrosion.transport.quic;
 
+import dev.corrosion.internal.QueuedLog;
 import dev.corrosion.transport.ExchangeHandler;
 import dev.corrosion.transport.Peer;
 import dev.corrosion.transport.quic.frame.FrameSink;
@@ -12,8 +13,6 @@ import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Exchange that was opened by this node: sends the request, receives the response, then ends the stream. Until then
@@ -22,7 +21,7 @@ import org.slf4j.LoggerFactory;
  */
 final class OutgoingExchange implements FrameSink {
 
-    private static final Logger log = LoggerFactory.getLogger(OutgoingExchange.class);
+    private static final QueuedLog log = new QueuedLog(OutgoingExchange.class);
 
     private final LocalNode node;
     private final ExchangeHandler handler;

@@ -4,6 +4,7 @@ import dev.corrosion.Corrosion;
 import dev.corrosion.WriteResult;
 import dev.corrosion.discovery.CatalogTables;
 import dev.corrosion.discovery.catalog.SteadyClock;
+import dev.corrosion.internal.DiskWait;
 import dev.corrosion.internal.NodeInternals;
 import dev.corrosion.internal.Pool;
 import dev.corrosion.spring.internal.NodeFollower;
@@ -192,7 +193,7 @@ public final class ForeignRegistry implements NodeFollower {
         running = false;
         orphans.dispose();
         publisher.stop();
-        NodeInternals.of(corrosion).stopPart(local::stop);
+        NodeInternals.of(corrosion).unlessDiskStalls(DiskWait.STOP, local::stop);
     }
 
     @Override

@@ -2,6 +2,7 @@ package dev.corrosion.discovery.loadbalancer;
 
 import dev.corrosion.discovery.loadbalancer.Chooser.Outcome;
 import dev.corrosion.internal.Pool;
+import dev.corrosion.internal.QueuedLog;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -14,8 +15,6 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.client.loadbalancer.CompletionContext;
 import org.springframework.cloud.client.loadbalancer.DefaultResponse;
@@ -41,7 +40,7 @@ final class AdaptiveLoadBalancer
 
     private static final int MAX_BUDGET = 50 * COST_OF_REQUEST;
 
-    private static final Logger log = LoggerFactory.getLogger(AdaptiveLoadBalancer.class);
+    private static final QueuedLog log = new QueuedLog(AdaptiveLoadBalancer.class);
 
     final String service;
     final AtomicLong ejections = new AtomicLong();
@@ -150,7 +149,7 @@ final class AdaptiveLoadBalancer
                     attributes.put(Attempts.ATTRIBUTE, given == null ? new Attempts(false) : given);
                 }
             } catch (UnsupportedOperationException ofWebClient) {
-                log.trace("Calls to {} are not followed, since the application has its own filter", service);
+                log.target().trace("Calls to {} are not followed, since the application has its own filter", service);
             }
         }
     }

@@ -17,6 +17,7 @@ import dev.corrosion.discovery.writer.CatalogWrite;
 import dev.corrosion.discovery.writer.Table;
 import dev.corrosion.discovery.writer.WantedRow;
 import dev.corrosion.internal.AddressText;
+import dev.corrosion.internal.DiskWait;
 import dev.corrosion.internal.NodeInternals;
 import dev.corrosion.internal.Pool;
 import dev.corrosion.spring.internal.NodeLifecycle;
@@ -30,6 +31,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -154,7 +156,13 @@ final class ApplicationRows {
 
     /** Publishes for a caller that may hold a monitor which a stop needs. */
     void publishUnlessDiskStalls(String id) {
-        NodeInternals.of(corrosion).unlessDiskStalls(false, () -> publish(id));
+        unlessDiskStalls(DiskWait.WRITE, () -> publish(id));
+    }
+
+    private void unlessDiskStalls(DiskWait wait, Runnable work) {
+        NodeInternals.of(corrosion).unlessDiskStalls(wait, work).ifPresent(stall -> {
+            throw stall;
+        });
     }
 
     /** Returns the status that callers see, without waiting for a write. */
@@ -253,13 +261,13 @@ final class ApplicationRows {
     DeregistrationResult remove(List<String> ids, boolean keepRows, Duration timeout, Consumer<WriteResult> written) {
         try {
             if (isConnected()) {
-                DeregistrationResult result = NodeInternals.of(corrosion).unlessDiskStalls(true, () -> {
-                    DeregistrationResult committed = commit(removal(ids, keepRows), timeout, written);
+                CompletableFuture<DeregistrationResult> result = new CompletableFuture<>();
+                unlessDiskStalls(DiskWait.LAST_WRITE, () -> {
+                    result.complete(commit(removal(ids, keepRows), timeout, written));
                     release(keepRows ? List.of() : ids);
-                    return committed;
                 });
                 log.info("Deregistered {}", ids);
-                return result;
+                return result.join();
             }
         } catch (RuntimeException e) {
             if (isConnected()) {

@@ -5,6 +5,7 @@ import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.SyncState;
 import dev.corrosion.internal.BackupStep;
+import dev.corrosion.internal.DiskWait;
 import dev.corrosion.internal.Errors;
 import dev.corrosion.internal.FileMode;
 import dev.corrosion.internal.NodeInternals;
@@ -209,9 +210,8 @@ public final class BackupSchedule implements NodeFollower {
         ScheduledExecutorService current = executor;
         executor = null;
         if (current != null) {
-            NodeInternals.of(corrosion)
-                    .stopPart(() ->
-                            Threads.stop(current, RETRY.toSeconds(), () -> log.warn("A backup is still running")));
+            Runnable stop = () -> Threads.stop(current, RETRY.toSeconds(), () -> log.warn("A backup is still running"));
+            NodeInternals.of(corrosion).unlessDiskStalls(DiskWait.STOP, stop);
         }
     }
 

@@ -11,8 +11,10 @@ import dev.corrosion.delivery.DeliveryOptions;
 import dev.corrosion.delivery.DeliveryTables;
 import dev.corrosion.delivery.QueryKey;
 import dev.corrosion.internal.BackOff;
+import dev.corrosion.internal.DiskWait;
 import dev.corrosion.internal.NodeInternals;
 import dev.corrosion.internal.Pool;
+import dev.corrosion.internal.QueuedLog;
 import dev.corrosion.internal.Threads;
 import dev.corrosion.spring.CorrosionTemplate;
 import dev.corrosion.spring.internal.NodeFollower;
@@ -20,9 +22,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Scheduler;
 import reactor.core.scheduler.Schedulers;
@@ -44,9 +43,7 @@ public final class CorrosionListeners implements NodeFollower, AutoCloseable {
     private static final int IDLE_SECONDS = 60;
     private static final int DEFAULT_MAX_ATTEMPTS = 10;
 
-    private static final Duration DISK_CHECK = Duration.ofMillis(200);
-
-    private static final Logger log = LoggerFactory.getLogger(CorrosionListeners.class);
+    private static final QueuedLog log = new QueuedLog(CorrosionListeners.class);
     private static final Duration FIRST_RESULT = Duration.ofSeconds(10);
     private static final Duration FIRST_DEPLOYMENT = Duration.ofMinutes(3);
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(10);
@@ -285,13 +282,14 @@ public final class CorrosionListeners implements NodeFollower, AutoCloseable {
 
     @Override
     public void stop(Runnable callback) {
-        // A pause of the disk is no reason to interrupt a call, so this waits for the verdict of the node.
-        Mono<Long> stalled = Flux.interval(DISK_CHECK, Pool.elastic())
-                .filter(tick -> NodeInternals.of(template.corrosion()).stopsOnStalledDisk())
-                .next()
-                .doOnNext(tick -> log.warn(
+        Mono<Void> stopped = stopped().cache();
+        Runnable await = () -> NodeInternals.of(corrosion())
+                .unlessDiskStalls(DiskWait.CLOSE, stopped.onErrorComplete()::block)
+                .ifPresent(stall -> log.warn(
                         "The stop goes on without waiting for the listeners, because the disk does not answer"));
-        stopped().cache().or(stalled.then()).doFinally(signal -> callback.run()).subscribe();
+        stopped.or(Mono.<Void>fromRunnable(await).subscribeOn(Pool.elastic()))
+                .doFinally(signal -> callback.run())
+                .subscribe();
     }
 
     private synchronized Mono<Void> stopped() {

@@ -6,6 +6,7 @@ import dev.corrosion.SyncState;
 import dev.corrosion.config.ConfigTable.Entry;
 import dev.corrosion.config.ConfigUpdates.Events;
 import dev.corrosion.internal.BackOff;
+import dev.corrosion.internal.DiskWait;
 import dev.corrosion.internal.FailureLog;
 import dev.corrosion.internal.NodeInternals;
 import dev.corrosion.internal.Pool;
@@ -119,7 +120,7 @@ final class ConfigRefresher implements NodeFollower {
         if (subscription != null) {
             subscription.dispose();
             subscription = null;
-            NodeInternals.of(corrosion).stopPart(() -> report.publish(null));
+            NodeInternals.of(corrosion).unlessDiskStalls(DiskWait.STOP, () -> report.publish(null));
         }
     }
 

@@ -4,22 +4,21 @@ import dev.corrosion.ActorId;
 import dev.corrosion.Member;
 import dev.corrosion.SyncState;
 import dev.corrosion.internal.FailureLog;
+import dev.corrosion.internal.QueuedLog;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** What the operator is told of a listener. Used on the thread of the node only. */
 final class DeliveryLog {
 
-    private static final Logger log = LoggerFactory.getLogger(SharedDelivery.class);
+    private static final QueuedLog log = new QueuedLog(SharedDelivery.class);
 
     private final String listener;
     private List<Member> members = List.of();
-    private final FailureLog writes = new FailureLog(log);
-    private final FailureLog starts = new FailureLog(log);
+    private final FailureLog writes = new FailureLog(log.target());
+    private final FailureLog starts = new FailureLog(log.target());
 
     /** Where the last exceptions were thrown that were reported; empty after a success. */
     private String failedAt = "";

@@ -7,6 +7,7 @@ import dev.corrosion.SubscriptionEvent.EndOfQuery;
 import dev.corrosion.SubscriptionEvent.RowChange;
 import dev.corrosion.SubscriptionEvent.RowSnapshot;
 import dev.corrosion.internal.FailureLog;
+import dev.corrosion.internal.QueuedLog;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -16,8 +17,6 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Subscription;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import reactor.core.Disposable;
 import reactor.core.publisher.BaseSubscriber;
 
@@ -27,7 +26,7 @@ import reactor.core.publisher.BaseSubscriber;
  */
 final class ResultFeed implements Disposable {
 
-    private static final Logger log = LoggerFactory.getLogger(ResultFeed.class);
+    private static final QueuedLog log = new QueuedLog(ResultFeed.class);
     private static final Duration RETRY = Duration.ofSeconds(1);
 
     /** Events that may wait for the thread. */
@@ -50,7 +49,7 @@ final class ResultFeed implements Disposable {
     private final Listener listener;
     private volatile @Nullable Attempt attempt;
     private volatile boolean isClosed;
-    private final FailureLog failures = new FailureLog(log);
+    private final FailureLog failures = new FailureLog(log.target());
     private boolean isAmbiguous;
 
     ResultFeed(DeliveryNode node, Statement query, Function<Row, String> key, Listener listener) {

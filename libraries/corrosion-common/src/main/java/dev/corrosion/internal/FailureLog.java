@@ -11,7 +11,7 @@ import org.slf4j.event.Level;
  */
 public final class FailureLog {
 
-    private final Logger log;
+    private final QueuedLog log;
     private final Level level;
     private String lastReason = "";
     private long failures;
@@ -22,7 +22,7 @@ public final class FailureLog {
     }
 
     public FailureLog(Logger log, Level level) {
-        this.log = log;
+        this.log = new QueuedLog(log);
         this.level = level;
     }
 
@@ -36,7 +36,7 @@ public final class FailureLog {
         boolean repeated = failures > 0 && reason.equals(lastReason);
         failures++;
         lastReason = reason;
-        log.atLevel(repeated ? Level.DEBUG : level).log(format, arguments);
+        log.log(repeated ? Level.DEBUG : level, format, arguments);
     }
 
     /** Reports the recovery at INFO, if the previous attempt has failed. */

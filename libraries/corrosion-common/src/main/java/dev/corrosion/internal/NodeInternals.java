@@ -1,6 +1,7 @@
 package dev.corrosion.internal;
 
 import dev.corrosion.Corrosion;
+import dev.corrosion.CorrosionException;
 import dev.corrosion.DataSourceOptions;
 import dev.corrosion.Statement;
 import dev.corrosion.WriteResult;
@@ -81,24 +82,14 @@ public interface NodeInternals {
     }
 
     /**
-     * Runs work that would hold up a stop, possibly on another thread, and waits for it as long as the disk answers.
+     * Runs work that would hold up a stop, possibly on another thread, and waits for it as long as the disk answers. An application
+     * that may start again gives up only on a {@link DiskWait#WRITE}, since other work must not overtake its next start.
      *
-     * @param lastWrite whether the caller would {@link #leaveCluster} in place of the work. The disk must then answer even if the
-     *     work ends, since others learn only of writes that are flushed. A node that may not leave just runs such work
-     * @throws dev.corrosion.CorrosionException if the disk has not answered for 3 s. The work may still be done later
+     * @return the reason for giving up, if any. Work that has begun goes on in the background
      */
-    default <T> T unlessDiskStalls(boolean lastWrite, Supplier<T> work) {
-        return work.get();
-    }
-
-    /** Returns whether the application ends while the node is UNWRITABLE, because its disk does not answer. Does not block. */
-    default boolean stopsOnStalledDisk() {
-        return false;
-    }
-
-    /** Stops a part that uses the disk. If that does not answer while the application ends, the stop goes on in the background. */
-    default void stopPart(Runnable stop) {
-        stop.run();
+    default Optional<CorrosionException> unlessDiskStalls(DiskWait wait, Runnable work) {
+        work.run();
+        return Optional.empty();
     }
 
     /** Sets the longest wait of a stop until another member has all transactions. With zero, the node neither waits nor warns. */

@@ -90,7 +90,9 @@ public class AgentApplication {
             }
         });
         CountDownLatch closed = new CountDownLatch(1);
-        ConfigurableApplicationContext context = run(arguments);
+        SpringApplication application = application();
+        application.addInitializers(starting -> AsyncLogging.install());
+        ConfigurableApplicationContext context = run(application, arguments);
         context.addApplicationListener((ContextClosedEvent event) -> closed.countDown());
         if (!context.isClosed()) {
             closed.await(); // keeps the JVM alive, for which Spring Boot would start another thread
@@ -102,11 +104,14 @@ public class AgentApplication {
      * applications of the host, has no effect on it.
      */
     static ConfigurableApplicationContext run(String... arguments) {
-        return application()
-                .run(Stream.concat(
-                                Arrays.stream(arguments).filter(argument -> !argument.startsWith(NO_CLIENT)),
-                                Stream.of(NO_CLIENT))
-                        .toArray(String[]::new));
+        return run(application(), arguments);
+    }
+
+    private static ConfigurableApplicationContext run(SpringApplication application, String... arguments) {
+        return application.run(Stream.concat(
+                        Arrays.stream(arguments).filter(argument -> !argument.startsWith(NO_CLIENT)),
+                        Stream.of(NO_CLIENT))
+                .toArray(String[]::new));
     }
 
     static SpringApplication application() {

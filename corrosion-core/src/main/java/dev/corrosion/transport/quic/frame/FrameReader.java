@@ -2,6 +2,7 @@ package dev.corrosion.transport.quic.frame;
 
 import dev.corrosion.internal.Errors;
 import dev.corrosion.internal.NettyLoops;
+import dev.corrosion.internal.QueuedLog;
 import dev.corrosion.transport.quic.socket.EventLoops;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.AdaptiveRecvByteBufAllocator;
@@ -15,8 +16,6 @@ import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Reads frames from a stream and passes them to a sink one after the other. Reads no further until the sink is ready
@@ -24,7 +23,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class FrameReader extends ChannelInboundHandlerAdapter {
 
-    private static final Logger log = LoggerFactory.getLogger(FrameReader.class);
+    private static final QueuedLog log = new QueuedLog(FrameReader.class);
 
     /** A read stays in direct memory while the sink is busy, so it is smaller than Netty's default. */
     private static final RecvByteBufAllocator READS = new AdaptiveRecvByteBufAllocator(64, 2048, 16 << 10);

@@ -1,13 +1,12 @@
 package dev.corrosion.transport.quic.handshake;
 
 import dev.corrosion.internal.BoundedMap;
+import dev.corrosion.internal.QueuedLog;
 import dev.corrosion.transport.TransportListener;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Map;
 import java.util.function.LongSupplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Logs why links are refused and notifies the listener. Refused nodes retry, so each address is reported once per
@@ -23,7 +22,7 @@ public final class RefusalLog {
     /** Maximum number of reports per {@link #REPORT_INTERVAL}, since a client can use many ports. */
     static final int MAX_REPORTS = 60;
 
-    private static final Logger log = LoggerFactory.getLogger(RefusalLog.class);
+    private static final QueuedLog log = new QueuedLog(RefusalLog.class);
 
     private final TransportListener listener;
     private final LongSupplier nanoTime;

@@ -1,6 +1,7 @@
 package dev.corrosion.transport.quic.socket;
 
 import dev.corrosion.internal.FailureLog;
+import dev.corrosion.internal.QueuedLog;
 import dev.corrosion.internal.Threads;
 import dev.corrosion.transport.network.AddressChoice;
 import dev.corrosion.transport.network.AdvertisedHost;
@@ -14,8 +15,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Periodically checks the addresses of this machine, which change if a virtual IP moves, DHCP assigns another address
@@ -33,7 +32,7 @@ public final class AddressMonitor {
     private static final Executor OWN_THREAD =
             check -> Threads.daemon("corrosion-addresses", check).start();
 
-    private static final Logger log = LoggerFactory.getLogger(AddressMonitor.class);
+    private static final QueuedLog log = new QueuedLog(AddressMonitor.class);
 
     /** Called on the event loop. */
     public interface Listener {
@@ -58,7 +57,7 @@ public final class AddressMonitor {
     private volatile @Nullable InetAddress assigned;
     private CompletableFuture<Void> lastCheck = CompletableFuture.completedFuture(null);
     private int misses;
-    private final FailureLog failedMoves = new FailureLog(log);
+    private final FailureLog failedMoves = new FailureLog(log.target());
 
     /** @param advertised address of this machine that is used at first */
     public AddressMonitor(

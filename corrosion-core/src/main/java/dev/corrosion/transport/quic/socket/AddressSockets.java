@@ -1,5 +1,6 @@
 package dev.corrosion.transport.quic.socket;
 
+import dev.corrosion.internal.QueuedLog;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelOption;
@@ -15,8 +16,6 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Sockets for the single addresses of this machine, used if the transport listens on all addresses. A socket that is
@@ -38,7 +37,7 @@ final class AddressSockets {
      */
     private static final int MAX_MISSES = 3;
 
-    private static final Logger log = LoggerFactory.getLogger(AddressSockets.class);
+    private static final QueuedLog log = new QueuedLog(AddressSockets.class);
 
     private static final class Listening {
         private final Channel socket;

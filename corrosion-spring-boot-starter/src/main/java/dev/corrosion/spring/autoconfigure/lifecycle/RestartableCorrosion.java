@@ -23,6 +23,7 @@ import dev.corrosion.SyncState;
 import dev.corrosion.TableUpdate;
 import dev.corrosion.WriteResult;
 import dev.corrosion.client.ContinuedSubscription;
+import dev.corrosion.internal.DiskWait;
 import dev.corrosion.internal.NodeInternals;
 import dev.corrosion.internal.OpenTransaction;
 import dev.corrosion.internal.PeerRowsReader;
@@ -240,29 +241,9 @@ public final class RestartableCorrosion
     }
 
     @Override
-    public <T> T unlessDiskStalls(boolean lastWrite, Supplier<T> work) {
-        return lastWrite && !endsForGood.getAsBoolean()
-                ? work.get()
-                : NodeInternals.of(node).unlessDiskStalls(lastWrite, work);
-    }
-
-    @Override
-    public boolean stopsOnStalledDisk() {
-        return endsForGood.getAsBoolean() && NodeInternals.of(node).stopsOnStalledDisk();
-    }
-
-    @Override
-    public void stopPart(Runnable stop) {
-        if (!endsForGood.getAsBoolean()) {
-            stop.run(); // it must not overtake the next start
-            return;
-        }
-        CompletableFuture<Void> stopped = CompletableFuture.runAsync(stop, Pool.elastic()::schedule);
-        try {
-            unlessDiskStalls(false, stopped.thenApply(done -> true)::join);
-        } catch (CorrosionException stalled) {
-            // The node warns of its disk when it is closed.
-        }
+    public Optional<CorrosionException> unlessDiskStalls(DiskWait wait, Runnable work) {
+        boolean mayGiveUp = wait == DiskWait.WRITE || endsForGood.getAsBoolean();
+        return NodeInternals.of(mayGiveUp ? node : null).unlessDiskStalls(wait, work);
     }
 
     @Override

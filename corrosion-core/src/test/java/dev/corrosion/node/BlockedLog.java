@@ -1,0 +1,41 @@
+package dev.corrosion.node;
+
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.UnsynchronizedAppenderBase;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
+
+/** Blocks each thread of a node that logs, as a log file on a stalled disk does, until it is closed. */
+final class BlockedLog extends UnsynchronizedAppenderBase<ILoggingEvent> implements AutoCloseable {
+
+    private final Logger logger = (Logger) LoggerFactory.getLogger("dev.corrosion");
+    private final @Nullable Level level = logger.getLevel();
+    private final CompletableFuture<Boolean> recovered = new CompletableFuture<>();
+
+    BlockedLog() {
+        start();
+        logger.addAppender(this);
+        logger.setLevel(Level.INFO);
+    }
+
+    @Override
+    protected void append(ILoggingEvent event) {
+        if (Thread.currentThread().getName().startsWith("corrosion-")) {
+            recovered.join();
+        }
+    }
+
+    boolean isBlocking() {
+        return recovered.getNumberOfDependents() > 0;
+    }
+
+    @Override
+    public void close() {
+        logger.setLevel(level);
+        logger.detachAppender(this);
+        recovered.complete(true);
+    }
+}
