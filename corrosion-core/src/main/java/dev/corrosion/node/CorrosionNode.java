@@ -491,7 +491,7 @@ final class CorrosionNode implements Corrosion, NodeInternals, SpooledRows.Sourc
         handOver().await();
         NodeStop.awaitLeave(leave());
         NodeStop.close(context.database(), this::release);
-        QueuedLog.flush(1); // the process may end next
+        QueuedLog.LINES.flush(1); // the process may end next
     }
 
     @Override

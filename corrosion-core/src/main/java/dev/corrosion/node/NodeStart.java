@@ -6,6 +6,7 @@ import dev.corrosion.SchemaException;
 import dev.corrosion.crdt.replica.Replica;
 import dev.corrosion.internal.Errors;
 import dev.corrosion.internal.OpeningException;
+import dev.corrosion.internal.QueuedLog;
 import dev.corrosion.internal.SeedRegistry;
 import dev.corrosion.node.damage.StartCheck;
 import dev.corrosion.node.members.SeedResolver;
@@ -129,6 +130,7 @@ final class NodeStart {
             }
         } catch (Throwable e) { // an Error, too, must not leave the file locked
             database.close();
+            QueuedLog.LINES.flush(1); // the process may end next
             throw e;
         }
     }

@@ -109,7 +109,7 @@ public interface Database extends AutoCloseable {
      * writer thread has reported by then.
      *
      * @param between must not block, since no write can finish meanwhile
-     * @throws DiskStalledException if a commit is in progress on a disk that has stalled
+     * @throws CorrosionException if a commit is in progress on a disk that has stalled
      */
     <T> T readBetweenCommits(Runnable between, ReadTask<T> task);
 

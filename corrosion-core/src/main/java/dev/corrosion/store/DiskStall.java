@@ -5,18 +5,15 @@ import dev.corrosion.internal.Caller;
 import dev.corrosion.internal.DiskWait;
 import dev.corrosion.internal.Pool;
 import dev.corrosion.internal.QueuedLog;
+import dev.corrosion.internal.Threads;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -113,8 +110,12 @@ final class DiskStall {
         return now.exceeds(now.slices().get() > 0 ? wait : DiskWait.CLOSE);
     }
 
+    static String describe(Path file) {
+        return "the disk of " + file + " does not answer; check its volume";
+    }
+
     Optional<String> error() {
-        return isSilent(DiskWait.CLOSE) ? Optional.of(DiskStalledException.describe(file)) : Optional.empty();
+        return isSilent(DiskWait.CLOSE) ? Optional.of(describe(file)) : Optional.empty();
     }
 
     /** Returns the failure of a write of the application, whose thread would only wait for its timeout. */
@@ -129,7 +130,7 @@ final class DiskStall {
             return Optional.empty();
         }
         if (wait != DiskWait.STOP && wait != DiskWait.CLOSE && isSilent(wait)) {
-            return Optional.of(new DiskStalledException(file));
+            return Optional.of(new CorrosionException(describe(file)));
         }
         Thread caller = Caller.current();
         CompletableFuture<?> result =
@@ -138,24 +139,17 @@ final class DiskStall {
         int beforeProbe = wait == DiskWait.CLOSE ? SLICES_PER_PROBE : 2;
         for (int slice = -beforeProbe; !(result.isDone() && flush.isDone()); slice++) {
             if ((slice >= 0 || wait != DiskWait.CLOSE) && isSilent(wait)) {
-                return Optional.of(new DiskStalledException(file));
+                return Optional.of(new CorrosionException(describe(file)));
             }
             AtomicLong slices =
                     silence(slice >= 0 && slice % SLICES_PER_PROBE == 0).slices();
             long before = slices.get();
-            if (!awaitSlice(result.isDone() ? flush : result)) {
+            if (!Threads.await(result.isDone() ? flush : result, SLICE_MILLIS)) {
                 slices.compareAndSet(before, before + 1);
             }
         }
-        try {
-            result.join();
-            return Optional.empty();
-        } catch (CompletionException e) {
-            if (e.getCause() instanceof Error error) {
-                throw error;
-            }
-            throw e.getCause() instanceof RuntimeException cause ? cause : e;
-        }
+        Threads.join(result);
+        return Optional.empty();
     }
 
     private boolean run(Runnable task) {
@@ -166,19 +160,5 @@ final class DiskStall {
         } finally {
             running.remove(Thread.currentThread());
         }
-    }
-
-    /** Returns whether the result is there. Keeps an interrupt for the caller, since an application may stop because of one. */
-    private static boolean awaitSlice(Future<?> result) {
-        boolean interrupted = Thread.interrupted();
-        try {
-            result.get(SLICE_MILLIS, TimeUnit.MILLISECONDS);
-        } catch (ExecutionException | TimeoutException | InterruptedException e) {
-            interrupted |= e instanceof InterruptedException;
-        }
-        if (interrupted) {
-            Thread.currentThread().interrupt();
-        }
-        return result.isDone();
     }
 }

@@ -1,5 +1,6 @@
 package dev.corrosion.store;
 
+import dev.corrosion.internal.QueuedLog;
 import dev.corrosion.internal.SlicedIo;
 import dev.corrosion.store.sqlite.SqlErrors;
 import java.io.IOException;
@@ -10,8 +11,6 @@ import java.sql.SQLException;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Whether the disk refuses writes. A commit alone does not show that it has room again, since small ones fit into blocks that the
@@ -27,7 +26,7 @@ final class DiskState {
     /** A disk with a little room refuses and takes writes in turns. */
     private static final long QUIET_NANOS = TimeUnit.MINUTES.toNanos(10);
 
-    private static final Logger log = LoggerFactory.getLogger(DiskState.class);
+    private static final QueuedLog log = new QueuedLog(DiskState.class);
 
     private final Path database;
     private final Path probe;

@@ -136,7 +136,7 @@ final class ReaderPool implements AutoCloseable {
         try {
             while (!commits.tryLock(STOP_WAIT.toNanos(), TimeUnit.NANOSECONDS)) {
                 if (stalled.getAsBoolean()) {
-                    throw new DiskStalledException(file);
+                    throw new CorrosionException(DiskStall.describe(file));
                 }
             }
         } catch (InterruptedException e) {

@@ -350,9 +350,8 @@ final class SqliteDatabase implements Database {
                 && flusher != null
                 && transactions != flushedTransactions
                 && !stall.isProbing()) {
-            // A node that only receives seldom flushes, and the page cache would hide a device that hangs. During a
-            // probe,
-            // this flush would mislead: a frozen file system completes it.
+            // A node that only receives seldom flushes, and the page cache would hide a device that hangs.
+            // During a probe, this flush would mislead: a frozen file system completes it.
             flushedTransactions = transactions;
             flusher.flushSoon();
         }

@@ -7,7 +7,6 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import dev.corrosion.SyncState;
 import dev.corrosion.SyncState.Phase;
-import dev.corrosion.internal.QueuedLog;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -34,7 +33,6 @@ class SyncWaitTest {
 
     @BeforeEach
     void followLog() {
-        QueuedLog.flush(120);
         lines.start();
         logger.addAppender(lines);
     }
@@ -81,7 +79,6 @@ class SyncWaitTest {
     }
 
     private List<String> log() {
-        QueuedLog.flush(120);
         return lines.list.stream()
                 .map(line -> line.getLevel() + " " + line.getFormattedMessage())
                 .toList();

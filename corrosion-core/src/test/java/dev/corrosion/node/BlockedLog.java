@@ -4,6 +4,8 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.UnsynchronizedAppenderBase;
+import dev.corrosion.internal.LogQueue;
+import dev.corrosion.internal.QueuedLog;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
@@ -16,6 +18,7 @@ final class BlockedLog extends UnsynchronizedAppenderBase<ILoggingEvent> impleme
     private final CompletableFuture<Boolean> recovered = new CompletableFuture<>();
 
     BlockedLog() {
+        System.setProperty(LogQueue.DIRECT, "false");
         start();
         logger.addAppender(this);
         logger.setLevel(Level.INFO);
@@ -37,5 +40,7 @@ final class BlockedLog extends UnsynchronizedAppenderBase<ILoggingEvent> impleme
         logger.setLevel(level);
         logger.detachAppender(this);
         recovered.complete(true);
+        System.setProperty(LogQueue.DIRECT, "true");
+        QueuedLog.LINES.flush(120); // or the next test would find these lines
     }
 }

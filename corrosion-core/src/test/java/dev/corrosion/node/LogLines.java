@@ -4,7 +4,6 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
-import dev.corrosion.internal.QueuedLog;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.slf4j.LoggerFactory;
@@ -20,7 +19,6 @@ public final class LogLines extends AppenderBase<ILoggingEvent> implements AutoC
     private final List<String> warnings = new CopyOnWriteArrayList<>();
 
     public LogLines() {
-        flush(); // lines of earlier tests
         start();
         logger.addAppender(this);
     }
@@ -39,35 +37,24 @@ public final class LogLines extends AppenderBase<ILoggingEvent> implements AutoC
     }
 
     public List<String> all() {
-        return written(lines);
+        return List.copyOf(lines);
     }
 
     /** Returns the warnings and the errors. */
     public List<String> warnings() {
-        return written(warnings);
+        return List.copyOf(warnings);
     }
 
     List<String> errors() {
-        return written(errors);
+        return List.copyOf(errors);
     }
 
     long containing(String text) {
-        return all().stream().filter(line -> line.contains(text)).count();
-    }
-
-    /** Waits until the lines that were queued so far have arrived. */
-    public static void flush() {
-        QueuedLog.flush(120);
-    }
-
-    private static List<String> written(List<String> collected) {
-        flush();
-        return List.copyOf(collected);
+        return lines.stream().filter(line -> line.contains(text)).count();
     }
 
     @Override
     public void close() {
-        flush();
         logger.detachAppender(this);
         stop();
     }

@@ -3,7 +3,6 @@ package dev.corrosion.discovery;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.corrosion.Corrosion;
-import dev.corrosion.internal.QueuedLog;
 import dev.corrosion.spring.LiveStreams;
 import java.sql.SQLException;
 import java.time.Instant;
@@ -43,7 +42,6 @@ class InvalidRowLoggerTests {
                 assertThat(discovery.instances("orders"))
                         .extracting(instance -> instance.getUri().toString())
                         .containsOnly("http://10.0.0.1:80");
-                QueuedLog.flush(120);
                 assertThat(StringUtils.countOccurrencesOf(output.getOut(), WARNING))
                         .isEqualTo(6);
             }
@@ -59,7 +57,6 @@ class InvalidRowLoggerTests {
             }
             new CorrosionDiscovery(node, new LiveStreams()).close();
 
-            QueuedLog.flush(120);
             assertThat(StringUtils.countOccurrencesOf(output.getOut(), WARNING))
                     .isEqualTo(InvalidRowLogger.MAX_WARNINGS);
             assertThat(output.getOut()).contains("Further invalid rows are not logged");

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.corrosion.Corrosion;
 import dev.corrosion.Statement;
-import dev.corrosion.internal.QueuedLog;
 import dev.corrosion.spring.LiveStreams;
 import java.time.Instant;
 import org.junit.jupiter.api.Test;
@@ -28,11 +27,9 @@ class ServiceEntryTests {
                 assertThat(discovery.currentCatalog().orElseThrow().values())
                         .hasSize(2)
                         .allMatch(CatalogService::hasOnlyIpAddresses);
-                QueuedLog.flush(120);
                 assertThat(output).doesNotContain("web-1", "db-1");
 
                 assertThat(discovery.instances("web")).hasSize(1);
-                QueuedLog.flush(120);
                 assertThat(output).contains("web-1").doesNotContain("db-1");
             }
         }

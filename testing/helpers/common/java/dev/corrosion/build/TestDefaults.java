@@ -11,6 +11,9 @@ public final class TestDefaults implements LauncherSessionListener {
     /** Only a test that fails waits this long, so it can suit the busiest machine. */
     private static final Duration PATIENCE = Duration.ofMinutes(2);
 
+    /** Has each thread write its log lines itself, so that a test finds them at once. See {@code LogQueue}. */
+    static final String DIRECT_LOG = "dev.corrosion.test.direct-log";
+
     /** One for all sessions of the JVM. */
     private static final TestProgress PROGRESS = new TestProgress();
 
@@ -23,6 +26,7 @@ public final class TestDefaults implements LauncherSessionListener {
         Awaitility.setDefaultPollInterval((polls, previous) -> Duration.ofMillis(Math.min(10L * polls, 50)));
         // Otherwise each application with WebFlux takes two seconds to stop.
         System.setProperty("reactor.netty.ioShutdownQuietPeriod", "0");
+        System.setProperty(DIRECT_LOG, "true");
         if (Boolean.parseBoolean(System.getProperty("test.quiet", "true"))) {
             session.getLauncher().registerTestExecutionListeners(PROGRESS);
         }

@@ -24,6 +24,7 @@ public final class TestJvm {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(OPTIONS);
+        command.add("-D" + TestDefaults.DIRECT_LOG + "=true");
         if (System.getProperty("os.name").equals("Linux")) {
             command.addAll(List.of("-XX:+UseTransparentHugePages", "-Xlog:pagesize=off"));
         }

@@ -9,7 +9,6 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import dev.corrosion.ActorId;
 import dev.corrosion.Statement;
-import dev.corrosion.internal.QueuedLog;
 import dev.corrosion.node.antientropy.SyncProgress;
 import dev.corrosion.schema.StoredSchema;
 import dev.corrosion.simulation.simulator.Machine;
@@ -344,7 +343,6 @@ class MildRepairTest extends DamageFixture {
         damageInUse(a);
         Logger logger = (Logger) LoggerFactory.getLogger(SyncProgress.class);
         ListAppender<ILoggingEvent> lines = new ListAppender<>();
-        QueuedLog.flush(120);
         lines.start();
         logger.addAppender(lines);
         logger.setLevel(Level.ERROR);
@@ -354,7 +352,6 @@ class MildRepairTest extends DamageFixture {
             world.run(Duration.ofSeconds(70));
         } finally {
             logger.setLevel(null);
-            QueuedLog.flush(120);
             logger.detachAppender(lines);
         }
 

@@ -7,7 +7,6 @@ import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionOptions;
 import dev.corrosion.Statement;
 import dev.corrosion.SyncState;
-import dev.corrosion.internal.QueuedLog;
 import dev.corrosion.spring.actuate.CorrosionHealthIndicator;
 import dev.corrosion.tls.Tls;
 import java.io.IOException;
@@ -126,7 +125,6 @@ class RefusedNodeTests {
         assertThat(health(context).getDetails().get("problems").toString())
                 .contains("a seed node refuses it", "corrosion.cluster.id", "corrosion.security");
         assertThat(isRegistered(context)).isFalse();
-        QueuedLog.flush(120);
         assertThat(output.getOut()).contains("This node is not ready").doesNotContainPattern("Registered.*newcomer");
     }
 

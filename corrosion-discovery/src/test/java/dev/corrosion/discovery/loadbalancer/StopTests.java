@@ -7,7 +7,6 @@ import dev.corrosion.Statement;
 import dev.corrosion.discovery.CorrosionDiscovery;
 import dev.corrosion.discovery.FewerAutoConfigurations;
 import dev.corrosion.discovery.ServiceRows;
-import dev.corrosion.internal.QueuedLog;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -148,7 +147,6 @@ class StopTests {
     void noGetFails(Client client, CapturedOutput output) throws Exception {
         assertThat(failedAtStop(client, HttpMethod.GET, new TomcatReactiveWebServerFactory()))
                 .isZero();
-        QueuedLog.flush(120);
         assertThat(output).doesNotContain("of service " + service + " until it answers");
     }
 

@@ -14,7 +14,6 @@ import dev.corrosion.SubscriptionEvent.RowSnapshot;
 import dev.corrosion.SubscriptionLostException;
 import dev.corrosion.SubscriptionOptions;
 import dev.corrosion.internal.BackOff;
-import dev.corrosion.internal.QueuedLog;
 import dev.corrosion.spring.Change;
 import dev.corrosion.spring.CorrosionTemplate;
 import dev.corrosion.spring.LiveStreams;
@@ -143,7 +142,6 @@ class RunningListenerTests {
         insert(2, 11);
 
         expect("INSERT 1", "INSERT 1", "INSERT 1", "INSERT 2");
-        QueuedLog.flush(120);
         assertThat(output.getOut())
                 .contains("Target.onChange(Change) failed to handle a change of row 1", "not now")
                 .contains("succeeded after 2 failed attempts");
@@ -172,7 +170,6 @@ class RunningListenerTests {
         emitInitialResult(1);
 
         expect("INSERT 1", "INSERT 1");
-        QueuedLog.flush(120);
         assertThat(output.getOut()).contains("jakarta/mail/Message");
     }
 
@@ -246,7 +243,6 @@ class RunningListenerTests {
         expect("INSERT 1", "INSERT 2", "INSERT 3");
         listener.dispose();
         assertThat(node.subscribedWith.from()).isNull();
-        QueuedLog.flush(120);
         assertThat(output.getOut().lines().filter(line -> line.contains("ERROR")))
                 .singleElement()
                 .asString()

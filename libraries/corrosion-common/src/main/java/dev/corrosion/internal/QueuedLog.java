@@ -2,9 +2,6 @@ package dev.corrosion.internal;
 
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -13,10 +10,10 @@ import org.slf4j.event.Level;
 import org.slf4j.helpers.FormattingTuple;
 import org.slf4j.helpers.MessageFormatter;
 
-/** Logs on another thread, since the log file may be on a stalled disk. For event loops, holders of locks, and reports of a stall. */
+/** A logger that does not wait for the log. For event loops, holders of locks, and reports about the disk. */
 public record QueuedLog(Logger target) {
 
-    private static final Pool LINES = new Pool("corrosion-log", 1, 4096);
+    public static final LogQueue LINES = new LogQueue();
 
     public QueuedLog(Class<?> owner) {
         this(LoggerFactory.getLogger(owner));
@@ -41,27 +38,17 @@ public record QueuedLog(Logger target) {
     public void log(Level level, String format, @Nullable Object... arguments) {
         if (target.isEnabledForLevel(level)) {
             FormattingTuple line = MessageFormatter.arrayFormat(format, arguments);
-            Map<String, String> context = Objects.requireNonNullElse(MDC.getCopyOfContextMap(), Map.of());
-            offer(() -> {
+            Map<String, String> context = context();
+            LINES.execute(() -> {
+                Map<String, String> former = context();
                 MDC.setContextMap(context);
                 target.atLevel(level).setCause(line.getThrowable()).log(line.getMessage());
-                MDC.clear();
+                MDC.setContextMap(former);
             });
         }
     }
 
-    /** Waits until the queued lines are written, but at most this long. */
-    public static void flush(long seconds) {
-        CompletableFuture<Boolean> written = new CompletableFuture<>();
-        offer(() -> written.complete(true));
-        written.completeOnTimeout(false, seconds, TimeUnit.SECONDS).join();
-    }
-
-    private static void offer(Runnable task) {
-        try {
-            LINES.execute(task);
-        } catch (RejectedExecutionException full) {
-            // The log takes no lines, so it cannot report their loss either.
-        }
+    private static Map<String, String> context() {
+        return Objects.requireNonNullElse(MDC.getCopyOfContextMap(), Map.of());
     }
 }

@@ -2,9 +2,12 @@ package dev.corrosion.internal;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Future;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 
@@ -61,15 +64,33 @@ public final class Threads {
      * thread that creates a channel. On a thread of a servlet container, that would keep the classes of a WAR after its end.
      */
     public static <T> T onOwnThread(String name, Supplier<T> task) {
+        return join(CompletableFuture.supplyAsync(task, run -> daemon(name, run).start()));
+    }
+
+    /** Returns the result of a task of another thread, or throws its exception. */
+    public static <T> T join(CompletableFuture<T> result) {
         try {
-            return CompletableFuture.supplyAsync(task, run -> daemon(name, run).start())
-                    .join();
+            return result.join();
         } catch (CompletionException e) {
             if (e.getCause() instanceof Error error) {
                 throw error;
             }
             throw e.getCause() instanceof RuntimeException cause ? cause : e;
         }
+    }
+
+    /** Returns whether the result has come in time. Keeps an interrupt for the caller, since an application may stop because of one. */
+    public static boolean await(Future<?> result, long millis) {
+        boolean interrupted = Thread.interrupted();
+        try {
+            result.get(millis, TimeUnit.MILLISECONDS);
+        } catch (ExecutionException | TimeoutException | InterruptedException e) {
+            interrupted |= e instanceof InterruptedException;
+        }
+        if (interrupted) {
+            Thread.currentThread().interrupt();
+        }
+        return result.isDone();
     }
 
     /** Waits until the thread has ended. If the caller is interrupted, its interrupt flag is set on return. */

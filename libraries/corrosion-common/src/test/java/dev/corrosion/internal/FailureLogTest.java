@@ -23,7 +23,6 @@ class FailureLogTest {
         failures.failed("fails");
         failures.succeeded("works");
         failures.failed("fails");
-        QueuedLog.flush(120);
         assertThat(lines)
                 .extracting(SubstituteLoggingEvent::getLevel)
                 .containsExactly(Level.WARN, Level.DEBUG, Level.INFO, Level.WARN);
@@ -33,7 +32,6 @@ class FailureLogTest {
     void reportsANewReason() {
         failures.failedBecause("full", "fails");
         failures.failedBecause("locked", "fails");
-        QueuedLog.flush(120);
         assertThat(lines).extracting(SubstituteLoggingEvent::getLevel).containsExactly(Level.WARN, Level.WARN);
         assertThat(failures.count()).isEqualTo(2);
     }

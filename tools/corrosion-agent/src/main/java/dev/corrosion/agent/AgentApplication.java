@@ -91,7 +91,7 @@ public class AgentApplication {
         });
         CountDownLatch closed = new CountDownLatch(1);
         SpringApplication application = application();
-        application.addInitializers(starting -> AsyncLogging.install());
+        application.addInitializers(starting -> QueuedAppender.install());
         ConfigurableApplicationContext context = run(application, arguments);
         context.addApplicationListener((ContextClosedEvent event) -> closed.countDown());
         if (!context.isClosed()) {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.corrosion.build.Capability;
 import dev.corrosion.build.Needs;
 import dev.corrosion.build.TestJvm;
+import dev.corrosion.internal.LogQueue;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.net.URI;
@@ -34,6 +35,7 @@ class AgentLogTests {
 
     private Process start(String... arguments) throws IOException {
         List<String> command = new ArrayList<>(TestJvm.command(
+                "-D" + LogQueue.DIRECT + "=false",
                 AgentApplication.class.getName(),
                 "--logging.level.dev.corrosion=info",
                 "--corrosion.http.port=0",

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import dev.corrosion.build.Capability;
 import dev.corrosion.build.Needs;
 import dev.corrosion.build.TestJvm;
+import dev.corrosion.internal.LogQueue;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -37,6 +38,7 @@ class AgentThreadsTests {
         Path log = directory.resolve("log");
         Process agent = new ProcessBuilder(TestJvm.command(
                         "-XX:ActiveProcessorCount=32",
+                        "-D" + LogQueue.DIRECT + "=false",
                         AgentApplication.class.getName(),
                         "--logging.level.dev.corrosion=info",
                         "--corrosion.http.port=0",

@@ -1,0 +1,93 @@
+package dev.corrosion.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
+import dev.corrosion.internal.LogQueue;
+import dev.corrosion.internal.QueuedLog;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.slf4j.LoggerFactory;
+import org.slf4j.MDC;
+
+class QueuedLogTest {
+
+    private final Logger logger = (Logger) LoggerFactory.getLogger(LogQueue.class);
+    private final QueuedLog log = new QueuedLog(logger);
+    private final CompletableFuture<Boolean> blocked = new CompletableFuture<>();
+    private final CompletableFuture<Boolean> recovered = new CompletableFuture<>();
+    private final ListAppender<ILoggingEvent> lines = new ListAppender<>() {
+        @Override
+        protected void append(ILoggingEvent event) {
+            event.prepareForDeferredProcessing();
+            super.append(event);
+        }
+    };
+
+    @BeforeEach
+    void blockTheLog() {
+        System.setProperty(LogQueue.DIRECT, "false");
+        lines.start();
+        logger.addAppender(lines);
+        logger.setAdditive(false);
+        logger.setLevel(Level.INFO);
+        QueuedLog.LINES.execute(() -> {
+            blocked.complete(true);
+            recovered.join();
+        });
+        blocked.join();
+    }
+
+    private void recover() {
+        recovered.complete(true);
+        QueuedLog.LINES.flush(120);
+    }
+
+    @AfterEach
+    void restore() {
+        recover();
+        System.setProperty(LogQueue.DIRECT, "true");
+        logger.detachAppender(lines);
+        logger.setAdditive(true);
+        logger.setLevel(null);
+    }
+
+    @Test
+    void writesALineAsItWasWhenItWasLogged() {
+        StringBuilder argument = new StringBuilder("{}");
+        MDC.put("trace", "a");
+        log.warn("Failed at {}", argument, new IllegalStateException("cause"));
+        MDC.clear();
+        argument.append("later");
+        log.info("Resolved");
+        log.debug("Hidden");
+        QueuedLog.LINES.flush(0);
+        assertThat(lines.list).isEmpty();
+
+        recover();
+
+        assertThat(lines.list).map(Object::toString).containsExactly("[WARN] Failed at {}", "[INFO] Resolved");
+        assertThat(lines.list.get(0).getThrowableProxy().getMessage()).isEqualTo("cause");
+        assertThat(lines.list.get(0).getMDCPropertyMap()).containsEntry("trace", "a");
+        assertThat(lines.list.get(1).getMDCPropertyMap()).isEmpty();
+    }
+
+    @Test
+    void countsTheLinesThatFoundNoRoom() {
+        for (int i = 1; i <= 8200; i++) {
+            log.info("Line {}", i);
+        }
+
+        recover();
+
+        assertThat(lines.list)
+                .map(ILoggingEvent::getFormattedMessage)
+                .hasSize(8193)
+                .endsWith("Line 8192", "Dropped 8 lines, because the log was blocked or too slow");
+    }
+}
