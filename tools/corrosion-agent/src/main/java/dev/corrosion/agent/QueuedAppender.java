@@ -20,7 +20,7 @@ final class QueuedAppender extends UnsynchronizedAppenderBase<ILoggingEvent> {
     private QueuedAppender(Appender<ILoggingEvent> target) {
         this.target = target;
         this.name = target.getName();
-        this.started = true;
+        start();
     }
 
     static void install() {
