@@ -10,7 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
-/** Blocks each thread of a node that logs, as a log file on a stalled disk does, until it is closed. */
+/** Blocks event loops and the queue when they log, as a log file on a stalled disk does, until it is closed. */
 final class BlockedLog extends UnsynchronizedAppenderBase<ILoggingEvent> implements AutoCloseable {
 
     private final Logger logger = (Logger) LoggerFactory.getLogger("dev.corrosion");
@@ -26,7 +26,7 @@ final class BlockedLog extends UnsynchronizedAppenderBase<ILoggingEvent> impleme
 
     @Override
     protected void append(ILoggingEvent event) {
-        if (Thread.currentThread().getName().startsWith("corrosion-")) {
+        if (Thread.currentThread().getName().matches("corrosion-(quic|log).*")) {
             recovered.join();
         }
     }

@@ -101,10 +101,10 @@ class SilentDiskTest {
                     assertThat(NodeInternals.of(node).submit(List.of(Statement.of("DELETE FROM t"))))
                             .isNotDone();
                     await().until(() -> MemberQueries.unwritable(other).contains(node.actorId()));
-                    await().until(log::isBlocking);
                     try (Corrosion third = open("c.db", seed)) {
                         await().until(() -> node.status().members().size() == 2);
                         await().until(() -> MemberQueries.unwritable(third).contains(node.actorId()));
+                        await().until(log::isBlocking);
                     }
                 });
             }
