@@ -6,6 +6,7 @@ import dev.corrosion.Row;
 import dev.corrosion.Statement;
 import dev.corrosion.crdt.TouchedRow;
 import dev.corrosion.internal.PeerRowsReader;
+import dev.corrosion.internal.QueuedLog;
 import dev.corrosion.ledger.ActorVersions;
 import dev.corrosion.ledger.RangeSet;
 import dev.corrosion.node.runtime.NodeContext;
@@ -30,8 +31,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Runs a {@link FollowerStateMachine} for one reader, from when the own copy falls behind until it has been current for a while.
@@ -39,7 +38,7 @@ import org.slf4j.LoggerFactory;
  */
 final class Follower {
 
-    private static final Logger log = LoggerFactory.getLogger(Follower.class);
+    private static final QueuedLog log = new QueuedLog(Follower.class);
 
     /** Also the least interval between requests, so that many changes share an answer. */
     private static final Duration TICK = Duration.ofMillis(100);

@@ -3,13 +3,14 @@ package dev.corrosion.node.lookups;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.crdt.TouchedRow;
 import dev.corrosion.crdt.TouchedRow.Kind;
+import dev.corrosion.internal.DiskWait;
 import dev.corrosion.ledger.ActorVersions;
 import dev.corrosion.node.runtime.NodeContext;
 import dev.corrosion.sql.SqlValues;
 import dev.corrosion.store.Database;
-import dev.corrosion.store.DiskWait;
 import dev.corrosion.store.sqlite.PreparedStatements;
 import dev.corrosion.subscription.CommitWatcher;
+import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayDeque;
@@ -19,6 +20,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** The latest writes of this node to some tables. They are recorded before a follower starts, since its source may lack them. Thread-safe. */
@@ -87,20 +89,27 @@ final class OwnChanges implements CommitWatcher {
         }
         Database database = context.database();
         try {
-            return database.unlessStalled(
-                    DiskWait.REPORT,
-                    () -> database.readReserved(null, connection -> {
-                        List<TouchedRow> all = new ArrayList<>();
-                        try (PreparedStatements statements = new PreparedStatements(connection)) {
-                            for (TouchedRow change : changes) {
-                                all.add(hasValues(change) ? change : read(statements, change));
-                            }
-                        }
-                        return all;
-                    }));
+            CompletableFuture<List<TouchedRow>> all = new CompletableFuture<>();
+            Runnable read = () -> all.complete(database.readReserved(null, connection -> read(connection, changes)));
+            if (database.unlessStalled(DiskWait.WRITE, read).isEmpty()) {
+                return all.join();
+            }
         } catch (CorrosionException e) {
-            return changes.stream().filter(OwnChanges::hasValues).toList();
+            context.host()
+                    .incidents()
+                    .report("lookups", "lookups failed to read changes of this node: " + e.getMessage());
         }
+        return changes.stream().filter(OwnChanges::hasValues).toList();
+    }
+
+    private static List<TouchedRow> read(Connection connection, List<TouchedRow> changes) throws SQLException {
+        List<TouchedRow> all = new ArrayList<>();
+        try (PreparedStatements statements = new PreparedStatements(connection)) {
+            for (TouchedRow change : changes) {
+                all.add(hasValues(change) ? change : read(statements, change));
+            }
+        }
+        return all;
     }
 
     private static boolean hasValues(TouchedRow row) {
