@@ -51,7 +51,7 @@ final class FollowerStateMachine {
     /**
      * What the other components know at one moment.
      *
-     * @param ownRequired own version up to which a source must have all, before lookups leave the own copy
+     * @param ownRequired an own version that a source must have before lookups leave the own copy, or 0
      * @param sources the members that may be asked, in groups of falling preference
      * @param own returns the versions of the own copy
      * @param isMember whether membership knows an actor. A source may have forgotten the others
@@ -261,7 +261,8 @@ final class FollowerStateMachine {
                 .removeIf(actor ->
                         !ofSource.containsKey(actor) && !facts.isMember().test(actor));
         if (shown == null && facts.ownRequired() > 0) {
-            lacking.putAll(missing(Map.of(self, RangeSet.EMPTY.plus(1, facts.ownRequired())), ofSource));
+            lacking.putAll(
+                    missing(Map.of(self, RangeSet.EMPTY.plus(facts.ownRequired(), facts.ownRequired())), ofSource));
         }
         return lacking;
     }

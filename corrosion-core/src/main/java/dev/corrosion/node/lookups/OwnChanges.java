@@ -41,7 +41,6 @@ final class OwnChanges implements CommitWatcher {
     OwnChanges(NodeContext context, List<String> tables) {
         this.context = context;
         this.tables = tables;
-        this.forgotten = context.replica().own().version();
     }
 
     @Override
@@ -72,7 +71,7 @@ final class OwnChanges implements CommitWatcher {
         return rows.isEmpty() ? 0 : rows.getLast().version();
     }
 
-    /** Returns the last version of which rows may be missing here, or 0. */
+    /** Returns the last version of which rows were dropped, or 0. */
     synchronized long forgotten() {
         return forgotten;
     }

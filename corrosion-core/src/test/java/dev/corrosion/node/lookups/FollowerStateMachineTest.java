@@ -94,14 +94,14 @@ class FollowerStateMachineTest {
     }
 
     @Test
-    void waitsForASourceWithTheOwnVersionsThatAreNotRecorded() {
+    void waitsForASourceWithTheLastOwnVersionThatIsNoLongerRecorded() {
         ownRequired = 9;
         tick();
         answer(5);
         assertThat(machine.mayShowCopy(facts())).isFalse();
 
         tick();
-        machine.answered(new LookupMessage.End(false, Map.of(SELF, upTo(9)), Map.of()), now);
+        machine.answered(new LookupMessage.End(false, Map.of(SELF, upTo(5).applied(9, 9)), Map.of()), now);
         assertThat(machine.mayShowCopy(facts())).isTrue();
     }
 

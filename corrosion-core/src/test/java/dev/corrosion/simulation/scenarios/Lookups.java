@@ -6,7 +6,6 @@ import dev.corrosion.ActorId;
 import dev.corrosion.NodeStatus;
 import dev.corrosion.Row;
 import dev.corrosion.Statement;
-import dev.corrosion.SyncState;
 import dev.corrosion.WriteResult;
 import dev.corrosion.internal.NodeInternals;
 import dev.corrosion.internal.PeerRowsReader;
@@ -260,12 +259,9 @@ final class Lookups implements Invariant {
             });
         }
 
-        /** A node that cannot write takes a source that lacks the changes of its earlier runs, since it may be unable to send them. */
+        /** A node remembers its changes only since its start. */
         private boolean mayGoBack(@Nullable NodeRun author) {
-            return author == null
-                    || (author.isDead()
-                            && author.machine().equals(process.machine())
-                            && process.node().syncState().phase() == SyncState.Phase.UNWRITABLE);
+            return author == null || (author.isDead() && author.machine().equals(process.machine()));
         }
 
         long revision(long id) {

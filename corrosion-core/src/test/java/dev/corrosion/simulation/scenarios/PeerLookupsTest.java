@@ -240,6 +240,28 @@ class PeerLookupsTest {
     }
 
     @Test
+    void followsASourceThatHasRefusedAWriteToAnotherTable() {
+        start();
+        world.writeRules = List.of(new WriteRule(List.of("note"), Set.of(Crowd.id(author)), Set.of()));
+        crowd.runningExcept(List.of(caller)).forEach(this::restart);
+        world.writeRules = List.of();
+        crowd.insert(caller);
+        world.run(Duration.ofSeconds(5));
+        assertThat(Crowd.count(author, "note")).isZero();
+        restart(caller);
+
+        Trouble.LONG_STATEMENT.begin(caller);
+        lookups.put(author, 2);
+        awaitShown(2, 1L, 2L);
+    }
+
+    private void restart(Machine machine) {
+        machine.crash(1);
+        machine.start();
+        world.run(Duration.ofSeconds(10));
+    }
+
+    @Test
     void seriesOfLongStatementsCostsOneCopy() {
         start();
         for (long id = 2; id < 8; id++) {

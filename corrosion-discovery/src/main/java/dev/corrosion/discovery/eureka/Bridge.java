@@ -73,7 +73,7 @@ final class Bridge {
                             && !originals.containsKey(entry.name()))
                     .forEach(entry -> removeCopy(entry.name()));
         }
-        copyOut();
+        copyOut(writable);
     }
 
     private void fetch() throws IOException {
@@ -146,10 +146,11 @@ final class Bridge {
         registry.edit(name, rows -> rows.registered() == null ? rows.removeOwn() : registry.nothing());
     }
 
-    private void copyOut() throws IOException {
+    /** A node that cannot write may have lost its source too, so it leaves the copies that it has not made itself. */
+    private void copyOut(boolean writable) throws IOException {
         List<Entry> entries = listing.select(entry -> entry.registration.origin() != Origin.COPY);
         Set<Name> gone = new HashSet<>(sent.keySet());
-        gone.addAll(listedCopies.keySet());
+        gone.addAll(writable ? listedCopies.keySet() : Set.of());
         for (Entry entry : entries) {
             gone.remove(entry.name());
             keepRegistered(entry);

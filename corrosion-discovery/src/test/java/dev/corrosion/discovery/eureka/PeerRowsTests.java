@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.corrosion.Corrosion;
 import dev.corrosion.Statement;
+import dev.corrosion.SyncState;
 import dev.corrosion.discovery.SwitchedNode;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -49,6 +50,17 @@ class PeerRowsTests {
         passTwoMinutes();
 
         assertThat(agent.healthy()).isEmpty();
+    }
+
+    @Test
+    void unwritableNodeLeavesTheCopiesOfOtherBridges() {
+        eureka.register("orders", "newer", Map.of("metadata", Map.of(Bridge.COPY, "true")));
+        node.show(node.corrosion);
+        node.enter(SyncState.Phase.UNWRITABLE);
+
+        passTwoMinutes();
+
+        assertThat(eureka.statuses()).containsOnlyKeys("newer");
     }
 
     @Test
