@@ -10,6 +10,9 @@ public final class Zlib {
 
     private static final int STEP_BYTES = 8 << 10;
 
+    /** The best ratio that the format allows. */
+    private static final long MAX_RATIO = 1032;
+
     private Zlib() {}
 
     /** Compresses sections into one stream. Each begins a block, and so gets codes that suit its kind of content. */
@@ -43,6 +46,9 @@ public final class Zlib {
      * @throws ProtocolException unless the bytes inflate to exactly that size
      */
     public static byte[] inflate(byte[] deflated, int size) {
+        if (size > MAX_RATIO * deflated.length) {
+            throw new ProtocolException("compressed data does not have its declared size of " + size + " bytes");
+        }
         Inflater inflater = new Inflater();
         try {
             inflater.setInput(deflated);
