@@ -14,6 +14,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 
 /**
  * Reads the surviving changes of versions with the current values of the tables. Works on any connection, one thread at
@@ -150,7 +151,7 @@ public final class ChangeReader implements AutoCloseable {
             statements.forEach(
                     "SELECT DISTINCT version FROM " + clock + " WHERE actor = ? AND version >= ?",
                     row -> changing.add(new VersionRange(row.getLong(1), row.getLong(1))),
-                    actor,
+                    Objects.requireNonNull(actor),
                     versions.ranges().get(0).first());
         }
         Long horizon = statements.number("SELECT version FROM __corrosion_horizon WHERE actor = ?", site.bytes());
