@@ -4,8 +4,6 @@ import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.Internal;
 import dev.corrosion.Row;
-import dev.corrosion.Statement;
-import dev.corrosion.client.CorrosionClient;
 import dev.corrosion.discovery.catalog.Catalog;
 import dev.corrosion.discovery.catalog.Columns;
 import dev.corrosion.discovery.catalog.LiveCatalog;
@@ -13,7 +11,6 @@ import dev.corrosion.discovery.catalog.ManagementServers;
 import dev.corrosion.discovery.catalog.SnapshotMap;
 import dev.corrosion.internal.Pool;
 import dev.corrosion.spring.LiveStreams;
-import dev.corrosion.sql.Untraced;
 import java.util.List;
 import java.util.Map;
 import java.util.NoSuchElementException;
@@ -163,12 +160,7 @@ public final class CorrosionDiscovery implements AutoCloseable {
         if (!hasTables()) {
             await(source.whenLoaded());
         }
-        Statement statement = query.statement(options.namespace());
-        // It may read the tables of the application, so a client must wait for the writes to them.
-        return parse(withoutStopped(
-                corrosion instanceof CorrosionClient
-                        ? corrosion.query(statement)
-                        : Untraced.query(corrosion, statement)));
+        return parse(withoutStopped(query.run(corrosion, options.namespace())));
     }
 
     /**

@@ -1,6 +1,10 @@
 package dev.corrosion.discovery;
 
+import dev.corrosion.Corrosion;
+import dev.corrosion.Row;
 import dev.corrosion.Statement;
+import dev.corrosion.client.CorrosionClient;
+import dev.corrosion.sql.Untraced;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -37,6 +41,12 @@ public record InstanceQuery(String sql, List<@Nullable Object> parameters, boole
      */
     public static InstanceQuery select(String sql, @Nullable Object... parameters) {
         return new InstanceQuery(sql, Arrays.asList(parameters), false);
+    }
+
+    /** The query may read the tables of the application, so a client must wait for the writes to them. */
+    List<Row> run(Corrosion corrosion, String namespace) {
+        Statement statement = statement(namespace);
+        return corrosion instanceof CorrosionClient ? corrosion.query(statement) : Untraced.query(corrosion, statement);
     }
 
     Statement statement(String namespace) {

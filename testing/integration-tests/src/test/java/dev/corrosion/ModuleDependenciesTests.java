@@ -177,7 +177,7 @@ class ModuleDependenciesTests {
                 .areNotAssignableTo(Corrosion.class)
                 .and()
                 .haveNameNotMatching(
-                        ".*\\.(Untraced|CorrosionTemplate|QueryResults|SpooledRows|Transactions|SessionOperations)")
+                        ".*\\.(Untraced|CorrosionTemplate|InstanceQuery|QueryResults|SpooledRows|Transactions|SessionOperations)")
                 .should()
                 .accessTargetWhere(DescribedPredicate.describe(
                         "runs a statement on a node",
