@@ -15,7 +15,7 @@ import dev.corrosion.ledger.Fingerprint;
 import dev.corrosion.ledger.Horizon;
 import dev.corrosion.ledger.RangeSet;
 import dev.corrosion.node.antientropy.SyncServer;
-import dev.corrosion.node.members.Membership;
+import dev.corrosion.node.members.MembershipInbox;
 import dev.corrosion.node.replication.Acknowledgements;
 import dev.corrosion.node.runtime.PeerQuota;
 import dev.corrosion.node.runtime.RateLimitedLog;
@@ -145,7 +145,7 @@ class FloodTest {
         try {
             await().until(() -> {
                 repeat(100, () -> flooder.sendDatagram(node, packet));
-                return counter(TURNED_AWAY) > Membership.MAX_WAITING_RECORDS_OF_A_PEER;
+                return counter(TURNED_AWAY) > MembershipInbox.MAX_PACKET_RECORDS_OF_A_PEER;
             });
         } finally {
             busy.countDown();

@@ -15,7 +15,6 @@ import dev.corrosion.node.runtime.MemberView;
 import dev.corrosion.node.runtime.Neighbourhood;
 import dev.corrosion.node.runtime.NodeContext;
 import dev.corrosion.node.runtime.NodeCounters;
-import dev.corrosion.node.runtime.PeerQuota;
 import dev.corrosion.node.runtime.RateLimitedLog;
 import dev.corrosion.node.runtime.SeedView;
 import dev.corrosion.node.runtime.SingleReplyExchange;
@@ -58,15 +57,6 @@ public final class Membership implements MemberView {
 
     private static final QueuedLog log = new QueuedLog(Membership.class);
 
-    /**
-     * Member records in received messages that wait for the event loop: some hundred bytes each. A packet has a few, a
-     * full view as many as there are members.
-     */
-    static final int MAX_WAITING_RECORDS = 65_536;
-
-    /** Share of one peer; packets beyond it are dropped, as the network may do. */
-    public static final int MAX_WAITING_RECORDS_OF_A_PEER = 1024;
-
     /** Log lines about state changes in each {@link RateLimitedLog#QUIET}: enough for a large cluster that starts. */
     static final int MAX_LINES = 1000;
 
@@ -85,7 +75,7 @@ public final class Membership implements MemberView {
     private final SenderCheck senders;
     private final Strangers strangers;
     private final MemberRuns runs;
-    private final PeerQuota inbox;
+    private final MembershipInbox inbox;
     private final ConnectivityWarnings connectivity;
     private final RateLimitedLog lines;
 
@@ -123,7 +113,7 @@ public final class Membership implements MemberView {
                 self,
                 context.replica().own().started(self.startedAt()),
                 remembered.stream().filter(plausible::isTrueOf).toList());
-        this.inbox = new PeerQuota(MAX_WAITING_RECORDS, MAX_WAITING_RECORDS_OF_A_PEER, "membership records", loop::now);
+        this.inbox = new MembershipInbox(loop);
         this.connectivity = new ConnectivityWarnings(loop, clock, transport, seeds, new ConnectivityWarnings.Members() {
             @Override
             public @Nullable MemberRecord find(ActorId id) {
@@ -229,45 +219,45 @@ public final class Membership implements MemberView {
     public void onDatagram(Peer from, byte[] payload) {
         if (!(Wire.decode(payload) instanceof SwimPacket packet)) {
             counters.messagesRejected.increment();
-        } else if (senders.accepts(from, packet)) {
-            receive(from, 1 + packet.gossip().size(), () -> handle(new SwimEvent.PacketReceived(packet), from, packet));
-        }
-    }
-
-    /** Runs a task on the event loop, unless the quota of the peer is exhausted; returns whether it was accepted. */
-    private boolean receive(Peer from, int records, Runnable task) {
-        if (!inbox.acquire(from.actorId(), records)) {
+        } else if (senders.accepts(from, packet)
+                && !inbox.offer(
+                        from.actorId(), packet, () -> handle(new SwimEvent.PacketReceived(packet), from, packet))) {
             counters.messagesTurnedAway.increment();
-            return false;
         }
-        loop.execute(() -> {
-            inbox.release(from.actorId(), records);
-            task.run();
-        });
-        return true;
     }
 
     /** Answers a request for the full view. */
     public void onExchange(Peer from, PushPull view, ExchangeResponder responder) {
-        int records = 1 + view.members().size();
-        answer(from, view, records, new SwimEvent.ViewRequested(view), responder);
+        answer(
+                from,
+                view,
+                new SwimEvent.ViewRequested(view),
+                responder,
+                task -> inbox.offer(from.actorId(), view, task));
     }
 
     /** Answers a ping on a stream. */
     public void onExchange(Peer from, SwimPacket ping, ExchangeResponder responder) {
-        int records = 1 + ping.gossip().size();
-        answer(from, ping, records, new SwimEvent.StreamPinged(ping), responder);
+        answer(
+                from,
+                ping,
+                new SwimEvent.StreamPinged(ping),
+                responder,
+                task -> inbox.offer(from.actorId(), ping, task));
     }
 
-    private void answer(Peer from, Message question, int records, SwimEvent event, ExchangeResponder responder) {
-        boolean taken = senders.accepts(from, question)
-                && receive(from, records, () -> {
-                    process(event, from, answer -> runs.complete(answer, question), responder);
-                    checkRuns(question, false);
-                    updateSoftware(from, question);
-                    flush();
-                });
-        if (!taken) {
+    private void answer(
+            Peer from, Message question, SwimEvent event, ExchangeResponder responder, Predicate<Runnable> queue) {
+        Runnable task = () -> {
+            process(event, from, answer -> runs.complete(answer, question), responder);
+            checkRuns(question, false);
+            updateSoftware(from, question);
+            flush();
+        };
+        if (!senders.accepts(from, question)) {
+            responder.fail();
+        } else if (!queue.test(task)) {
+            counters.messagesTurnedAway.increment();
             responder.fail();
         }
     }
