@@ -8,6 +8,7 @@ import dev.corrosion.protocol.membership.Rings;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
@@ -157,6 +158,14 @@ final class Neighbours {
             }
         }
         return null;
+    }
+
+    /** Returns the first neighbour in use that follows this node on ring 0 and is ALIVE, or null. */
+    @Nullable MemberRecord nextAlive() {
+        return all().stream()
+                .filter(member -> member.state() == Member.State.ALIVE)
+                .min(Comparator.comparing(MemberRecord::id, Rings.after(self)))
+                .orElse(null);
     }
 
     @Nullable MemberRecord predecessor() {

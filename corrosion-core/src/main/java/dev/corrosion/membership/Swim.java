@@ -77,7 +77,7 @@ public final class Swim {
         probing = new Prober(
                 config, members, neighbours, suspicions, news, health, budget, roundTrips, outbox, firstNumber);
         relays = new IndirectPings(config, members, neighbours, roundTrips, outbox, firstNumber);
-        views = new ViewExchange(config, self, members, neighbours, news, outbox);
+        views = new ViewExchange(config, self, members, neighbours, news, budget, outbox);
         seeds = new SeedDiscovery(self, members, views, outbox, random);
         regions = new RegionAssignment(self, members, health, outbox, random);
     }

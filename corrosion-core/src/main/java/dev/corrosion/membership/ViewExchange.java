@@ -1,30 +1,44 @@
 package dev.corrosion.membership;
 
+import dev.corrosion.ActorId;
 import dev.corrosion.protocol.membership.MemberRecord;
 import dev.corrosion.protocol.membership.PushPull;
 import java.net.InetSocketAddress;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Compares complete views, digest first: a request contains only a digest; if the digests differ, the reply contains
  * the complete view of the receiver; if the requester learns nothing from it, it sends its own view. A member that is
  * considered gone is told so, because otherwise it could not refute.
+ *
+ * <p>After members have joined or left, a node compares with its successor until both agree. The successors form one cycle, so a
+ * node that has missed a rumor is the successor of one that has not, even if its own view has long been quiet.
  */
 final class ViewExchange {
 
     /** Periodic comparisons that are left out in a row while members join or leave. Rumors on their way make all views differ then. */
     private static final int MAX_SKIPPED = 3;
 
+    /** Comparisons with the successor after a change. Views that still differ are left to the periodic comparison. */
+    private static final int MAX_ATTEMPTS = 4;
+
     private final SwimConfig config;
     private final LocalMember self;
     private final MemberTable members;
     private final Neighbours neighbours;
     private final MembershipUpdates news;
+    private final RepairBudget budget;
     private final EffectCollector outbox;
     private boolean settling;
     private int skipped;
     private long revision;
     private long settledAt;
+    private boolean timerRunning;
+    private int attempts;
+
+    /** The successor that has been asked, until its view agrees. */
+    private @Nullable ActorId awaited;
 
     ViewExchange(
             SwimConfig config,
@@ -32,12 +46,14 @@ final class ViewExchange {
             MemberTable members,
             Neighbours neighbours,
             MembershipUpdates news,
+            RepairBudget budget,
             EffectCollector outbox) {
         this.config = config;
         this.self = self;
         this.members = members;
         this.neighbours = neighbours;
         this.news = news;
+        this.budget = budget;
         this.outbox = outbox;
     }
 
@@ -55,6 +71,9 @@ final class ViewExchange {
     void received(PushPull answer, long now) {
         news.hear(answer, now);
         MemberRecord from = answer.from();
+        if (from.id().equals(awaited) && answer.digest() == digest()) {
+            awaited = null;
+        }
         boolean hasMore = !answer.members().isEmpty() || isTakenForGone(from);
         if (hasMore && answer.digest() != digest()) {
             outbox.add(new SwimEffect.Exchange(from.address(), everything(from, now)));
@@ -86,20 +105,44 @@ final class ViewExchange {
     void compareWhenSettled(long now) {
         if (revision != members.revision()) {
             revision = members.revision();
-            settledAt = now + outbox.longestPause() * 3 / 2;
-            if (!settling) {
-                settledDue(now);
+            settledAt = now + quietTime();
+            settling = true;
+            attempts = 0;
+            if (!timerRunning) {
+                startTimer(quietTime());
             }
         }
     }
 
     void settledDue(long now) {
-        settling = now - settledAt < 0;
-        if (settling) {
-            outbox.timer(new SwimTimer.ViewSettled(), settledAt - now);
-        } else {
-            askNeighbour();
+        timerRunning = false;
+        if (settling && now - settledAt < 0) {
+            startTimer(settledAt - now);
+        } else if (settling || (awaited != null && budget.hasRoom())) {
+            settling = false;
+            askSuccessor();
         }
+    }
+
+    private void askSuccessor() {
+        skipped = 0;
+        MemberRecord successor = neighbours.nextAlive();
+        awaited = successor == null ? null : successor.id();
+        if (successor != null) {
+            ask(successor.address());
+            if (++attempts < MAX_ATTEMPTS) {
+                startTimer(quietTime());
+            }
+        }
+    }
+
+    private long quietTime() {
+        return outbox.longestPause() * 3 / 2;
+    }
+
+    private void startTimer(long nanos) {
+        timerRunning = true;
+        outbox.timer(new SwimTimer.ViewSettled(), nanos);
     }
 
     private void askNeighbour() {

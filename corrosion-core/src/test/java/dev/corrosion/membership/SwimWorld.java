@@ -41,6 +41,8 @@ final class SwimWorld {
     private final Map<InetSocketAddress, Node> nodes = new LinkedHashMap<>();
     private ToLongBiFunction<InetSocketAddress, InetSocketAddress> roundTrip = (from, to) -> 2 * LATENCY.toNanos();
     private double loss;
+    private double viewLoss;
+    private @Nullable Node withoutRumors;
     private BiPredicate<Node, Node> cut = (from, to) -> false;
     private long now;
     private long order;
@@ -153,15 +155,17 @@ final class SwimWorld {
                     if (bytes.length > 1100) {
                         throw new AssertionError("a datagram of " + bytes.length + " bytes");
                     }
-                    deliver(
-                            this,
-                            send.to(),
-                            true,
-                            to -> to.on(new SwimEvent.PacketReceived((SwimPacket) to.read(send.packet()))));
+                    deliver(this, send.to(), true, to -> {
+                        if (!to.equals(withoutRumors) || !(send.packet().body() instanceof SwimPacket.Gossip)) {
+                            to.on(new SwimEvent.PacketReceived((SwimPacket) to.read(send.packet())));
+                        }
+                    });
                 } else if (effect instanceof SwimEffect.StreamPing ping) {
                     ask(ping.to(), ping.packet());
                 } else if (effect instanceof SwimEffect.Exchange exchange) {
-                    ask(exchange.with(), exchange.view());
+                    if (viewLoss == 0 || random.nextDouble() >= viewLoss) {
+                        ask(exchange.with(), exchange.view());
+                    }
                 } else if (effect instanceof SwimEffect.StartTimer timer) {
                     at(timer.delay(), () -> on(new SwimEvent.TimerFired(timer.timer())));
                 } else if (effect instanceof SwimEffect.Measure measure) {
@@ -209,6 +213,15 @@ final class SwimWorld {
 
     void lose(double probability) {
         loss = probability;
+    }
+
+    /** Lets comparisons of views fail, as they do on a link that is being replaced. */
+    void loseViews(double probability) {
+        viewLoss = probability;
+    }
+
+    void dropRumorsTo(Node node) {
+        withoutRumors = node;
     }
 
     void cut(BiPredicate<Node, Node> cut) {

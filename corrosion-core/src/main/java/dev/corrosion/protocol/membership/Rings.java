@@ -3,6 +3,7 @@ package dev.corrosion.protocol.membership;
 import dev.corrosion.ActorId;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 
 /**
@@ -38,6 +39,12 @@ public final class Rings {
                 positions[ring][(int) keys[position]] = position;
             }
         }
+    }
+
+    /** Returns the order of ring 0, beginning with the successor of a member. */
+    public static Comparator<ActorId> after(ActorId member) {
+        return Comparator.<ActorId, Boolean>comparing(id -> id.compareTo(member) <= 0)
+                .thenComparing(id -> id);
     }
 
     public int size() {
