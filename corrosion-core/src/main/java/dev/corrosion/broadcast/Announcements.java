@@ -10,15 +10,34 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** Announces new versions to a few neighbours after a short delay. Nothing is sent when nothing is new. */
+/**
+ * Announces new versions to a few neighbours after a short delay. Nothing is sent when nothing is new.
+ *
+ * <p>With a period, at most one round of announcements leaves in each period, unless enough versions wait to be worth a packet. The
+ * first version after a quiet period thus has only the short delay.
+ */
 final class Announcements {
 
+    /** Versions that are announced without waiting for the next period. */
+    private static final int BATCH = 12;
+
     private final long delay;
+    private final long period;
+    private final long phase;
     private final Map<InetSocketAddress, Set<VersionId>> waiting = new LinkedHashMap<>();
     private long due = Broadcast.NEVER;
+    private long nextPeriod = Long.MIN_VALUE;
 
+    /** Creates announcements without a period. */
     Announcements(Duration delay) {
+        this(delay, Duration.ofNanos(1), 0);
+    }
+
+    /** @param phase shifts the periods, so that the announcers of a member take turns */
+    Announcements(Duration delay, Duration period, long phase) {
         this.delay = delay.toNanos();
+        this.period = period.toNanos();
+        this.phase = Math.floorMod(phase, this.period);
     }
 
     /** Adds a version. Beyond the limit of an announcement, versions are left to anti-entropy. */
@@ -26,7 +45,7 @@ final class Announcements {
         Set<VersionId> announcement = waiting.computeIfAbsent(to, peer -> new LinkedHashSet<>());
         if (announcement.size() < Announcement.MAX_VERSIONS) {
             announcement.add(id);
-            due = Math.min(due, now + delay);
+            due = Math.min(due, announcement.size() < BATCH ? Math.max(now + delay, nextPeriod) : now + delay);
         }
     }
 
@@ -42,6 +61,7 @@ final class Announcements {
     void tell(SendQueues outbox, long now) {
         if (now >= due) {
             due = Broadcast.NEVER;
+            nextPeriod = now + period - Math.floorMod(now + phase, period);
             waiting.forEach(outbox::announce);
             waiting.clear();
         }

@@ -11,6 +11,7 @@ import dev.corrosion.protocol.broadcast.VersionHead;
 import dev.corrosion.protocol.broadcast.VersionId;
 import dev.corrosion.protocol.broadcast.VersionPart;
 import dev.corrosion.protocol.broadcast.Want;
+import dev.corrosion.protocol.membership.StableHash;
 import dev.corrosion.protocol.message.Message;
 import dev.corrosion.sync.SyncEvent;
 import java.net.InetSocketAddress;
@@ -45,6 +46,9 @@ public final class Broadcast {
     /** By then, a version has reached most of the world. Earlier announcements to other regions would compete with it for CPU. */
     private static final Duration FAR_ANNOUNCEMENT_DELAY = Duration.ofMillis(120);
 
+    /** Under steady writes, announcements to others than the successor are collected for this long. */
+    static final Duration ANNOUNCEMENT_PERIOD = Duration.ofSeconds(1);
+
     /** Heads that wait to be forwarded; further ones are left to anti-entropy. */
     private static final int MAX_HEADS = 256;
 
@@ -61,6 +65,9 @@ public final class Broadcast {
     private final Map<VersionId, Long> heads = new LinkedHashMap<>();
     private final Announcements announcements;
     private final Announcements farAnnouncements;
+    private final Announcements collectedAnnouncements;
+    private final Announcements collectedFarAnnouncements;
+    private final List<Announcements> allAnnouncements;
     private List<BroadcastEffect> effects = new ArrayList<>();
     private Routes routes;
     private long headsAt = NEVER;
@@ -76,6 +83,11 @@ public final class Broadcast {
         this.outbox = new SendQueues(options);
         this.announcements = new Announcements(options.announcementDelay());
         this.farAnnouncements = new Announcements(FAR_ANNOUNCEMENT_DELAY);
+        long phase = StableHash.of(self);
+        this.collectedAnnouncements = new Announcements(options.announcementDelay(), ANNOUNCEMENT_PERIOD, phase);
+        this.collectedFarAnnouncements = new Announcements(FAR_ANNOUNCEMENT_DELAY, ANNOUNCEMENT_PERIOD, phase);
+        this.allAnnouncements =
+                List.of(announcements, farAnnouncements, collectedAnnouncements, collectedFarAnnouncements);
         this.routes = Topology.empty(options).routesOf(self);
     }
 
@@ -248,7 +260,10 @@ public final class Broadcast {
     }
 
     private Announcements announcementsFor(ActorId peer) {
-        return routes.isNear(peer) ? announcements : farAnnouncements;
+        if (routes.isToldAtOnce(peer)) {
+            return routes.isNear(peer) ? announcements : farAnnouncements;
+        }
+        return routes.isNear(peer) ? collectedAnnouncements : collectedFarAnnouncements;
     }
 
     private void announced(BroadcastEvent.Received received, Announcement announcement) {
@@ -266,8 +281,9 @@ public final class Broadcast {
         if (now >= armed) {
             armed = NEVER;
         }
-        announcements.tell(outbox, now);
-        farAnnouncements.tell(outbox, now);
+        for (Announcements some : allAnnouncements) {
+            some.tell(outbox, now);
+        }
         if (now >= headsAt) {
             passOnHeads(now);
         }
@@ -293,8 +309,10 @@ public final class Broadcast {
     }
 
     private void arm(long now) {
-        long announcementsAt = Math.min(announcements.wake(), farAnnouncements.wake());
-        long wake = Math.min(Math.min(announcementsAt, headsAt), outbox.wake());
+        long wake = Math.min(headsAt, outbox.wake());
+        for (Announcements some : allAnnouncements) {
+            wake = Math.min(wake, some.wake());
+        }
         if (wake < armed) {
             armed = wake;
             effects.add(new StartTimer(Duration.ofNanos(Math.max(0, wake - now))));

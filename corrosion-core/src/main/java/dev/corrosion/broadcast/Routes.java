@@ -1,6 +1,7 @@
 package dev.corrosion.broadcast;
 
 import dev.corrosion.ActorId;
+import dev.corrosion.protocol.membership.Rings;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
@@ -11,6 +12,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The peers to which one member sends versions and announcements. These are its neighbours on the rings of its region, and the far
@@ -44,6 +46,9 @@ public final class Routes {
 
     private Set<ActorId> leftOut = Set.of();
 
+    /** The next of the announced members in this region; null if there is none, or if the cluster is small. */
+    private @Nullable ActorId successor;
+
     Routes(ActorId self, Collection<Region> regions, boolean direct, int maxBridges) {
         this.self = self;
         this.regions = regions;
@@ -75,6 +80,15 @@ public final class Routes {
 
         announced.addAll(
                 others(Stream.concat(Arrays.stream(adjacent).mapToObj(region.members()::get), nextByActorId(regions))));
+        findSuccessor();
+    }
+
+    private void findSuccessor() {
+        successor = announced.stream()
+                .map(BroadcastPeer::id)
+                .filter(this::isNear)
+                .min(Rings.after(self))
+                .orElse(null);
     }
 
     private void addBridge(Region other, int count) {
@@ -125,9 +139,7 @@ public final class Routes {
 
     /** Returns the few peers without which versions may not reach all regions: the ends of the bridges, or the successor in a small cluster. */
     public List<BroadcastPeer> essential() {
-        Comparator<BroadcastPeer> ring = Comparator.<BroadcastPeer, Boolean>comparing(
-                        peer -> peer.id().compareTo(self) < 0)
-                .thenComparing(BroadcastPeer::id);
+        Comparator<BroadcastPeer> ring = Comparator.comparing(BroadcastPeer::id, Rings.after(self));
         return direct ? remote.stream().min(ring).stream().toList() : List.copyOf(remote);
     }
 
@@ -136,6 +148,7 @@ public final class Routes {
         leftOut = members;
         remote.removeIf(peer -> members.contains(peer.id()));
         announced.removeIf(peer -> members.contains(peer.id()));
+        findSuccessor();
     }
 
     /** Returns whether a member is in another region. */
@@ -146,6 +159,11 @@ public final class Routes {
     /** Returns whether a member shares trees with this one. Only trees need quick announcements, since a dead member cuts off a whole branch. */
     boolean isNear(ActorId member) {
         return !direct && region.contains(member);
+    }
+
+    /** Returns whether each version is announced to a member by itself. The successors form a cycle, which leads into any branch. */
+    boolean isToldAtOnce(ActorId member) {
+        return successor == null || successor.equals(member);
     }
 
     /** Returns the peers that get a version from this member. */
