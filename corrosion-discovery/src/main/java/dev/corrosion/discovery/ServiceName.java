@@ -4,7 +4,6 @@ import dev.corrosion.Internal;
 import java.net.IDN;
 import java.text.Normalizer;
 import java.util.Locale;
-import java.util.regex.Pattern;
 
 /**
  * Normalizes and compares service names. Callers use them as hosts in URIs such as {@code http://orders/}, so a service
@@ -12,8 +11,6 @@ import java.util.regex.Pattern;
  */
 @Internal
 public final class ServiceName {
-
-    private static final Pattern LABEL = Pattern.compile("[A-Za-z0-9](?:[A-Za-z0-9-]*[A-Za-z0-9])?");
 
     private static final int ASCII = 128;
 
@@ -69,16 +66,26 @@ public final class ServiceName {
 
     /**
      * Accepts one label, or several of which the last starts with a letter: otherwise {@link java.net.URI} would parse it as an
-     * invalid IP address. A regular expression would overflow the stack with thousands of labels.
+     * invalid IP address. A label has ASCII letters and digits, and hyphens between them.
      */
     private static boolean isHost(String name) {
-        String[] labels = name.split("\\.", -1);
-        for (String label : labels) {
-            if (!LABEL.matcher(label).matches()) {
+        int lastLabel = 0;
+        char previous = '.';
+        for (int i = 0; i < name.length(); i++) {
+            char c = name.charAt(i);
+            boolean fits =
+                    c == '.' ? isAsciiLetterOrDigit(previous) : c == '-' ? previous != '.' : isAsciiLetterOrDigit(c);
+            if (!fits) {
                 return false;
             }
+            lastLabel = c == '.' ? i + 1 : lastLabel;
+            previous = c;
         }
-        return labels.length == 1 || Character.isLetter(labels[labels.length - 1].charAt(0));
+        return isAsciiLetterOrDigit(previous) && (lastLabel == 0 || Character.isLetter(name.charAt(lastLabel)));
+    }
+
+    private static boolean isAsciiLetterOrDigit(char c) {
+        return c < ASCII && Character.isLetterOrDigit(c);
     }
 
     private static String replaceSeparators(String name) {

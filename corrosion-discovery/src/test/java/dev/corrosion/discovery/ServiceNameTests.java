@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.net.URI;
+import java.util.Random;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -35,6 +37,19 @@ class ServiceNameTests {
         assertThat(ServiceName.host(host)).isEqualTo(host);
         assertThat(URI.create("http://" + host + "/a").getHost()).isEqualTo(host);
         assertThat(ServiceName.same(name, host)).isTrue();
+    }
+
+    @Test
+    void keepsExactlyTheNamesThatUriTakesForHosts() {
+        Random random = new Random(1);
+        for (int i = 0; i < 20_000; i++) {
+            String name = random.ints(1 + random.nextInt(6), 0, 6)
+                    .mapToObj(place -> "aZ7.-_".substring(place, place + 1))
+                    .collect(Collectors.joining());
+            boolean isHost = name.equals(URI.create("http://" + name + "/").getHost()) && !name.endsWith(".");
+            boolean isKept = name.matches(".*[aZ7].*") && ServiceName.host(name).equals(name);
+            assertThat(isKept).as(name).isEqualTo(isHost);
+        }
     }
 
     /** DNS does not allow such names, but load balancers look them up in the catalogue instead. */

@@ -220,7 +220,12 @@ final class Attempts {
 
     /** Runs the call of a reactive client, and again if the predicate moves it. {@code retryWhen} would cost each healthy call more. */
     <T> Mono<T> run(Supplier<Mono<T>> attempt, Predicate<Throwable> move) {
-        return Mono.defer(() -> assemble(attempt))
+        return Mono.defer(() -> runSubscribed(attempt, move));
+    }
+
+    /** Is like {@link #run}, for a caller that is being subscribed to. */
+    <T> Mono<T> runSubscribed(Supplier<Mono<T>> attempt, Predicate<Throwable> move) {
+        return assemble(attempt)
                 .onErrorResume(failure -> move.test(failure) ? run(attempt, move) : Mono.error(failure));
     }
 

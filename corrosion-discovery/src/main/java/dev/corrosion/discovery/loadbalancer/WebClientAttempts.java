@@ -1,14 +1,12 @@
 package dev.corrosion.discovery.loadbalancer;
 
 import java.util.List;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.cloud.client.loadbalancer.reactive.LoadBalancerClientRequestTransformer;
 import org.springframework.cloud.client.loadbalancer.reactive.LoadBalancerRetryPolicy;
 import org.springframework.cloud.client.loadbalancer.reactive.ReactorLoadBalancerExchangeFilterFunction;
 import org.springframework.cloud.client.loadbalancer.reactive.RetryableLoadBalancerExchangeFilterFunction;
 import org.springframework.cloud.loadbalancer.support.LoadBalancerClientFactory;
-import org.springframework.web.reactive.function.BodyInserters;
 import org.springframework.web.reactive.function.client.ClientRequest;
 import org.springframework.web.reactive.function.client.ClientResponse;
 import org.springframework.web.reactive.function.client.ExchangeFilterFunction;
@@ -55,27 +53,16 @@ final class WebClientAttempts {
     private static Mono<ClientResponse> call(
             ClientRequest request, ExchangeFunction next, ExchangeFilterFunction balancer) {
         Attempts attempts = new Attempts(true);
-        AtomicBoolean written = new AtomicBoolean();
-        ClientRequest.Builder builder = ClientRequest.from(request)
-                .attribute(Attempts.ATTRIBUTE, attempts)
-                .httpRequest(connected -> written.set(true));
-        boolean empty = request.body().equals(BodyInserters.empty());
-        if (!empty) { // a later filter may read the body by itself, and the body may be a stream
-            builder.body((message, context) -> {
-                written.set(true);
-                return request.body().insert(message, context);
-            });
-        }
-        ClientRequest followed = builder.build();
+        FollowedRequest followed = new FollowedRequest(request, attempts);
         ExchangeFunction reporting = sent -> attempts.follow(Mono.defer(() -> next.exchange(sent))
                 .doOnNext(response -> attempts.answered(response.statusCode().value())));
-        return attempts.run(
+        return attempts.runSubscribed(
                 () -> balancer.filter(followed, reporting),
                 failure -> failure instanceof WebClientRequestException failed
                         && attempts.isTarget(failed.getUri()) // and not a call that a later filter has made
                         && attempts.move(
                                 failed,
-                                empty && Attempts.isSafe(failed.getMethod(), request.headers()),
-                                !written.get()));
+                                followed.isEmpty() && Attempts.isSafe(failed.getMethod(), request.headers()),
+                                !followed.isWritten()));
     }
 }

@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.springframework.beans.factory.BeanFactoryUtils;
 import org.springframework.context.ApplicationContext;
+import org.springframework.core.MethodParameter;
 import org.springframework.core.Ordered;
 import org.springframework.core.ReactiveAdapter;
 import org.springframework.core.ReactiveAdapterRegistry;
@@ -32,6 +33,9 @@ public final class LiveResultHandler implements HandlerResultHandler, Ordered {
     /** A child context, such as that of the actuator's port, uses this bean too, but has handlers of its own. */
     private final Map<ApplicationContext, List<HandlerResultHandler>> handlers = new ConcurrentReferenceHashMap<>();
 
+    /** Whether the return type of a controller's method has a stream. Each response of the application asks for that. */
+    private final Map<MethodParameter, Boolean> streaming = new ConcurrentReferenceHashMap<>();
+
     public LiveResultHandler(ApplicationContext context) {
         this.context = context;
     }
@@ -43,8 +47,17 @@ public final class LiveResultHandler implements HandlerResultHandler, Ordered {
 
     @Override
     public boolean supports(HandlerResult result) {
-        return (result.getReturnValue() instanceof ServerResponse || hasStream(result.getReturnType(), TYPE_DEPTH))
+        return (result.getReturnValue() instanceof ServerResponse || hasStream(result))
                 && usualHandler(context, result).isPresent();
+    }
+
+    private boolean hasStream(HandlerResult result) {
+        Boolean known = streaming.get(result.getReturnTypeSource());
+        if (known == null) {
+            known = hasStream(result.getReturnType(), TYPE_DEPTH);
+            streaming.put(result.getReturnTypeSource(), known);
+        }
+        return known;
     }
 
     private static boolean hasStream(ResolvableType type, int depth) {

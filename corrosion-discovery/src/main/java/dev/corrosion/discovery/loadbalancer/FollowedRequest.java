@@ -1,0 +1,96 @@
+package dev.corrosion.discovery.loadbalancer;
+
+import java.net.URI;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.springframework.http.HttpHeaders;
+import org.springframework.http.HttpMethod;
+import org.springframework.http.client.reactive.ClientHttpRequest;
+import org.springframework.util.MultiValueMap;
+import org.springframework.web.reactive.function.BodyInserter;
+import org.springframework.web.reactive.function.BodyInserters;
+import org.springframework.web.reactive.function.client.ClientRequest;
+import org.springframework.web.reactive.function.client.ExchangeStrategies;
+import reactor.core.publisher.Mono;
+
+/**
+ * A request of {@code WebClient} that carries its {@link Attempts}, and notes when it is written. It is a view of the original, since
+ * Spring Cloud makes a copy for each attempt anyway.
+ */
+final class FollowedRequest implements ClientRequest {
+
+    private final ClientRequest request;
+    private final Map<String, Object> attributes;
+    private volatile boolean written;
+
+    FollowedRequest(ClientRequest request, Attempts attempts) {
+        this.request = request;
+        this.attributes = new LinkedHashMap<>(request.attributes());
+        attributes.put(Attempts.ATTRIBUTE, attempts);
+    }
+
+    boolean isEmpty() {
+        return request.body().equals(BodyInserters.empty());
+    }
+
+    /** Returns whether the HTTP client or a later filter has asked for the request or its body. */
+    boolean isWritten() {
+        return written;
+    }
+
+    @Override
+    public BodyInserter<?, ? super ClientHttpRequest> body() {
+        if (isEmpty()) {
+            return request.body();
+        }
+        // A later filter may read the body by itself, and the body may be a stream.
+        BodyInserter<Object, ClientHttpRequest> noting = (message, context) -> {
+            written = true;
+            return request.body().insert(message, context);
+        };
+        return noting;
+    }
+
+    @Override
+    public Consumer<ClientHttpRequest> httpRequest() {
+        Consumer<ClientHttpRequest> noting = connected -> written = true;
+        Consumer<ClientHttpRequest> own = request.httpRequest();
+        return own == null ? noting : own.andThen(noting);
+    }
+
+    @Override
+    public Mono<Void> writeTo(ClientHttpRequest message, ExchangeStrategies strategies) {
+        return ClientRequest.from(this).build().writeTo(message, strategies);
+    }
+
+    @Override
+    public Map<String, Object> attributes() {
+        return attributes;
+    }
+
+    @Override
+    public HttpMethod method() {
+        return request.method();
+    }
+
+    @Override
+    public URI url() {
+        return request.url();
+    }
+
+    @Override
+    public HttpHeaders headers() {
+        return request.headers();
+    }
+
+    @Override
+    public MultiValueMap<String, String> cookies() {
+        return request.cookies();
+    }
+
+    @Override
+    public String logPrefix() {
+        return request.logPrefix();
+    }
+}
