@@ -139,7 +139,7 @@ public final class Benchmarks {
                             .run();
                 case "crowd" ->
                     Arguments.parse(options, given -> new CrowdBenchmark(given, report))
-                            .run();
+                            .run(arguments);
                 case CrowdNodes.COMMAND -> Answers.give(new CrowdNodes(Path.of(options.get(0))));
                 case "loads" ->
                     Arguments.parse(options, given -> new LoadsBenchmark(given, report))

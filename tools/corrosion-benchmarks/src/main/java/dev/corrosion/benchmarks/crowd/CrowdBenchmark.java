@@ -1,8 +1,8 @@
 package dev.corrosion.benchmarks.crowd;
 
+import static dev.corrosion.benchmarks.crowd.Crowd.SECOND;
+
 import dev.corrosion.benchmarks.support.Arguments;
-import dev.corrosion.benchmarks.support.Latencies;
-import dev.corrosion.benchmarks.support.NodeProcess;
 import dev.corrosion.benchmarks.support.Nodes;
 import dev.corrosion.benchmarks.support.ProcessGroup;
 import dev.corrosion.benchmarks.support.Program;
@@ -13,35 +13,50 @@ import dev.corrosion.benchmarks.support.UsageException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
+import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.IntPredicate;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.springframework.util.StringUtils;
 
-/** Starts many real nodes in four processes, writes to them, and replaces one of the processes. */
+/** Starts many real nodes in four processes, writes to them, and lets some of them fail. */
 public final class CrowdBenchmark {
 
     public static final String HELP = """
-            crowd: measures many nodes with QUIC on loopback: their start, idle cost and writes, and the death of one of four zones.
+            crowd: measures many nodes with QUIC on loopback: their start, idle cost and writes, and the death of some of them.
 
               --nodes N        number of nodes, a multiple of 4 (default 48)
               --regions N      regions, with round trips of up to 266 ms between them; more than one needs Linux (default 1)
-              --writes N       writes before and after the kill, one a second (default 60)
+              --slow N         factor by which all clocks run slower, so that the cores carry more nodes; needs Linux and cc (default 1)
+              --phases "..."   what follows the start (default "idle writes quarter"):
+                                 idle     nothing happens
+                                 writes   one write a second
+                                 load     10 writes a second
+                                 rush     50 writes a second
+                                 outage   a third of the regions are cut off until they are down, and return
+                                 crash    one node is cut off
+                                 region   one region is cut off
+                                 quarter  one of the four processes is killed and replaced
+              --writes N       writes in the phase "writes" and after the replacement; load has 4 and rush 20 times as many (default 60)
               --idle N         seconds of the idle measurement, and of the pause before it (default 20)
               --jvm OPTIONS    options of the four processes (default -Xmx4g -XX:+UseSerialGC -XX:TieredStopAtLevel=1)
               --consul PATH    Consul's program, to measure the start and idle cost of as many of its agents
 
             CPU time, links and packets are those of one node. A link counts at both of its ends. The cost of the start includes
             half of --idle after the cluster has formed. Packets are all that pass Linux's loopback, also those of other programs.
+            With --slow, CPU time is real, and all other times are those of the slow clocks. Views are nearly whole at 99.9 %.
             """;
 
-    private static final int PROCESSES = 4;
+    private static final List<String> PHASES =
+            List.of("idle", "writes", "load", "rush", "outage", "crash", "region", "quarter");
 
     /** Writes that are reported apart, since each node loads classes and prepares statements for them. */
     private static final int FIRST_WRITES = 3;
@@ -49,35 +64,56 @@ public final class CrowdBenchmark {
     /** Writes in the seconds in which no member can be down yet. */
     private static final int WRITES_AT_DEATH = 3;
 
-    private static final int SEED_NODES = 3;
     private static final int CONSUL_SERVERS = 3;
-    private static final Duration PATIENCE = Duration.ofMinutes(15);
-    private static final long SECOND = Duration.ofSeconds(1).toNanos();
 
     private final int nodes;
     private final int regions;
+    private final int slow;
+    private final List<String> phases;
     private final int writes;
     private final int idleSeconds;
     private final List<String> jvm;
     private final Optional<Path> consul;
     private final Report report;
+    private final Set<Integer> crashed = new HashSet<>();
 
     public CrowdBenchmark(Arguments given, Report report) {
-        this.nodes = given.number("--nodes", 48, PROCESSES * SEED_NODES, 4000);
+        this.nodes = given.number("--nodes", 48, Crowd.PROCESSES * Crowd.SEED_NODES, 4000);
         this.regions = given.number("--regions", 1, 1, 250);
+        this.slow = given.number("--slow", 1, 1, 100);
+        this.phases = given.words("--phases", List.of("idle", "writes", "quarter"));
         this.writes = given.number("--writes", 60, 1, 3600);
         this.idleSeconds = given.number("--idle", 20, 1, 3600);
         this.jvm = given.words("--jvm", List.of("-Xmx4g", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
         this.consul = given.path("--consul");
         this.report = report;
-        if (nodes % PROCESSES != 0) {
-            throw new UsageException("--nodes must be a multiple of " + PROCESSES);
+        require(nodes % Crowd.PROCESSES == 0, "--nodes must be a multiple of " + Crowd.PROCESSES);
+        require(PHASES.containsAll(phases), "--phases must be some of " + String.join(" ", PHASES));
+        require(regions > 1 || !hasAny("outage", "crash", "region"), "outage, crash and region need several --regions");
+        require(!hasAny("quarter") || !hasAny("crash", "region"), "quarter cannot follow crash or region");
+        require(slow == 1 || consul.isEmpty(), "--slow does not reach the clocks of Consul; leave out --consul");
+    }
+
+    private static void require(boolean condition, String otherwise) {
+        if (!condition) {
+            throw new UsageException(otherwise);
         }
     }
 
-    public void run() throws IOException, InterruptedException {
+    private boolean hasAny(String... wanted) {
+        return !Collections.disjoint(phases, List.of(wanted));
+    }
+
+    /** @param commandLine what has started this benchmark, to repeat it on slow clocks */
+    public void run(List<String> commandLine) throws IOException, InterruptedException {
+        if (slow > 1 && !SlowClocks.areOn()) {
+            SlowClocks.run(slow, commandLine, report);
+            return;
+        }
         report.environment();
-        measureNodes();
+        try (ProcessGroup group = new ProcessGroup("crowd", jvm, Crowd.PATIENCE)) {
+            measureNodes(new Crowd(group, nodes, regions, report), group::usage);
+        }
         if (consul.isPresent()) {
             measureConsul(consul.get());
         }
@@ -95,78 +131,127 @@ public final class CrowdBenchmark {
                 agent.await("/v1/agent/members", body -> StringUtils.countOccurrencesOf(body, "\"Status\":1") == nodes);
             }
             report.elapsed("consul formed", begun);
-            measureCost("consul ", () -> agents.stream().map(Program::usage).toList());
+            measureCost("consul ", 1, () -> agents.stream().map(Program::usage).toList());
         }
     }
 
-    private void measureNodes() throws IOException {
-        try (ProcessGroup group = new ProcessGroup("crowd", jvm, PATIENCE)) {
-            String fill = start(group);
-            measureCost("", group::usage);
-            List<NodeProcess> running = new ArrayList<>(
-                    IntStream.range(0, PROCESSES).mapToObj(group::node).toList());
-            write(FIRST_WRITES, running);
-            printLatencies("first writes", FIRST_WRITES, running);
-            write(writes, running);
-            printLatencies("writes", writes, running);
-
-            long killed = System.nanoTime();
-            running.remove(PROCESSES - 1).kill();
-            write(WRITES_AT_DEATH, running);
-            awaitMembers(running);
-            report.elapsed("killed quarter down", killed);
-            printLatencies("writes at the death", WRITES_AT_DEATH, running);
-
-            long restarted = System.nanoTime();
-            NodeProcess replacement = group.start("replacement", PROCESSES, CrowdNodes.COMMAND);
-            running.add(replacement);
-            replacement.ask(regionsOf(PROCESSES - 1), PATIENCE);
-            replacement.ask(fill, PATIENCE);
-            long lastStarted = System.nanoTime();
-            replacement.ask("rows " + (FIRST_WRITES + writes + WRITES_AT_DEATH), PATIENCE);
-            awaitMembers(running);
-            report.elapsed("quarter replaced", restarted);
-            report.elapsed("quarter replaced, from its last start", lastStarted);
-            write(writes, running);
-            printLatencies("writes after the replacement", writes, running);
-        }
-    }
-
-    private String regionsOf(int process) {
-        return "regions " + regions + " " + process * nodes / PROCESSES;
-    }
-
-    /** Forms the cluster, and returns the request that fills a process with nodes. */
-    private String start(ProcessGroup group) throws IOException {
+    private void measureNodes(Crowd crowd, Supplier<List<Usage>> usage) throws IOException {
         long begun = System.nanoTime();
-        for (int i = 0; i < PROCESSES; i++) {
-            group.startNode(i, CrowdNodes.COMMAND).requireSameClock(PATIENCE);
-            group.ask(i, regionsOf(i));
-        }
-        String first = group.ask(0, "fill 1 " + group.secret());
-        String seeds = group.ask(0, "fill " + SEED_NODES + " " + group.secret() + " " + first);
-        String fill = "fill " + nodes / PROCESSES + " " + group.secret() + " " + seeds;
-        group.askAll(fill);
-        group.askAll("members " + nodes);
+        crowd.start();
+        report.elapsed("start.all opened", begun);
+        crowd.awaitWholeViews("start", begun);
+        crowd.awaitMembers();
         report.elapsed("formed", begun);
-        return fill;
+        crowd.printFalseAlarms("start");
+        crowd.printWarnings("start");
+        measureCost("", hops(), usage);
+        crowd.write(FIRST_WRITES, 1);
+        crowd.printLatencies("first writes");
+        if (hasAny("writes")) {
+            measureWrites("writes", writes, 1, crowd, usage);
+        }
+        if (hasAny("load")) {
+            measureWrites("load", 4 * writes, 10, crowd, usage);
+        }
+        if (hasAny("rush")) {
+            measureWrites("rush", 20 * writes, 50, crowd, usage);
+        }
+        if (hasAny("outage")) {
+            measureOutage(crowd);
+        }
+        if (hasAny("crash")) {
+            measureCrash("crash", number -> number == nodes - 1, crowd);
+        }
+        if (hasAny("region")) {
+            measureCrash("region", number -> number % regions == Math.min(regions, nodes) / 2, crowd);
+        }
+        if (hasAny("quarter")) {
+            measureReplacement(crowd);
+        }
+    }
+
+    /** Returns how often a packet passes loopback. */
+    private int hops() {
+        return regions > 1 ? 2 : 1;
+    }
+
+    /** The cost of a write includes what the node would have spent idle meanwhile. */
+    private void measureWrites(String name, int count, int perSecond, Crowd crowd, Supplier<List<Usage>> usage)
+            throws IOException {
+        List<Usage> before = usage.get();
+        double packets = loopbackPackets();
+        crowd.write(count, perSecond);
+        report.line(name + ".packets", "%.2f for a write", (loopbackPackets() - packets) / hops() / count / nodes);
+        report.line(
+                name + ".cpu", "%.2f ms for a write", 1000 * (cpuSeconds(usage.get()) - cpuSeconds(before)) / count);
+        crowd.printLatencies(name);
+        crowd.printFalseAlarms(name);
+    }
+
+    private void measureOutage(Crowd crowd) {
+        crowd.cutOff(numbers(number -> number % regions % 3 == 1));
+        crowd.writeUntilDown(System.nanoTime());
+        crowd.printLatencies("outage");
+        crowd.cutOff(Set.of());
+        long returned = System.nanoTime();
+        crowd.awaitWholeViews("outage", returned);
+        crowd.awaitRows();
+        report.elapsed("outage.all have the rows", returned);
+        crowd.forgetEvents();
+    }
+
+    private void measureCrash(String name, IntPredicate victims, Crowd crowd) {
+        crashed.addAll(numbers(victims));
+        crowd.cutOff(crashed);
+        long begun = System.nanoTime();
+        crowd.writeUntilDown(begun);
+        report.elapsed(name + ".down", begun);
+        crowd.printLatencies(name);
+        crowd.printFalseAlarms(name);
+    }
+
+    private Set<Integer> numbers(IntPredicate chosen) {
+        return IntStream.range(0, nodes).filter(chosen).boxed().collect(Collectors.toSet());
+    }
+
+    private void measureReplacement(Crowd crowd) throws IOException {
+        long killed = System.nanoTime();
+        crowd.killQuarter();
+        crowd.write(WRITES_AT_DEATH, 1);
+        crowd.awaitMembers();
+        report.elapsed("killed quarter down", killed);
+        crowd.printLatencies("writes at the death");
+
+        long restarted = System.nanoTime();
+        crowd.replaceQuarter();
+        long lastStarted = System.nanoTime();
+        crowd.awaitRows();
+        crowd.awaitMembers();
+        report.elapsed("quarter replaced", restarted);
+        report.elapsed("quarter replaced, from its last start", lastStarted);
+        crowd.write(writes, 1);
+        crowd.printLatencies("writes after the replacement");
     }
 
     /** Prints what the start of a cluster that has just formed has cost, and then what the idle cluster costs. */
-    private void measureCost(String prefix, Supplier<List<Usage>> usage) throws IOException {
+    private void measureCost(String prefix, int hops, Supplier<List<Usage>> usage) throws IOException {
         Nodes.sleepUntil(System.nanoTime() + idleSeconds * SECOND / 2);
         List<Usage> started = usage.get();
         report.line(prefix + "start cpu", "%.2f s", cpuSeconds(started));
-
+        if (links(started) > 0) {
+            report.line(prefix + "start links", "%.1f", links(started));
+        }
+        if (!hasAny("idle")) {
+            return;
+        }
         Nodes.sleepUntil(System.nanoTime() + idleSeconds * SECOND);
         List<Usage> before = usage.get();
         double packets = loopbackPackets();
         Nodes.sleepUntil(System.nanoTime() + idleSeconds * SECOND);
-        report.line(prefix + "idle packets", "%.1f/s", (loopbackPackets() - packets) / idleSeconds / nodes);
+        report.line(prefix + "idle packets", "%.1f/s", (loopbackPackets() - packets) / hops / idleSeconds / nodes);
         List<Usage> after = usage.get();
         report.line(prefix + "idle cpu", "%.2f %%", 100 * (cpuSeconds(after) - cpuSeconds(before)) / idleSeconds);
         if (links(started) > 0) {
-            report.line(prefix + "start links", "%.1f", links(started));
             report.line(prefix + "idle links", "%.2f", links(after) - links(before));
         }
     }
@@ -179,36 +264,20 @@ public final class CrowdBenchmark {
         return packets.find() ? Double.parseDouble(packets.group(1)) : Double.NaN;
     }
 
-    private void write(int count, List<NodeProcess> running) {
-        long begun = System.nanoTime();
-        for (int i = 0; i < count; i++) {
-            running.get(i % running.size()).ask("write", PATIENCE);
-            Nodes.sleepUntil(begun + (i + 1) * SECOND);
-        }
-    }
-
-    private void printLatencies(String name, int count, List<NodeProcess> running) {
-        long[] nanos = running.stream()
-                .flatMap(process -> Arrays.stream(
-                        process.ask("latencies " + count, PATIENCE).split(" ", -1)))
-                .mapToLong(Long::parseLong)
-                .toArray();
-        report.line(name + ".events", "%d", nanos.length);
-        new Latencies(nanos).print(name, report);
-    }
-
-    private void awaitMembers(List<NodeProcess> running) {
-        running.forEach(process -> process.ask("members " + nodes / PROCESSES * running.size(), PATIENCE));
-    }
-
+    /** Returns the CPU time of a node, without that of its relay. */
     private double cpuSeconds(List<Usage> usage) {
-        return (double) usage.stream().mapToLong(Usage::cpuNanos).sum() / SECOND / nodes;
+        return (double) (usage.stream().mapToLong(Usage::cpuNanos).sum() - sum(usage, CrowdNodes.RELAY_CPU_NANOS))
+                / SECOND
+                / nodes;
     }
 
     private double links(List<Usage> usage) {
-        return (double) usage.stream()
-                        .mapToLong(one -> one.counters().getOrDefault(CrowdNodes.LINKS, 0L))
-                        .sum()
-                / nodes;
+        return (double) sum(usage, CrowdNodes.LINKS) / nodes;
+    }
+
+    private static long sum(List<Usage> usage, String counter) {
+        return usage.stream()
+                .mapToLong(one -> one.counters().getOrDefault(counter, 0L))
+                .sum();
     }
 }

@@ -5,6 +5,7 @@ import dev.corrosion.internal.AddressText;
 import dev.corrosion.internal.Threads;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.lang.management.ManagementFactory;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.StandardSocketOptions;
@@ -17,11 +18,13 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.PriorityQueue;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 
 /**
- * Delays the packets between regions. A node listens at {@code 127.1.REGION.1}, and advertises a relay at {@code 127.2.REGION.1}, which
- * tells the region of a sender by its address. The regions lie evenly on a circle. Lasts as long as the process.
+ * Delays the packets between regions. A node listens at an address that tells its number, and advertises the address of a relay. The
+ * number gives the region, and the regions lie evenly on a circle. Lasts as long as the process.
  *
  * <p>Each node has its own relay and thread. One thread for all would get too little CPU beside many busy nodes, and fall behind.
  */
@@ -31,6 +34,13 @@ final class RegionDelays {
     static final int AROUND_THE_WORLD_MILLIS = 133;
 
     private static final int BUFFER_BYTES = 4 << 20;
+
+    /** Addresses are {@code 127.NETWORK.x.y}, where the last two bytes count the nodes. */
+    private static final int NODE_NETWORK = 1;
+
+    private static final int FRONT_NETWORK = 2;
+    private static final int BACK_NETWORK = 3;
+    private static final int HOSTS = 250;
 
     private record Key(DatagramChannel front, InetSocketAddress sender) {}
 
@@ -43,6 +53,8 @@ final class RegionDelays {
     private final int regions;
     private final int farthestMillis;
     private final Selector selector;
+    private final Thread thread;
+    private volatile Set<Integer> cutOff = Set.of();
     private final Queue<Delayed> waiting = new PriorityQueue<>(Comparator.comparingLong(Delayed::due));
 
     /** The socket that stands for a sender towards a node. Confined to the thread of the selector. */
@@ -53,23 +65,42 @@ final class RegionDelays {
         this.regions = regions;
         this.farthestMillis = farthestMillis;
         this.selector = Selector.open();
-        Threads.daemon("relays", this::receiveAll).start();
+        this.thread = Threads.daemon("relays", this::receiveAll);
+        thread.start();
+    }
+
+    /** Drops the packets between the nodes with these numbers and all others. */
+    void cutOff(Set<Integer> numbers) {
+        cutOff = numbers;
+    }
+
+    long cpuNanos() {
+        return ManagementFactory.getThreadMXBean().getThreadCpuTime(thread.getId());
     }
 
     /** Puts a node behind a relay, in the region that follows from its number. */
     void place(CorrosionOptions.Builder options, int number) throws IOException {
         int region = number % regions;
-        DatagramChannel front = DatagramChannel.open().bind(address(2, region, 0));
+        DatagramChannel front = DatagramChannel.open().bind(address(FRONT_NETWORK, number, 0));
         InetSocketAddress advertised = (InetSocketAddress) front.getLocalAddress();
-        InetSocketAddress node = address(1, region, advertised.getPort());
+        InetSocketAddress node = address(NODE_NETWORK, number, advertised.getPort());
         listen(front, (sender, packet) -> {
-            int apart = Math.abs(Byte.toUnsignedInt(sender.getAddress().getAddress()[2]) - region);
+            int other = numberOf(sender);
+            BooleanSupplier connected = () -> cutOff.contains(number) == cutOff.contains(other);
+            if (!connected.getAsBoolean()) {
+                return;
+            }
+            int apart = Math.abs(other % regions - region);
             long millis = 2L * farthestMillis * Math.min(apart, regions - apart) / regions;
             DatagramChannel back = backs.get(new Key(front, sender));
             if (back == null) {
-                back = DatagramChannel.open().bind(address(3, region, 0));
+                back = DatagramChannel.open().bind(address(BACK_NETWORK, number, 0));
                 backs.put(new Key(front, sender), back);
-                listen(back, (from, answer) -> send(front, answer, sender, millis));
+                listen(back, (from, answer) -> {
+                    if (connected.getAsBoolean()) {
+                        send(front, answer, sender, millis);
+                    }
+                });
             }
             send(back, packet, node, millis);
         });
@@ -79,9 +110,14 @@ final class RegionDelays {
                 .advertisedHost(AddressText.numeric(advertised));
     }
 
-    private static InetSocketAddress address(int network, int region, int port) throws IOException {
-        return new InetSocketAddress(
-                InetAddress.getByAddress(new byte[] {127, (byte) network, (byte) region, 1}), port);
+    private static InetSocketAddress address(int network, int number, int port) throws IOException {
+        byte[] bytes = {127, (byte) network, (byte) (number / HOSTS), (byte) (1 + number % HOSTS)};
+        return new InetSocketAddress(InetAddress.getByAddress(bytes), port);
+    }
+
+    private static int numberOf(InetSocketAddress node) {
+        byte[] bytes = node.getAddress().getAddress();
+        return Byte.toUnsignedInt(bytes[2]) * HOSTS + Byte.toUnsignedInt(bytes[3]) - 1;
     }
 
     private void listen(DatagramChannel channel, Receiver receiver) throws IOException {

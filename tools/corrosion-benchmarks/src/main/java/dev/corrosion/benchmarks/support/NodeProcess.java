@@ -184,6 +184,13 @@ public final class NodeProcess implements AutoCloseable {
                 "node " + index + " (process " + process.pid() + ") has ended" + status + endOf(log), cause);
     }
 
+    /** Returns the warnings and errors that the process has logged. */
+    public List<String> warnings() throws IOException {
+        return Files.readAllLines(log).stream()
+                .filter(line -> line.startsWith("WARN ") || line.startsWith("ERROR "))
+                .toList();
+    }
+
     static String endOf(Path log) {
         try {
             List<String> lines = Files.readAllLines(log);

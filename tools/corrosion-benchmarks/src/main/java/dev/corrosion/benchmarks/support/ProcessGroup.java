@@ -60,6 +60,11 @@ public class ProcessGroup implements AutoCloseable {
 
     /** Returns the arguments of {@code java} that name the program. */
     protected List<String> program() {
+        return thisProgram();
+    }
+
+    /** Returns the arguments of {@code java} that name the benchmarks. */
+    public static List<String> thisProgram() {
         String classPath = System.getProperty("java.class.path");
         boolean nested = ProcessGroup.class.getClassLoader() != ClassLoader.getSystemClassLoader();
         return nested ? List.of("-jar", classPath) : List.of("-cp", classPath, NodeProcess.MAIN_CLASS);

@@ -15,6 +15,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /** Starts agents, applications and other products on loopback, each in an empty directory. Closing kills them and deletes their files. */
 public final class Programs implements AutoCloseable {
@@ -28,11 +29,13 @@ public final class Programs implements AutoCloseable {
     private static final int LAST_PORT = 32_767;
     private static final int KEY_BYTES = 32;
 
+    /** Shared by all groups, since several may be starting their programs. */
+    private static final AtomicInteger NEXT_PORT = new AtomicInteger();
+
     private final TemporaryDirectory directory;
     private final List<Program> started = new CopyOnWriteArrayList<>();
     private final Thread killer = new Thread(this::end, "kill-programs");
     private final String secret;
-    private int nextPort = FIRST_PORT;
 
     /** Gossip port of the first member, which the others join. A group therefore holds one cluster. */
     private int seedPort;
@@ -45,15 +48,16 @@ public final class Programs implements AutoCloseable {
         Runtime.getRuntime().addShutdownHook(killer);
     }
 
-    /** Returns a port that is free for TCP and UDP, and that this group has not returned before. */
+    /** Returns a port that is free for TCP and UDP, and that has not been returned lately. */
     public int freePort() throws IOException {
         InetAddress loopback = InetAddress.getLoopbackAddress();
-        while (true) {
-            try (ServerSocket tcp = new ServerSocket(nextPort++, 1, loopback);
+        int ports = LAST_PORT - FIRST_PORT + 1;
+        for (int tried = 1; ; tried++) {
+            try (ServerSocket tcp = new ServerSocket(FIRST_PORT + NEXT_PORT.getAndIncrement() % ports, 1, loopback);
                     DatagramSocket udp = new DatagramSocket(tcp.getLocalPort(), loopback)) {
                 return udp.getLocalPort();
             } catch (BindException e) {
-                if (nextPort > LAST_PORT) {
+                if (tried == ports) {
                     throw e;
                 }
             }

@@ -24,6 +24,12 @@ public final class Report {
         out.flush();
     }
 
+    /** Prints a line of another report. */
+    public void copy(String line) {
+        out.println(line);
+        out.flush();
+    }
+
     /** Prints the seconds since a time of {@link System#nanoTime}. */
     public void elapsed(String name, long since) {
         line(name, "%.1f s", (System.nanoTime() - since) / 1e9);
