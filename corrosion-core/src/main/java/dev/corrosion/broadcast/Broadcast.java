@@ -17,6 +17,7 @@ import dev.corrosion.sync.SyncEvent;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -46,8 +47,11 @@ public final class Broadcast {
     /** By then, a version has reached most of the world. Earlier announcements to other regions would compete with it for CPU. */
     private static final Duration FAR_ANNOUNCEMENT_DELAY = Duration.ofMillis(120);
 
-    /** Under steady writes, announcements to others than the successor are collected for this long. */
-    static final Duration ANNOUNCEMENT_PERIOD = Duration.ofSeconds(1);
+    /** Under steady writes, announcements that no leaf of a tree depends on are collected for this long. */
+    private static final Duration ANNOUNCEMENT_PERIOD = Duration.ofSeconds(1);
+
+    /** A peer that has asked for a version may be behind a dead member. It is told of each version for this long. */
+    private static final long AFTER_WANT_NANOS = Duration.ofSeconds(5).toNanos();
 
     /** Heads that wait to be forwarded; further ones are left to anti-entropy. */
     private static final int MAX_HEADS = 256;
@@ -68,6 +72,10 @@ public final class Broadcast {
     private final Announcements collectedAnnouncements;
     private final Announcements collectedFarAnnouncements;
     private final List<Announcements> allAnnouncements;
+
+    /** When each receiver of announcements has last asked for a version. */
+    private final Map<ActorId, Long> lastWants = new HashMap<>();
+
     private List<BroadcastEffect> effects = new ArrayList<>();
     private Routes routes;
     private long headsAt = NEVER;
@@ -133,6 +141,7 @@ public final class Broadcast {
         } else if (event instanceof BroadcastEvent.ViewChanged changed) {
             routes = changed.routes();
             outbox.retain(this::isPeer);
+            lastWants.keySet().removeIf(peer -> !routes.announcesTo(peer));
         } else if (event instanceof BroadcastEvent.ContentReplaced) {
             recent.clear();
             outbox.clear();
@@ -171,6 +180,9 @@ public final class Broadcast {
         } else if (message instanceof Announcement announcement) {
             announced(received, announcement);
         } else if (message instanceof Want want) {
+            if (routes.announcesTo(received.from())) {
+                lastWants.put(received.from(), now);
+            }
             for (VersionId id : want.versions()) {
                 recent.find(id).ifPresent(item -> outbox.own(received.address(), item));
             }
@@ -254,20 +266,21 @@ public final class Broadcast {
     private void tell(VersionId id, List<BroadcastPeer> targets, long now) {
         for (BroadcastPeer peer : routes.announced()) {
             if (!targets.contains(peer) && !peer.id().equals(id.actor())) {
-                announcementsFor(peer.id()).add(peer.address(), id, now);
+                announcementsFor(peer.id(), id.actor(), now).add(peer.address(), id, now);
             }
         }
     }
 
-    private Announcements announcementsFor(ActorId peer) {
-        if (routes.isToldAtOnce(peer)) {
+    private Announcements announcementsFor(ActorId peer, ActorId origin, long now) {
+        Long lastWant = lastWants.get(peer);
+        if (routes.isToldAtOnce(peer, origin) || (lastWant != null && now - lastWant < AFTER_WANT_NANOS)) {
             return routes.isNear(peer) ? announcements : farAnnouncements;
         }
         return routes.isNear(peer) ? collectedAnnouncements : collectedFarAnnouncements;
     }
 
     private void announced(BroadcastEvent.Received received, Announcement announcement) {
-        announcementsFor(received.from()).knownBy(received.address(), announcement.versions());
+        allAnnouncements.forEach(some -> some.knownBy(received.address(), announcement.versions()));
         List<VersionId> missing = announcement.versions().stream()
                 .filter(id -> !id.actor().equals(self) && !isKnown(id))
                 .toList();

@@ -10,6 +10,7 @@ import java.util.Arrays;
 final class RegionTree {
 
     private static final int UNREACHED = -1;
+    private static final int NONE = -1;
 
     private final int[] parents;
 
@@ -34,5 +35,35 @@ final class RegionTree {
     /** Returns whether the tree has an edge between two different members. */
     boolean connects(int one, int other) {
         return parents[one] == other || parents[other] == one;
+    }
+
+    /**
+     * Returns the neighbour that announces each version to a leaf, or a negative number if the member is no leaf. It is in another
+     * branch of the root if possible, so that the death of one member does not cut off both.
+     */
+    int announcerOf(int member, int[] neighbours) {
+        int announcer = NONE;
+        for (int other : neighbours) {
+            if (parents[other] == member) {
+                return NONE;
+            }
+            if (!connects(member, other) && (announcer == NONE || isRootOrInSameBranch(announcer, member))) {
+                announcer = other;
+            }
+        }
+        return announcer;
+    }
+
+    private boolean isRootOrInSameBranch(int other, int member) {
+        return parents[other] == other || branchOf(other) == branchOf(member);
+    }
+
+    /** Returns the child of the root below which a member is. */
+    private int branchOf(int member) {
+        int branch = member;
+        while (parents[parents[branch]] != parents[branch]) {
+            branch = parents[branch];
+        }
+        return branch;
     }
 }

@@ -6,13 +6,13 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The peers to which one member sends versions and announcements. These are its neighbours on the rings of its region, and the far
@@ -44,10 +44,10 @@ public final class Routes {
 
     private final List<BroadcastPeer> announced = new ArrayList<>();
 
-    private Set<ActorId> leftOut = Set.of();
+    /** Those of the announced members whose regions are small. */
+    private final Set<ActorId> inSmallRegions = new HashSet<>();
 
-    /** The next of the announced members in this region; null if there is none, or if the cluster is small. */
-    private @Nullable ActorId successor;
+    private Set<ActorId> leftOut = Set.of();
 
     Routes(ActorId self, Collection<Region> regions, boolean direct, int maxBridges) {
         this.self = self;
@@ -80,15 +80,14 @@ public final class Routes {
 
         announced.addAll(
                 others(Stream.concat(Arrays.stream(adjacent).mapToObj(region.members()::get), nextByActorId(regions))));
-        findSuccessor();
-    }
-
-    private void findSuccessor() {
-        successor = announced.stream()
-                .map(BroadcastPeer::id)
-                .filter(this::isNear)
-                .min(Rings.after(self))
-                .orElse(null);
+        for (Region other : regions) {
+            if (other.members().size() < ANNOUNCERS_OF_REGION) {
+                announced.stream()
+                        .map(BroadcastPeer::id)
+                        .filter(other::contains)
+                        .forEach(inSmallRegions::add);
+            }
+        }
     }
 
     private void addBridge(Region other, int count) {
@@ -148,7 +147,6 @@ public final class Routes {
         leftOut = members;
         remote.removeIf(peer -> members.contains(peer.id()));
         announced.removeIf(peer -> members.contains(peer.id()));
-        findSuccessor();
     }
 
     /** Returns whether a member is in another region. */
@@ -161,9 +159,21 @@ public final class Routes {
         return !direct && region.contains(member);
     }
 
-    /** Returns whether each version is announced to a member by itself. The successors form a cycle, which leads into any branch. */
-    boolean isToldAtOnce(ActorId member) {
-        return successor == null || successor.equals(member);
+    /**
+     * Returns whether a member must hear of a version at once. That holds for the leaves of the origin's tree: a branch that a dead member
+     * has cut off has a leaf, from which the version spreads through the branch. The origin may be cut off itself, and small
+     * regions have too few paths to spare any.
+     */
+    boolean isToldAtOnce(ActorId member, ActorId origin) {
+        if (direct
+                || origin.equals(self)
+                || region.members().size() < ANNOUNCERS_OF_REGION
+                || inSmallRegions.contains(member)) {
+            return true;
+        }
+        int place = region.rings().indexOf(member);
+        return place >= 0
+                && region.treeOf(origin).announcerOf(place, region.rings().adjacent(place)) == index;
     }
 
     /** Returns the peers that get a version from this member. */
@@ -206,6 +216,10 @@ public final class Routes {
             }
         }
         return targets;
+    }
+
+    boolean announcesTo(ActorId member) {
+        return announced.stream().anyMatch(peer -> peer.id().equals(member));
     }
 
     /** Returns the peers that are told of each new version, unless they are its targets. */

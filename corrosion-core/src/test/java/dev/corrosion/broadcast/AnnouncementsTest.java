@@ -3,9 +3,12 @@ package dev.corrosion.broadcast;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.corrosion.ActorId;
+import dev.corrosion.MembershipOptions;
 import dev.corrosion.broadcast.BroadcastEffect.Send;
 import dev.corrosion.protocol.broadcast.Announcement;
 import dev.corrosion.protocol.broadcast.VersionHead;
+import dev.corrosion.protocol.broadcast.VersionId;
+import dev.corrosion.protocol.broadcast.Want;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -20,18 +23,29 @@ import org.junit.jupiter.api.Test;
 /** How often the first member of a cluster announces the versions of another. */
 class AnnouncementsTest {
 
-    private static final int SUCCESSOR = 1;
+    /** Stands for the one peer that is told at once, in place of its number. */
+    private static final int LEAF = -1;
+
     private static final long TICK = Duration.ofMillis(20).toNanos();
 
     @Test
-    void collectsSteadyWritesExceptForTheSuccessor() {
+    void collectsSteadyWritesExceptForALeaf() {
         Map<Integer, List<Announcement>> told = announcements(40, 100, Duration.ofMillis(100));
 
-        assertThat(told.remove(SUCCESSOR)).hasSize(100);
+        assertThat(told.remove(LEAF)).hasSize(100);
         assertThat(told.values()).isNotEmpty().allSatisfy(some -> {
             assertThat(some).hasSizeBetween(10, 12);
             assertThat(some).flatMap(Announcement::versions).hasSize(100);
         });
+    }
+
+    @Test
+    void tellsAPeerOfEachVersionForFiveSecondsAfterItHasAskedForOne() {
+        Map<Integer, List<Announcement>> told = announcements(40, 100, Duration.ofMillis(100), true);
+
+        told.remove(LEAF);
+        assertThat(told.values()).isNotEmpty().allSatisfy(some -> assertThat(some)
+                .hasSizeBetween(55, 57));
     }
 
     @Test
@@ -57,19 +71,30 @@ class AnnouncementsTest {
                 .allSatisfy(some -> assertThat(some).hasSize(20));
     }
 
-    /** Returns the announcements by the number of their receiver. The origin is one in whose tree the successor is no target. */
     private static Map<Integer, List<Announcement>> announcements(int size, int versions, Duration interval) {
+        return announcements(size, versions, interval, false);
+    }
+
+    /** Returns the announcements by the number of their receiver. The origin is one in whose tree this member announces to one leaf. */
+    private static Map<Integer, List<Announcement>> announcements(
+            int size, int versions, Duration interval, boolean allAskFirst) {
         List<BroadcastPeer> members =
                 IntStream.range(0, size).mapToObj(AnnouncementsTest::member).toList();
         ActorId self = members.get(0).id();
         Routes routes = Topology.empty(BroadcastOptions.DEFAULT).of(members).routesOf(self);
         BroadcastPeer origin = members.stream()
-                .skip(SUCCESSOR + 1)
-                .filter(one -> !routes.targets(one.id(), true).contains(members.get(SUCCESSOR)))
+                .skip(1)
+                .filter(one -> size < MembershipOptions.SMALL
+                        || toldAtOnce(routes, one).size() == 1)
                 .findFirst()
                 .orElseThrow();
+        InetSocketAddress leaf = toldAtOnce(routes, origin).get(0).address();
         Broadcast broadcast = new Broadcast(self, BroadcastOptions.DEFAULT, (actor, version) -> true);
         broadcast.on(new BroadcastEvent.ViewChanged(routes), 0);
+        if (allAskFirst) {
+            Want want = new Want(List.of(new VersionId(origin.id(), 1)));
+            members.forEach(peer -> broadcast.on(new BroadcastEvent.Received(peer.id(), peer.address(), want), 0));
+        }
 
         Map<Integer, List<Announcement>> told = new HashMap<>();
         for (long now = 0; now < 2L * versions * interval.toNanos(); now += TICK) {
@@ -81,12 +106,19 @@ class AnnouncementsTest {
             broadcast.on(new BroadcastEvent.Tick(), now);
             for (BroadcastEffect effect : broadcast.on(new BroadcastEvent.Flush(), now)) {
                 if (effect instanceof Send send && send.message() instanceof Announcement announcement) {
-                    send.to().forEach(to -> told.computeIfAbsent(to.getPort(), any -> new ArrayList<>())
+                    send.to().forEach(to -> told.computeIfAbsent(
+                                    to.equals(leaf) ? LEAF : to.getPort(), any -> new ArrayList<>())
                             .add(announcement));
                 }
             }
         }
         return told;
+    }
+
+    private static List<BroadcastPeer> toldAtOnce(Routes routes, BroadcastPeer origin) {
+        return routes.announced().stream()
+                .filter(peer -> !peer.equals(origin) && routes.isToldAtOnce(peer.id(), origin.id()))
+                .toList();
     }
 
     private static BroadcastPeer member(int number) {
