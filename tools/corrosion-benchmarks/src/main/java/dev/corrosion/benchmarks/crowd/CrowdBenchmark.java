@@ -104,7 +104,7 @@ public final class CrowdBenchmark {
         return !Collections.disjoint(phases, List.of(wanted));
     }
 
-    /** @param commandLine what has started this benchmark, to repeat it on slow clocks */
+    /** Runs the benchmark. The command line is needed to repeat it on slow clocks. */
     public void run(List<String> commandLine) throws IOException, InterruptedException {
         if (slow > 1 && !SlowClocks.areOn()) {
             SlowClocks.run(slow, commandLine, report);
