@@ -1,5 +1,5 @@
 # An application whose pods are nodes of the cluster. A new pod copies the data from the others, which it finds through seeds.yaml.
-# Change the names and the image. docs/start/kubernetes.md has the dependencies, the secret and the ConfigMap that it needs.
+# Change the names and the image. docs/deploy/kubernetes.md has the dependencies, the secret and the ConfigMap that it needs.
 apiVersion: apps/v1
 kind: Deployment
 metadata:

@@ -1,5 +1,5 @@
 # Like application.yaml, but with persistent volumes, so that the data of the cluster outlasts a stop of all pods.
-# Change the names and the image. docs/start/kubernetes.md has the dependencies, the secret and the ConfigMap that it needs.
+# Change the names and the image. docs/deploy/kubernetes.md has the dependencies, the secret and the ConfigMap that it needs.
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:

@@ -1,4 +1,4 @@
-"""Runs the commands of docs/start/kubernetes.md, and checks what the page promises. .ci/kubernetes calls it beside its cluster."""
+"""Runs the commands of docs/deploy/kubernetes.md, and checks what the page promises. .ci/kubernetes calls it beside its cluster."""
 
 import os
 import re
@@ -198,7 +198,7 @@ def restart_of_the_only_agent(pods):
     scale(pods, 0)
     pods.acknowledged.clear()
     sh("kubectl delete secret corrosion; kubectl create configmap corrosion-schema --from-file=src/main/resources/corrosion/schema")
-    sh(f"cd {MANIFESTS}\n" + blocks(section("Agents on Kubernetes", "docs/operating/containers.md"), "sh")[0])
+    sh(f"cd {MANIFESTS}\n" + blocks(section("Agents on Kubernetes", "docs/deploy/containers.md"), "sh")[0])
     sh("kubectl rollout status deployment/invoices")
     wait_until("the client has its own name", lambda: re.search("Registered.*invoices", sh("kubectl logs deployment/invoices")), 20)
     with pods.traffic("invoices", writes_every=1) as failures:

@@ -5,7 +5,7 @@ from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
 README = "".join((ROOT / page).read_text("utf-8") for page in ("README.md", "docs/start/live-query.md"))
-PAGE = (ROOT / "docs/start/kubernetes.md").read_text("utf-8")
+PAGE = (ROOT / "docs/deploy/kubernetes.md").read_text("utf-8")
 
 
 def blocks(text, language):
@@ -14,5 +14,5 @@ def blocks(text, language):
     return found
 
 
-def section(heading, page="docs/start/kubernetes.md"):
+def section(heading, page="docs/deploy/kubernetes.md"):
     return (ROOT / page).read_text("utf-8").split(f"\n## {heading}\n")[1].split("\n## ")[0]
