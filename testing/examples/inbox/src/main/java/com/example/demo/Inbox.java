@@ -1,0 +1,1 @@
+// @block README.md java `record Inbox`
