@@ -231,7 +231,7 @@ public final class CorrosionDiscovery implements AutoCloseable {
 
     /**
      * Calls the listener with the instances of a service that should be called, immediately and after each change. Each
-     * listener has its own thread, so it may block. A slow listener skips to the latest list. Exceptions are logged.
+     * listener borrows a thread, so it may block. A slow listener skips to the latest list. Exceptions are logged.
      * Ends when this catalogue or the returned handle is closed; no call starts after that.
      *
      * @throws IllegalStateException if there are {@value #MAX_LISTENERS} listeners already

@@ -13,7 +13,7 @@ import reactor.core.publisher.Flux;
 import reactor.core.scheduler.Scheduler;
 import reactor.core.scheduler.Schedulers;
 
-/** Runs listeners that may block, each on its own thread with the latest list of instances. */
+/** Runs listeners that may block, each on a borrowed thread with the latest list of instances. */
 final class InstanceListeners {
 
     private static final Logger log = LoggerFactory.getLogger(InstanceListeners.class);

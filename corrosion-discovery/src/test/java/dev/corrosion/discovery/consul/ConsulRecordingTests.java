@@ -27,7 +27,7 @@ import tools.jackson.databind.json.JsonMapper;
 
 /**
  * Replays requests, and compares the answers with those of a real Consul, which {@code src/test/consul/record.py} has
- * recorded. Each allowance below is among the differences in docs/guides/foreign-services.md.
+ * recorded. Each allowance below is among the differences in docs/reference/consul-api.md.
  */
 @NullUnmarked
 class ConsulRecordingTests {
