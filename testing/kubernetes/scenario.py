@@ -79,7 +79,7 @@ def metrics_of_the_alerts(pods):
     assert "http_client_requests" in metrics, "Spring Boot has not configured the RestClient"
     groups = yaml.safe_load((ROOT / "docs/prometheus/alerts.yml").read_text())["groups"]
     rules = {rule["alert"]: rule["expr"] for group in groups for rule in group["rules"]}
-    alerts = re.findall(r"`(Corrosion\w+)`", section("Three alerts to begin with"))
+    alerts = re.findall(r"`(Corrosion\w+)`", section("Three alerts to begin with", "docs/deploy/production.md"))
     assert len(alerts) == 3, alerts
     for meter in re.findall(r"corrosion_\w+", " ".join(rules[alert] for alert in alerts)):
         assert re.search(rf"^{meter}\b", metrics, re.M), f"the pods have no meter {meter}"

@@ -33,7 +33,7 @@ class PropertiesPageTest {
                 .isNotEmpty();
         String page = PropertiesPage.withAgentDefaults(
                 PropertiesPage.render(template(), properties),
-                Files.readString(Project.ROOT.resolve("docs/deploy/agent.md")));
+                Files.readString(Project.ROOT.resolve("docs/reference/agent.md")));
         if (Boolean.getBoolean(WRITE)) {
             Files.writeString(PAGE, page);
         }
