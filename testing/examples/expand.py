@@ -14,6 +14,7 @@ VERSION_IN_PAGES = "0.1.0-SNAPSHOT"
 
 BLOCK = re.compile(r"^ *```(\w*)\n(.*?)^ *```$", re.MULTILINE | re.DOTALL)
 PLACEHOLDER = re.compile(r"^.*@(block|imports|code) (\S+\.md) (\w+) `(.*)`.*$", re.MULTILINE)
+SHARED = re.compile(r"^.*@shared (\S+).*$", re.MULTILINE)
 
 
 def block(page, language, text):
@@ -37,7 +38,8 @@ def version_of(library):
 def expand(project, target, version):
     shutil.copytree(HERE / project, target / project)
     for file in filter(Path.is_file, (target / project).rglob("*")):
-        file.write_text(PLACEHOLDER.sub(fill, file.read_text("utf-8")), "utf-8")
+        text = SHARED.sub(lambda line: (HERE / "shared" / line[1]).read_text("utf-8"), file.read_text("utf-8"))
+        file.write_text(PLACEHOLDER.sub(fill, text), "utf-8")
     pom = (HERE / "pom.template").read_text("utf-8")
     for name, value in {
         "name": project,

@@ -1,0 +1,3 @@
+<!-- @block docs/guides/feign.md xml `starter-openfeign` -->
+<!-- @block docs/guides/feign.md xml `dependencyManagement` -->
+<!-- @shared test-libraries.xml -->

@@ -1,0 +1,1 @@
+# @block docs/guides/gateway.md yaml `webmvc:`

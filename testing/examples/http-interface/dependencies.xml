@@ -1,0 +1,2 @@
+<!-- @block docs/guides/feign.md xml `starter-restclient` -->
+<!-- @shared test-libraries.xml -->

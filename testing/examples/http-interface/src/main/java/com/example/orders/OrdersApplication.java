@@ -1,0 +1,1 @@
+// @block docs/guides/feign.md java `@ImportHttpServices`

@@ -1,0 +1,2 @@
+<!-- @block docs/guides/rest-client.md xml `starter-restclient` -->
+<!-- @shared test-libraries.xml -->

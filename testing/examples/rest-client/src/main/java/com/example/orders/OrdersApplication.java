@@ -1,0 +1,1 @@
+// @block docs/guides/rest-client.md java `RestClientBuilderConfigurer`

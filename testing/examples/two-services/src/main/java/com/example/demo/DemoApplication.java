@@ -1,0 +1,1 @@
+// @block docs/start/two-services.md java `class DemoApplication`

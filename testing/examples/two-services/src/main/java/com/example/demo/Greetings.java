@@ -1,0 +1,1 @@
+// @block docs/start/live-query.md java `class Greetings`

@@ -1,0 +1,1 @@
+-- @block docs/start/live-query.md sql `CREATE TABLE greetings`

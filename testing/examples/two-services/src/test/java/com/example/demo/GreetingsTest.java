@@ -1,0 +1,1 @@
+// @block docs/guides/testing.md java `class GreetingsTest`
