@@ -1,10 +1,10 @@
-"""Reads what a user would copy: the blocks of the README with its second example, and of the page."""
+"""Reads what a user would copy: the blocks of the two first guides, and of the page."""
 
 import re
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
-README = "".join((ROOT / page).read_text("utf-8") for page in ("README.md", "docs/start/live-query.md"))
+README = "".join((ROOT / page).read_text("utf-8") for page in ("docs/start/two-services.md", "docs/start/live-query.md"))
 PAGE = (ROOT / "docs/deploy/kubernetes.md").read_text("utf-8")
 
 

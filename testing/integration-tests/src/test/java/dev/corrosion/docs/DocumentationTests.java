@@ -61,9 +61,11 @@ class DocumentationTests {
         return PAGES.values().stream();
     }
 
-    /** The guide to subscriptions needs Spring Security, so the module web-tests compiles it. */
+    /** The module web-tests compiles the guide to subscriptions, and the projects in testing/examples the others. */
     static Stream<MarkdownPage> pagesOfThisClassPath() {
-        return pages().filter(page -> !page.toString().endsWith("guides/subscriptions.md"));
+        List<String> elsewhere =
+                List.of("guides/subscriptions.md", "guides/rest-client.md", "guides/feign.md", "guides/testing.md");
+        return pages().filter(page -> elsewhere.stream().noneMatch(page.toString()::endsWith));
     }
 
     @ParameterizedTest

@@ -19,7 +19,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -35,14 +34,16 @@ import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.cloud.client.discovery.ReactiveDiscoveryClient;
+import org.springframework.cloud.client.loadbalancer.LoadBalanced;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Bean;
 import org.springframework.core.io.DefaultResourceLoader;
 import org.springframework.test.util.ReflectionTestUtils;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.RestController;
 import org.springframework.web.client.RestClient;
 import org.springframework.web.reactive.function.client.WebClient;
-import reactor.core.Disposable;
+import reactor.core.publisher.Mono;
 import reactor.test.StepVerifier;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -65,20 +66,10 @@ class RunningExamplesTests {
     }
 
     @Test
-    void webFluxServiceCallsAndFollowsAnother(CapturedOutput output) throws Exception {
+    void lookupsFindAndFollowAService(CapturedOutput output) throws Exception {
         MarkdownPage page = compile("docs/guides/discovery.md", text -> text);
         try (URLClassLoader examples = examples();
-                var orders = application("orders", examples.loadClass("com.example.orders.Orders"))
-                        .run()) {
-            WebClient client = WebClient.create(url(orders));
-            List<String> lists = new CopyOnWriteArrayList<>();
-            Disposable stream = client.get()
-                    .uri("/instances")
-                    .retrieve()
-                    .bodyToFlux(String.class)
-                    .subscribe(lists::add);
-            await().untilAsserted(() -> assertThat(lists).containsExactly("[]"));
-
+                var orders = application("orders", Stock.class).run()) {
             int seed = orders.getBean(Corrosion.class).status().address().getPort();
             try (var stock = application("stock", Stock.class)
                     .run(
@@ -86,18 +77,12 @@ class RunningExamplesTests {
                             "--corrosion.discovery.tags=canary",
                             "--corrosion.discovery.zone=north",
                             "--corrosion.discovery.version=2.1")) {
-                await().untilAsserted(() -> assertThat(lists).contains("[\"" + url(stock) + "\"]"));
-                assertThat(client.get()
-                                .uri("/order")
-                                .retrieve()
-                                .bodyToMono(String.class)
-                                .block())
-                        .isEqualTo("42");
-                assertThat(orders.getBean(ReactiveDiscoveryClient.class)
+                await().untilAsserted(() -> assertThat(orders.getBean(ReactiveDiscoveryClient.class)
                                 .getInstances("stock")
                                 .collectList()
                                 .block())
-                        .hasSize(1);
+                        .extracting(instance -> instance.getUri().toString())
+                        .containsExactly(url(stock)));
 
                 Object lookups =
                         BeanUtils.instantiateClass(examples.loadClass(JavaBlocks.classWith(page, "addListener")));
@@ -108,9 +93,7 @@ class RunningExamplesTests {
                         .isEqualTo(List.of(1, 1));
                 await().untilAsserted(() -> assertThat(output).contains("Instances: 1"));
             }
-            await().untilAsserted(() -> assertThat(lists).endsWith("[]"));
             await().untilAsserted(() -> assertThat(output).contains("Instances: 0"));
-            stream.dispose();
         }
     }
 
@@ -139,10 +122,8 @@ class RunningExamplesTests {
 
     @Test
     void actuatorAnswersWithTheFieldsOfItsPage() throws Exception {
-        compile("docs/guides/discovery.md", text -> text);
         MarkdownPage page = compile("docs/reference/actuator.md", text -> text);
-        try (URLClassLoader examples = examples();
-                var stock = application("stock", examples.loadClass("com.example.orders.Orders"))
+        try (var stock = application("stock", Orders.class)
                         .sources(Stock.class)
                         .properties(block(page, "properties").code().toArray(String[]::new))
                         .run(
@@ -266,6 +247,27 @@ class RunningExamplesTests {
 
     private static String url(ConfigurableApplicationContext application) {
         return "http://127.0.0.1:" + application.getEnvironment().getRequiredProperty("local.server.port");
+    }
+
+    @RestController
+    static class Orders {
+
+        private final WebClient stock;
+
+        Orders(WebClient.Builder clients) {
+            this.stock = clients.baseUrl("http://stock").build();
+        }
+
+        @GetMapping("/order")
+        Mono<String> order() {
+            return stock.get().uri("/level").retrieve().bodyToMono(String.class);
+        }
+
+        @Bean
+        @LoadBalanced
+        static WebClient.Builder clients() {
+            return WebClient.builder();
+        }
     }
 
     @EnableAutoConfiguration

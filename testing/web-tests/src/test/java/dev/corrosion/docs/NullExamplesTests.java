@@ -63,7 +63,7 @@ class NullExamplesTests {
 
     @Test
     void stockOfTheGuideToTesting() throws Exception {
-        MarkdownPage page = ExampleApplication.page("docs/guides/testing.md", text -> text);
+        MarkdownPage page = ExampleApplication.page("docs/reference/testing.md", text -> text);
         String table = Pattern.compile("CREATE TABLE stock [^`]+")
                 .matcher(page.text())
                 .results()

@@ -12,12 +12,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 class DocumentationTest {
 
     @ParameterizedTest
-    @ValueSource(strings = {"Stock", "ShopTest", "StockTest", "ClusterTest"})
+    @ValueSource(strings = {"Stock", "StockTest", "ClusterTest"})
     void containsTheCurrentSource(String name) throws IOException {
         String source = Files.readString(
                 Path.of("src/test/java/dev/corrosion/test/example").resolve(name + ".java"));
         String shown = source.substring(source.indexOf(';') + 1).strip();
-        assertThat(Files.readString(Project.ROOT.resolve("docs/guides/testing.md")))
+        assertThat(Files.readString(Project.ROOT.resolve("docs/reference/testing.md")))
                 .contains("```java\n" + shown + "\n```");
     }
 }

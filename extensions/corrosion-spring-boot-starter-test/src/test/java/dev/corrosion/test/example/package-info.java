@@ -1,4 +1,4 @@
-/** Example application with tests, which docs/guides/testing.md shows. */
+/** Example application with tests, some of which docs/reference/testing.md shows. */
 @NullMarked
 package dev.corrosion.test.example;
 
