@@ -61,7 +61,7 @@ class ExpiryValuesTest {
 
     private static String filterOfTheManual() throws IOException {
         Matcher filter = Pattern.compile("```sql\\RSELECT \\* FROM sessions (WHERE [^;]*);")
-                .matcher(Files.readString(Project.ROOT.resolve("docs/guides/table-options.md")));
+                .matcher(Files.readString(Project.ROOT.resolve("docs/reference/tables.md")));
         assertThat(filter.find()).isTrue();
         return filter.group(1);
     }

@@ -49,7 +49,7 @@ final class FleetObservers implements Invariant {
 
     /**
      * The first node that gives up order must have held versions back for {@link #PATIENCE} without a break. The other
-     * bounds of docs/start/guarantees.md are out of the reach of a fleet. Later nodes may have taken over what the first has
+     * bounds of docs/reference/tables.md are out of the reach of a fleet. Later nodes may have taken over what the first has
      * applied.
      */
     private void checkPatience(NodeRun process) {

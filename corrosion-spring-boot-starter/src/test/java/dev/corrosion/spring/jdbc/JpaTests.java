@@ -82,7 +82,7 @@ class JpaTests {
         RED
     }
 
-    /** Entity with various types; docs/guides/values.md describes how they are stored. */
+    /** Entity with various types; docs/reference/values.md describes how they are stored. */
     @Entity(name = "Sample")
     @Table(name = "samples")
     static class Sample {
