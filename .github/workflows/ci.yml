@@ -28,7 +28,7 @@ jobs:
       fail-fast: false
       matrix:
         # The steps of ".ci/run all". The step "applications" runs "release" first.
-        step: [lint, verify, medium, long, browser, postgres, eureka, disks, kubernetes, distribution, compatibility, applications, deployment]
+        step: [lint, verify, medium, long, browser, postgres, eureka, disks, kubernetes, distribution, compatibility, applications, deployment, containers]
     steps:
       - uses: actions/checkout@v6
         with:
@@ -58,6 +58,7 @@ jobs:
             target/kubernetes/*.log
             target/disks/*.log
             target/deployment/runs/*/log
+            target/containers/runs/*/*.log
             target/compatibility/
             **/target/*.png
           retention-days: 14

@@ -1,0 +1,21 @@
+spring:
+  application:
+    name: gateway
+  cloud:
+    gateway:
+      server:
+        webflux:
+          httpclient:
+            connect-timeout: 1000
+            response-timeout: 15s
+          routes:
+            - id: orders
+              uri: lb://orders
+              predicates: Path=/order
+            - id: stock
+              uri: lb://stock
+              predicates: Path=/deliveries
+management:
+  endpoint:
+    health:
+      show-details: always # reveals addresses, so keep /actuator private

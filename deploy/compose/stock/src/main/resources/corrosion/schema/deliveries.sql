@@ -1,0 +1,1 @@
+CREATE TABLE deliveries (id TEXT PRIMARY KEY, quantity INTEGER NOT NULL);

@@ -1,0 +1,182 @@
+"""The cases of .ci/containers. The argument names one, which runs as the first process of its own namespaces."""
+
+import itertools
+import json
+import random
+import re
+import shlex
+import shutil
+import subprocess
+import sys
+import time
+
+from applications import Application, Page, await_health, callers, running, stop, works
+from images import APPLICATIONS, CHEAP_JAVA, FOLDER, PROJECT
+from network import PREFIX, Host, cached, create_network, run, serve_dns
+
+NUMBERS = itertools.count(1)
+ADDRESSES = (f"{PREFIX}{number}" for number in range(2, 255))
+FIREWALL = "table ip task {\n chain input {\n type filter hook input priority 0\n udp dport 8787 drop\n udp sport 8787 drop\n }\n}\n"
+
+
+def remove(containers):
+    containers = list(containers)
+    stop(containers)
+    for container in containers:
+        container.host.remove()
+
+
+def compose(folder):
+    """Docker's DNS lists each container under its service and its aliases from its start to its end, whatever its health."""
+    page = Page("compose")
+    assert page.block("x-node") == (PROJECT / "compose.yaml").read_text("utf-8").split("\n", 1)[1], "the page differs from compose.yaml"
+    (PROJECT / ".env").unlink(missing_ok=True)
+    refusal = subprocess.run(["docker-compose", "config"], cwd=PROJECT, capture_output=True, text=True)
+    assert refusal.returncode != 0 and "CLUSTER_SECRET" in refusal.stderr, "the file is accepted without a secret"
+    run("sh", "-c", page.find(r"(echo .*\.env)\n"), cwd=PROJECT)
+    services = json.loads(run("docker-compose", "config", "--format", "json", cwd=PROJECT))["services"]
+    for service in services.values():
+        assert (PROJECT / service["build"]["context"] / service["build"]["dockerfile"]).is_file()
+    scaled, count = page.find(r"--scale (\w+=\d+)").split("=")
+    assert not {"ports", "volumes", "container_name"} & {*services["orders"], *services["stock"]}, "a service cannot be scaled"
+
+    def lookup(name):
+        return [container.host.address for container in list(Application.running)
+                if name in (container.service, *services[container.service]["networks"]["default"]["aliases"])]
+
+    def start(name, address, anonymous_volume):
+        service = services[name]
+        kind, *health_check = service["healthcheck"]["test"]
+        assert kind == "CMD"
+        volume = {volume["target"]: volume["source"] for volume in service.get("volumes", [])}.get("/data", anonymous_volume)
+        return Application.container(folder, name, Host(f"container-{next(NUMBERS)}", address), service["environment"], health_check,
+                                     int(service["stop_grace_period"].removesuffix("s")), volume, service["mem_limit"])
+
+    serve_dns(lookup, ttl=600)
+    await_health([start(name, next(ADDRESSES), f"{name}-1") for name in services])
+    works(page, "all start at once", store=True)
+
+    added = [(scaled, f"{scaled}-{number}") for number in range(2, int(count) + 1)]
+    with callers(page, running("gateway")[0]):
+        await_health([start(name, next(ADDRESSES), volume) for name, volume in added])
+        works(page, f"{scaled} is scaled up")
+        remove(running(scaled)[:1])  # so the calls can only succeed through a new container
+
+    remove(Application.running)
+    await_health([start(name, next(ADDRESSES), volume) for name, volume in [(name, f"{name}-1") for name in services] + added])
+    works(page, "all are replaced, with their volumes and new addresses")
+
+    addresses = [container.host.address for container in Application.running]
+    remove(Application.running)
+    await_health([start(name, address, f"{name}-new") for name, address in zip(services, addresses[1:])])
+    works(page, "all are replaced, with only the named volume and each other's addresses")
+
+
+def ecs(folder):
+    """Cloud Map lists up to eight healthy tasks of a service, or unhealthy ones if none is healthy. The resolver keeps each answer."""
+    page = Page("ecs")
+    namespace, secret = page.find(r"create-private-dns-namespace --name (\S+)"), page.secret()
+    ttl, negative_ttl = int(page.find(r"Type=A,TTL=(\d+)")), int(page.find(r"SOA=\{TTL=(\d+)"))
+    strict = json.loads(page.block('FAILONTIMEOUT", "value": "true"'))
+    lists_unhealthy = False  # at first the worse case, in which no name resolves before a task is healthy
+    registration_seconds = 10
+
+    def lookup(name):
+        tasks = [task for task in list(Application.running)
+                 if name == f"{task.service}.{namespace}" and time.monotonic() - task.started > registration_seconds]
+        listed = [task for task in tasks if task.healthy] or (tasks if lists_unhealthy else [])
+        return [task.host.address for task in random.sample(listed, min(8, len(listed)))]
+
+    def start(name, *changes, firewall=False):
+        definition = json.loads(page.block("containerDefinitions").replace('"orders"', f'"{name}"'))
+        (container,) = definition["containerDefinitions"]
+        environment = {variable["name"]: variable["value"] for variable in (*container["environment"], *changes)}
+        environment.update({variable["name"]: secret for variable in container["secrets"]})
+        kind, *health_check = container["healthCheck"]["command"]
+        assert kind == "CMD" and definition["networkMode"] == "awsvpc"
+        host = Host(f"task-{next(NUMBERS)}", next(ADDRESSES), link_local=True)
+        if firewall:
+            run(*host.enter, "nft", "-f", "-", input=FIREWALL)
+        return Application.container(folder, name, host, environment, health_check, container["stopTimeout"], host.name, definition["memory"] + "m")
+
+    serve_dns(cached(lookup, ttl, negative_ttl), ttl)
+    await_health([start(name) for name in APPLICATIONS])
+    works(page, "all start at once, and no name resolves", store=True)
+
+    lists_unhealthy = True
+    cut_off = start("orders", strict, firewall=True)
+    Application.running.remove(cut_off)  # it is never listed, since its service has a healthy task
+    with callers(page, running("gateway")[0]):
+        await_health([start("stock", strict)])
+        works(page, "stock is scaled up")
+        old = list(Application.running)
+        await_health([start(task.service, strict) for task in old])
+        remove(task for task in old if task.service != "gateway")
+    with callers(page, running("gateway")[-1]):
+        remove(running("gateway")[:1])
+        works(page, "all are replaced in a deployment")
+
+    Application.running.append(cut_off)
+    assert cut_off.ended() == 1 and page.find(r"`(has not received the data[^`]*)`") in cut_off.text(), f"see {cut_off.log}"
+    print("  a task whose UDP port is blocked exits")
+
+    remove(Application.running)
+    await_health([start(name, strict) for name in APPLICATIONS])
+    works(page, "all stop, and start at once while DNS still lists the former tasks", store=True)
+
+
+def vms(folder):
+    """Does what systemd would do with the page's unit. Its directories are below the folder of this case."""
+    page = Page("vms")
+    unit = page.block("[Service]")
+    if shutil.which("systemd-analyze"):
+        (folder / "shop@.service").write_text(unit.replace("/usr/bin/java", shutil.which("java")))
+        findings = run("systemd-analyze", "verify", folder / "shop@.service", stderr=subprocess.STDOUT)
+        assert "shop@" not in findings, findings
+    shared = page.block("CORROSION_CLUSTER_BOOTSTRAP=").replace("random-key:REPLACE", page.secret())
+    strict = page.block("FAILONTIMEOUT=true")
+    names = re.search("BOOTSTRAP=(.*)", shared)[1].split(",")
+    machines = {name: Host(name.split(".")[0], next(ADDRESSES)) for name in names}
+    serve_dns(lambda name: [machines[name].address] if name in machines else [], ttl=300)
+
+    def variables(text):
+        return dict(line.split("=", 1) for line in text.splitlines() if "=" in line and not line.startswith("#"))
+
+    def start(name, machine, settings=""):
+        text = unit.replace("%i", name).replace("/var/lib/", f"{folder}/volumes/{machine.name}/")
+        text = text.replace(f"/opt/shop/{name}.jar", f"{FOLDER}/images/{name}/application.jar").replace("/usr/bin/java", "java")
+        service = variables(text)
+        state = folder / "volumes" / machine.name / service["StateDirectory"]
+        state.mkdir(parents=True, exist_ok=True)
+        environment = {**variables("\n".join(re.findall("^Environment=(.*)", text, re.M))), **variables(shared + settings)}
+        environment["JAVA_TOOL_OPTIONS"] = f"{CHEAP_JAVA} -Djava.io.tmpdir={state} -XX:SharedArchiveFile={FOLDER}/images/{name}/application.jsa"
+        health_check = ["curl", "-fs", f"localhost:{environment.get('SERVER_PORT', 8080)}/actuator/health/readiness"]
+        return Application(folder, name, machine, shlex.split(service["ExecStart"]), environment, health_check, int(service["TimeoutStopSec"]), state)
+
+    places = [(name, machines[page.find(rf"enable --now shop@{name} +# on (\S+)")]) for name in APPLICATIONS]
+    await_health([start(*place) for place in places])
+    works(page, "all start at once", store=True)
+
+    with callers(page, running("gateway")[0]):
+        await_health([start("stock", places[1][1], strict + page.block("CORROSION_CLUSTER_PORT="))])
+        works(page, "a machine gets a second application")
+        stop(running("stock")[:1])
+        await_health([start(*places[2], strict)])
+        works(page, "an application restarts")
+
+    stop(Application.running)
+    await_health([start(*place, strict) for place in places])
+    works(page, "all restart")
+
+
+def main(name):
+    folder = FOLDER / "runs" / name
+    shutil.rmtree(folder, ignore_errors=True)
+    folder.mkdir(parents=True)
+    create_network(folder)
+    {"compose": compose, "ecs": ecs, "vms": vms}[name](folder)
+    print(f"  passed in {time.monotonic() - BEGAN:.0f} s")
+
+
+BEGAN = time.monotonic()
+main(sys.argv[1])
