@@ -24,12 +24,12 @@ public record ConsulBridgeProperties(
     /**
      * Copying of the services of a Consul agent into the catalogue.
      *
-     * @param url URL of the Consul agent whose services are copied, such as http://localhost:8500. If unset, no
-     *     services are copied.
+     * @param url URL of a Consul agent, such as http://localhost:8500. During a migration, the node copies the services
+     *     of that agent into the catalogue. If unset, no services are copied.
      * @param token Consul ACL token with read access to the agent's services and checks. If unset, no token is sent.
      * @param interval Time between two requests to the Consul agent.
      * @param timeout Time after which a connection attempt or request to the Consul agent is aborted.
-     * @param exclude Names of Consul services that are not copied.
+     * @param exclude Names of the Consul services that the node does not copy into the catalogue.
      */
     public record Bridge(
             @Nullable URI url,

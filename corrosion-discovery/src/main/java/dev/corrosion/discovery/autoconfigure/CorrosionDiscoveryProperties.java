@@ -14,20 +14,20 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * Properties of discovery. {@link CorrosionRegistrationProperties} has the same prefix.
  *
  * @param enabled Whether to enable service discovery and registration with Corrosion.
- * @param order Order of this discovery client among all clients of the application. The first client that has instances
- *     of a service is used. Registries with the same order as this one are merged with it.
+ * @param order Position of Corrosion among the DiscoveryClient beans of the application, for example beside Eureka's
+ *     client. A lookup uses the first client that has instances of the service. If another registry has the same order
+ *     as Corrosion, the instances of both are merged.
  * @param namespace Namespace in which services are registered and looked up. Services in other namespaces are not
  *     visible.
  * @param includeUnhealthy Whether lookups also return instances that should not be called, such as those with failing
  *     checks.
- * @param queryTags Tags that an instance must have to be returned by lookups, by service name. An instance must have
- *     all of them.
- * @param defaultQueryTags Tags that an instance must have to be returned by lookups, for services without an entry in
- *     query-tags.
- * @param zone Zone in which this application runs; registered with its instance and used by the load balancer. Default:
- *     spring.cloud.loadbalancer.zone.
- * @param reapAfter Time after which the catalogue rows of an absent node are deleted. Rows are kept for at least 6
- *     hours if this node may be partitioned.
+ * @param queryTags Tags by which lookups filter the instances of a service, as in query-tags.stock=canary. Lookups
+ *     return only the instances that have all of the tags.
+ * @param defaultQueryTags Tags by which lookups filter the instances of every service that has no entry in query-tags.
+ * @param zone Zone in which this application runs. The zone is registered with the instance, and the load balancer uses
+ *     it to prefer nearby instances if you turn on zone preference. Default: spring.cloud.loadbalancer.zone.
+ * @param reapAfter Time after which the registrations of a node that has disappeared are deleted from the catalogue. If
+ *     this node may itself be cut off from the cluster, it keeps them for at least 6 hours.
  * @param loadbalancer Integration with Spring Cloud LoadBalancer.
  * @param agent Consul agent API, by which processes that are not nodes register services.
  * @param configServer Discovery of Spring Cloud Config Servers during startup.
@@ -55,10 +55,14 @@ public record CorrosionDiscoveryProperties(
     /**
      * Integration with Spring Cloud LoadBalancer.
      *
-     * @param writeThrough Whether the catalogue's instances may take the place of those in the load balancer's cache.
-     *     If false, all calls use the cache, and changed services are evicted from it.
-     * @param direct Whether the load balancer reads the catalogue on each call, instead of using its cache and other
-     *     discovery clients.
+     * @param writeThrough Whether the load balancer may bypass Spring Cloud's cache. If true, each call normally takes
+     *     its instances straight from the catalogue in memory. The cache remains in use for a
+     *     ServiceInstanceListSupplier of your own, where Corrosion updates the cached instances, and for services that
+     *     another discovery client may know. If false, all calls use the cache, and Corrosion only evicts a service
+     *     from the cache when its instances change.
+     * @param direct Whether the load balancer takes instances only from the catalogue, and ignores all other discovery
+     *     clients. You do not need this to avoid Spring Cloud's cache, which the load balancer normally bypasses anyway
+     *     (see write-through).
      */
     public record Loadbalancer(
             @DefaultValue("true") boolean writeThrough,
@@ -67,9 +71,9 @@ public record CorrosionDiscoveryProperties(
     /**
      * Consul agent API, by which processes that are not nodes register services.
      *
-     * @param enabled Whether to offer the Consul agent API, by which other processes register services. Requires the
-     *     node's HTTP API.
-     * @param datacenter Datacenter that the Consul agent API reports and accepts in requests.
+     * @param enabled Whether the node serves Consul's agent API, through which programs without Corrosion register
+     *     their services. The node's HTTP API must be turned on.
+     * @param datacenter Name of the datacenter that the node reports to Consul clients, and accepts in their requests.
      */
     public record Agent(
             @DefaultValue("true") boolean enabled,
@@ -87,8 +91,8 @@ public record CorrosionDiscoveryProperties(
     /**
      * Discovery of Spring Cloud Config Servers during startup.
      *
-     * @param timeout Maximum time to wait for a peer at startup if this node's copy of the catalogue contains no Config
-     *     Server.
+     * @param timeout Maximum time that a starting application waits for another node, if it looks up its Spring Cloud
+     *     Config Server by discovery and its own copy of the catalogue lists no such server.
      */
     public record ConfigServer(@DefaultValue("10s") Duration timeout) {}
 }

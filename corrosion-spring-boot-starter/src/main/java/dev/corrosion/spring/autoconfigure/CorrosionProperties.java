@@ -24,7 +24,8 @@ import org.springframework.util.unit.DataSize;
  * Configuration properties of the Corrosion node. Without any of them, the node runs in development mode, on loopback
  * only.
  *
- * @param enabled Whether to use Corrosion. If false, all of its modules are off and imports of configuration are empty.
+ * @param enabled Whether to use Corrosion. If false, all Corrosion modules are turned off, and importing configuration
+ *     from Corrosion yields no properties.
  * @param node Name, region and data directory of this node.
  * @param store Durability, timeouts and identity of the database.
  * @param schema Schema of the replicated tables.
@@ -57,12 +58,12 @@ public record CorrosionProperties(
     /**
      * Name, region and data directory of this node.
      *
-     * @param name Name of this node in logs, status and the list of members. Default: the value of
-     *     spring.application.name.
+     * @param name Name under which this node appears in logs, in its status and in the list of members. Default: the
+     *     value of spring.application.name.
      * @param region Region in which this node runs, such as a data centre. Use the same text, at most 32 bytes in
-     *     UTF-8, on all nodes that are close to each other. If empty, nodes determine their regions from round-trip
-     *     times, in clusters of more than 16 members.
-     * @param dataDirectory Directory of the database files. Each node needs its own.
+     *     UTF-8, on all nodes that are close to each other. If you leave it empty and the cluster has more than 16
+     *     members, the nodes group themselves into regions by measuring round-trip times.
+     * @param dataDirectory Directory in which the node stores its database files. Each node needs its own directory.
      */
     public record Node(
             @Nullable String name,
@@ -78,15 +79,19 @@ public record CorrosionProperties(
     /**
      * Durability, timeouts and identity of the database.
      *
-     * @param synchronous Durability of committed transactions after a power failure.
-     * @param writeTimeout Maximum time for a write to wait and run. A write that takes longer is rolled back and fails.
-     * @param queryTimeout Maximum time for a query to wait and run. A query that takes longer is cancelled and fails.
-     * @param tombstoneRetention Minimum time to keep the tombstone of a deleted row. It is also kept until all members
-     *     have received it. A node that was away for longer and has missed the deletion takes over a copy of a member's
-     *     database and merges what the copy lacks into it.
-     * @param keepIdentity Whether a database that was copied, moved to another disk or restored from a backup keeps its
-     *     actor ID instead of getting a new one. Enable this only if the original is gone for good and was not written
-     *     to after the copy was made.
+     * @param synchronous Whether committed transactions must survive a power failure.
+     * @param writeTimeout Maximum time for a write, including the time that it waits for its turn. A write that takes
+     *     longer is rolled back and fails.
+     * @param queryTimeout Maximum time for a query, including the time that it waits for its turn. A query that takes
+     *     longer is cancelled and fails.
+     * @param tombstoneRetention Minimum time for which the node keeps the record that a row was deleted (a tombstone),
+     *     so that nodes that were offline learn of the deletion. The record is also kept until all members have
+     *     received it. If a node was offline for longer and has missed a deletion, it copies the whole database of
+     *     another node, and merges its own changes into that copy.
+     * @param keepIdentity Whether the node keeps its actor ID when it starts on a database that was copied, moved to
+     *     another disk or restored from a backup. If false, the node takes a new ID, so that no two nodes share an ID.
+     *     Enable this only if the original database is gone for good, and nothing was written to it after the copy was
+     *     made.
      */
     public record Store(
             @DefaultValue("normal") Synchronous synchronous,
@@ -98,13 +103,14 @@ public record CorrosionProperties(
     /**
      * Schema of the replicated tables.
      *
-     * @param locations Locations of the schema files, which are applied in the order of their file names. A location
-     *     with wildcards may match no file; any other file must exist.
-     * @param allowDestructive Whether columns that exist may be declared in a way that can change their
-     *     values. If false, the application does not start in this case and lists the changes. A node that was
-     *     never in a cluster also deletes the columns and tables that are no longer declared.
-     * @param dryRun Whether to log the changes that the schema requires without applying them. The database remains
-     *     unchanged, and the application does not start.
+     * @param locations Locations of the SQL files that declare your tables. The files are applied in the order of their
+     *     names. A location with wildcards need not match any file, but a file that you name without wildcards must
+     *     exist.
+     * @param allowDestructive Whether to allow schema changes that can alter stored values, such as a new type for a
+     *     column. If false, such a change keeps the application from starting, and the error lists the changes. If
+     *     true, a node that was never part of a cluster also deletes the columns and tables that you no longer declare.
+     * @param dryRun Whether to only preview schema changes. If true, the application logs the changes that your schema
+     *     files require, leaves the database unchanged, and does not start.
      */
     public record Schema(
             @DefaultValue("classpath:corrosion/schema/*.sql")
@@ -117,26 +123,32 @@ public record CorrosionProperties(
      * Addresses of the node, seed nodes, anti-entropy and membership.
      *
      * @param id ID of the cluster, at most 64 bytes in UTF-8. Nodes with different IDs refuse to connect to each other.
-     *     Set it to the same value on all nodes of a cluster if they could reach nodes of another one.
-     * @param host Address to bind. Default: all addresses if a secret or an SSL bundle is set, otherwise loopback.
-     * @param port UDP port to bind; 0 for any free port. Default: 8787, or any free port if 8787 is in use.
-     * @param advertisedHost Address at which other nodes reach this node, as host, host:port or [ipv6]:port. Set it
-     *     if the node is behind NAT or in a container with a published port. Without a port, the bound one is
-     *     advertised. Default: the bound address; if the node is bound to all addresses, the one
-     *     from which packets to the seed nodes leave, otherwise that of the default route.
-     * @param bootstrap Seed nodes to join, as host, host:port or [ipv6]:port. All addresses of a DNS name are tried.
-     *     Leave it empty for a single node or for the first node of a cluster.
-     * @param syncInterval Interval between sync rounds, in which this node compares versions with a random peer and
-     *     fetches missing ones.
-     * @param verifyInterval Interval between verifications, in which this node compares all rows with another node and
-     *     repairs rows that differ although both have the same versions. 0 disables verification.
+     *     If nodes of two clusters could reach each other, give each cluster its own ID, and set that ID on all its
+     *     nodes.
+     * @param host Local address on which the node listens for other nodes. Default: all addresses if a secret or an SSL
+     *     bundle is set, otherwise loopback.
+     * @param port UDP port on which the node listens for other nodes. 0 selects any free port. Default: 8787, or any
+     *     free port if 8787 is in use.
+     * @param advertisedHost Address that this node tells other nodes to connect to, as host, host:port or [ipv6]:port.
+     *     Set it if the node is behind NAT, or in a container with a published port. If you omit the port, the node
+     *     announces the port on which it listens. Default: the address on which the node listens. If it listens on all
+     *     addresses, the address that it uses to reach the seed nodes, or else the address of the default route.
+     * @param bootstrap Seed nodes, which this node contacts at its start to join the cluster. Write each as host,
+     *     host:port or [ipv6]:port. If a DNS name has several addresses, the node tries all of them. Leave the list
+     *     empty for a single node, or for the first node of a cluster.
+     * @param syncInterval Interval at which this node asks a randomly chosen member for transactions that it has
+     *     missed, and fetches them.
+     * @param verifyInterval Interval at which this node compares all its rows with those of another node. If rows
+     *     differ although both nodes have received the same transactions, the rows are repaired. 0 turns the comparison
+     *     off.
      * @param membership Failure detection and gossip.
-     * @param maxBytesPerSecond Maximum amount of replicated data that this node sends per second: half for new changes,
-     *     half for nodes that catch up. At least 1MB.
-     * @param network Networks of the cluster in CIDR notation, best first, such as 10.0.0.0/8,fd00::/8; the same value on
-     *     all machines. The node binds and advertises the address of its machine in the first one that matches, and
-     *     services are registered with it. Ignored where host, advertised-host or the preferred networks of services are
-     *     set.
+     * @param maxBytesPerSecond Maximum amount of replicated data that this node sends per second, at least 1MB. Half is
+     *     for new changes, and half is for nodes that fetch data that they lack.
+     * @param network Networks over which the nodes talk to each other, in CIDR notation, such as 10.0.0.0/8,fd00::/8.
+     *     Use the same value on all machines, with the preferred network first. Each node picks the address of its
+     *     machine in the first network that matches. It listens on that address, announces it to other nodes, and
+     *     registers services with it. The properties host, advertised-host and corrosion.discovery.preferred-networks
+     *     take precedence.
      */
     public record Cluster(
             @DefaultValue("") String id,
@@ -183,29 +195,36 @@ public record CorrosionProperties(
     /**
      * Failure detection and gossip: SWIM with Lifeguard. Suits clusters of two to some ten thousand nodes.
      *
-     * @param preset Typical network of the cluster, which determines the defaults of all other membership properties. Set
-     *     the same preset on all nodes.
-     * @param smallProbeInterval Interval between probes in clusters of at most 16 members. Each probe checks one
-     *     member.
-     * @param probeInterval Time for two attempts of a probe. In clusters of more than 16 members, a member that answers is probed after four times this.
-     * @param maxProbeInterval Maximum interval between probes in large clusters.
-     * @param probeTimeout Time to wait for the answer to a probe if the round-trip time is not known.
-     * @param probeSlack Time to wait for the answer to a probe in addition to three round trips, if the round-trip time
-     *     is known.
+     * @param preset Kind of network that connects the nodes. It sets the defaults of all other membership properties,
+     *     which decide how quickly a crashed node is detected. Use the same preset on all nodes.
+     * @param smallProbeInterval Interval at which this node probes one other member, in clusters of at most 16 members.
+     * @param probeInterval Basic period of probing: an unanswered probe makes at most two attempts in this time. In
+     *     clusters of more than 16 members, a member that has answered is probed again after four times this period, or
+     *     after max-probe-interval if that is shorter.
+     * @param maxProbeInterval Maximum interval between probes in clusters of more than 16 members.
+     * @param probeTimeout Time to wait for the answer to a probe while the round-trip time to the member is not known
+     *     yet.
+     * @param probeSlack Extra time to wait for the answer to a probe. Once the round-trip time to a member is known,
+     *     the node waits for three round trips plus this time.
      * @param maxProbeTimeout Maximum time to wait for the answer to a probe, however long the round trip is.
-     * @param indirectProbes Number of members that are asked to probe a member that has not answered.
-     * @param maxHealthMultiplier Maximum factor by which a node extends its intervals and timeouts while it is short of processor time or bandwidth.
-     * @param minSuspicion Minimum time for a suspect to refute the suspicion before it is declared down.
-     * @param suspicionMultiplier Time for a suspect to refute the suspicion, as a number of probe intervals. Multiplied
-     *     by log10 of the cluster size, and at least min-suspicion.
-     * @param suspicionStretch Maximum factor by which the time to refute a suspicion is extended for a member that has refuted earlier ones.
-     * @param confirmations Number of further accusers of a suspect that are passed on, at least one.
-     * @param retransmitMultiplier Has no effect, since each update is sent once to each neighbour.
-     * @param gossipInterval Interval between gossip messages while there are membership updates to send.
-     * @param gossipFanout Has no effect, since updates go to the neighbours.
-     * @param compareInterval Interval between comparisons of the member list with another member, each with an attempt
-     *     to reach a member that is down. Grows with log2 of the cluster size above 64 members.
-     * @param retention Time to remember members that are down or have left.
+     * @param indirectProbes Number of other members that this node asks to probe a member that has not answered.
+     * @param maxHealthMultiplier Maximum factor by which a node lengthens its own intervals and timeouts while it is
+     *     short of processor time or bandwidth. This keeps an overloaded node from suspecting healthy members.
+     * @param minSuspicion Minimum time that a suspected member gets to answer before it is declared down.
+     * @param suspicionMultiplier Factor for the time that a suspected member gets to answer. That time is about this
+     *     factor, times probe-interval, times log10 of the number of members. It is never shorter than min-suspicion.
+     * @param suspicionStretch Maximum factor by which a suspected member gets more time to answer if it has recently
+     *     been suspected by mistake.
+     * @param confirmations Number of additional reports about an already suspected member that a node passes on to
+     *     other nodes, at least one.
+     * @param retransmitMultiplier This property has no effect.
+     * @param gossipInterval Interval at which this node sends news about members, such as joins and failures, while it
+     *     has any to send.
+     * @param gossipFanout This property has no effect.
+     * @param compareInterval Interval at which this node compares its list of members with that of another member. Each
+     *     time, it also tries to reach a member that is down. Above 64 members, the interval grows with log2 of the
+     *     number of members.
+     * @param retention Time for which a member that is down or has left stays in the list of members.
      */
     public record Membership(
             MembershipPreset preset,
@@ -342,20 +361,21 @@ public record CorrosionProperties(
     /**
      * Authentication of nodes, revocation and write rules.
      *
-     * @param secret Secret shared by all nodes of the cluster: "random-key:" and 32 random bytes in Base64, or,
-     *     with a slower start, any text of at least 16 characters. Required if the node can be
-     *     reached from other machines and no SSL bundle is set.
-     * @param acceptedSecrets Additional secrets, at most 4, that are accepted from other nodes while the secret is
-     *     replaced node by node.
-     * @param bundle Name of the SSL bundle (spring.ssl.bundle) with the private key and certificate of this node and
-     *     the trusted authorities. Replaces the secret. With reload-on-update, renewed certificates are used without a
-     *     restart.
-     * @param revoked Revoked nodes and certificates, which are refused: actor IDs, certificate serial numbers in
-     *     hexadecimal, or SHA-256 fingerprints of certificates. Set the same values on all nodes.
-     * @param revokedFile File with further revoked nodes and certificates, one per line, with comments after #. New
-     *     entries take effect within 5 seconds.
-     * @param writeRules Rules that restrict which nodes may write to which tables. Every member may write to tables
-     *     without a rule. Set the same rules on all nodes.
+     * @param secret Secret that all nodes of the cluster share. You need it if other machines can reach the node,
+     *     unless you set an SSL bundle. Use "random-key:" followed by 32 random bytes in Base64. Any other text of at
+     *     least 16 characters works too, but makes the node start more slowly.
+     * @param acceptedSecrets Up to 4 additional secrets that this node accepts from other nodes. Use them while you
+     *     replace the secret node by node.
+     * @param bundle Name of the SSL bundle (spring.ssl.bundle) with this node's private key, its certificate, and the
+     *     authorities that it trusts. Use it instead of a secret. If the bundle has reload-on-update, the node picks up
+     *     a renewed certificate without a restart.
+     * @param revoked Nodes and certificates that this node refuses to connect with. Each entry is an actor ID, the
+     *     serial number of a certificate in hexadecimal, or the SHA-256 fingerprint of a certificate. Set the same
+     *     values on all nodes.
+     * @param revokedFile File that lists further revoked nodes and certificates, one per line. A # begins a comment.
+     *     New entries take effect within 5 seconds.
+     * @param writeRules Rules that restrict which nodes may write to which tables. If no rule names a table, every node
+     *     may write to it. Set the same rules on all nodes.
      */
     public record Security(
             @Nullable String secret,
@@ -393,17 +413,20 @@ public record CorrosionProperties(
     /**
      * Memory and disk limits of subscriptions.
      *
-     * @param maxSubscribers Maximum number of concurrent subscribers. Further ones are refused.
+     * @param maxSubscribers Maximum number of concurrent subscribers on this node. Further subscribers are refused.
      * @param maxRows Maximum number of rows in the result of a subscribed query. Results are kept in memory.
-     * @param keptChanges Maximum number of changes to keep per query for subscribers that are slow or reconnect.
-     * @param keptBytes Maximum size of the changes to keep per query.
-     * @param keptFor Maximum age of the changes to keep per query.
-     * @param totalKeptBytes Maximum size of the changes to keep for all queries. If it is exceeded, each query keeps at
-     *     most an equal share.
-     * @param linger Time to keep a query that can be resumed up to date after its last subscriber has left.
-     * @param journalKeptFor Time for which a durable subscription without subscribers can be resumed.
-     * @param maxJournalSize Size of the journal of durable subscriptions above which new durable subscriptions are
-     *     refused.
+     * @param keptChanges Maximum number of recent changes that the node buffers for each subscribed query. Subscribers
+     *     that are slow or reconnect read from this buffer.
+     * @param keptBytes Maximum size of the recent changes that the node buffers for each subscribed query.
+     * @param keptFor Maximum age of the recent changes that the node buffers for each subscribed query.
+     * @param totalKeptBytes Maximum size of the buffered changes of all subscribed queries together. If they exceed
+     *     this size, each query keeps at most an equal share of it.
+     * @param linger Time for which the node keeps evaluating a resumable subscription after its last subscriber has
+     *     left, so that a subscriber can reconnect and resume.
+     * @param journalKeptFor Time for which you can still resume a durable subscription after its last subscriber has
+     *     left. A durable subscription is stored on disk, and survives a restart of the node.
+     * @param maxJournalSize Maximum size of the file that stores durable subscriptions (the journal). Above this size,
+     *     the node refuses new durable subscriptions.
      */
     public record Subscription(
             @DefaultValue("20000") int maxSubscribers,
@@ -433,13 +456,14 @@ public record CorrosionProperties(
     /**
      * JDBC access to the database of the node.
      *
-     * @param mode JDBC beans to create for the database of the node.
-     * @param idleTimeout Time without any call after which an open transaction gives up its lock or an open result set is
-     *     closed.
+     * @param mode Which JDBC beans to create for the database of the node.
+     * @param idleTimeout Time for which a JDBC transaction or result set may stay open without any call. After this
+     *     time, the transaction loses its lock, and the result set is closed.
      * @param transactionTimeout Maximum duration of a transaction that writes. A transaction that takes longer is
      *     rolled back.
-     * @param waitTimeout Maximum time to wait for a connection, to read or to write. Set it higher than idle-timeout,
-     *     so that an abandoned transaction delays other callers but does not make them fail.
+     * @param waitTimeout Maximum time that a JDBC call waits for a connection, or for its turn to read or write. Set it
+     *     higher than idle-timeout, so that an abandoned transaction only delays other callers instead of making them
+     *     fail.
      */
     public record Datasource(
             @DefaultValue("none") Mode mode,
@@ -466,11 +490,12 @@ public record CorrosionProperties(
      * Invocation of {@code @CorrosionListener} methods.
      *
      * @param enabled Whether to call methods with a CorrosionListener annotation.
-     * @param firstRetry Delay before a listener method that has failed is called again. It doubles with each further
-     *     failure.
+     * @param firstRetry Delay before a listener method that has failed is called again. The delay doubles with each
+     *     further failure, up to last-retry.
      * @param lastRetry Maximum delay before a listener method that has failed is called again.
-     * @param maxAttempts Number of failures after which a change for one instance is stored in the table
-     *     corrosion_failed_deliveries. Other listener methods are called again without limit.
+     * @param maxAttempts Number of failed calls after which a shared listener (delivery = ONE_INSTANCE) stops retrying
+     *     a change. The change is then stored in the table corrosion_failed_deliveries. Other listeners retry without
+     *     limit.
      */
     public record Listener(
             @DefaultValue("true") boolean enabled,
@@ -492,10 +517,12 @@ public record CorrosionProperties(
     /**
      * Condition for accepting traffic.
      *
-     * @param waitFor Condition that has to be met before the application accepts traffic.
-     * @param timeout Maximum time to wait for the condition. The time in which data is being copied does not count.
-     * @param failOnTimeout Whether the application fails to start if the condition is not met in time. If false, or
-     *     if the seed nodes resolve only to this node, it accepts traffic with the data that it has.
+     * @param waitFor What the application waits for at its start, before it accepts traffic.
+     * @param timeout Maximum time to wait for the condition in wait-for. The time in which the node is copying data
+     *     does not count.
+     * @param failOnTimeout Whether the application fails to start if the condition in wait-for is not met within
+     *     corrosion.readiness.timeout. If false, the application then accepts traffic with the data that it has. A node
+     *     that is its own only seed node never fails in this way.
      */
     public record Readiness(
             @DefaultValue("nothing") WaitFor waitFor,

@@ -13,10 +13,12 @@ import org.springframework.scheduling.support.CronExpression;
 /**
  * Configuration properties of scheduled backups.
  *
- * @param directory Directory for backups. If set, this node makes them. Nodes that share a directory make each backup once.
- * @param cron Times of backups: second, minute, hour, day, month and weekday, or @hourly, @daily or @weekly, in the time zone of
- *     the JVM. A backup that was missed is made at the next start. "-" for backups on request only.
- * @param keep Number of backups to keep. Older ones are deleted after a new one was written and verified.
+ * @param directory Directory for scheduled backups. This node makes backups only if you set it. If several nodes share
+ *     the directory, only one of them makes each backup.
+ * @param cron Schedule of the backups, in the time zone of the JVM. Write a cron expression with six fields (second,
+ *     minute, hour, day, month and weekday), or @hourly, @daily or @weekly. If the node misses a backup, it makes the
+ *     backup at its next start. Set "-" to make backups only on request.
+ * @param keep Number of backups to keep. Older backups are deleted after a new backup has been written and verified.
  * @param fileMode Permissions of new backups, such as 0640 to let the group read them. In YAML, put the value in quotes.
  */
 @ConfigurationProperties("corrosion.backup")

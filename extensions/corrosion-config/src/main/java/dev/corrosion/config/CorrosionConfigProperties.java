@@ -11,12 +11,14 @@ import org.springframework.boot.context.properties.source.InvalidConfigurationPr
  * Configuration properties of the import from the replicated table {@code config}. They are needed to read that table, so
  * they cannot be set in it.
  *
- * @param enabled Whether to declare the table config and to resolve imports from it.
- * @param name Application names whose rows are read in addition to the rows for all applications. Rows of later names
- *     override those of earlier ones. Default: the value of spring.application.name.
- * @param refresh Whether to apply changes of the configuration while the application runs.
- * @param firstSyncTimeout Maximum time for a node without a local copy of the database to wait for a peer at startup, and
- *     for a node with one to catch up. 0 does not wait.
+ * @param enabled Whether to create the table config, and to let spring.config.import read properties from it.
+ * @param name Application names whose properties this application reads from the table config, in addition to the
+ *     properties for all applications. If you give several names, later names override earlier names. Default: the
+ *     value of spring.application.name.
+ * @param refresh Whether to refresh the running application when its properties in the table config change.
+ * @param firstSyncTimeout Maximum time that a starting application waits for the cluster before it reads its
+ *     configuration. A node without a database waits this long for another node to answer. A node that has a database
+ *     waits this long for the changes that it has missed. 0 does not wait.
  */
 @ConfigurationProperties("corrosion.config")
 @Internal

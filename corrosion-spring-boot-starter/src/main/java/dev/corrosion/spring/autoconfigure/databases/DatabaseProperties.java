@@ -19,18 +19,23 @@ import org.springframework.core.io.support.ResourcePatternResolver;
 /**
  * Configuration properties of named databases, which only their holders store and receive.
  *
- * @param name Name of the database for the tables of this application, such as orders. Only nodes with the same name store and
- *     receive them. Default: the global database.
- * @param port UDP port of the node of this database; 0 for any free port.
- * @param secret Secret shared by the holders of this database. Default: the secret or the SSL bundle of the cluster.
- * @param acceptedSecrets Additional secrets that are accepted from other holders while the secret of this database is replaced.
- * @param bundle SSL bundle for the node of this database, instead of a secret. Needed if the certificate of the cluster names an
- *     actor ID.
- * @param held Further databases that this node holds, as a copy and for its clients. Each has a name, and optionally port, secret,
- *     accepted-secrets and bundle.
- * @param existingTables What to do if a table is new in a named database, and the global one has rows in a table of that name.
- * @param forget Holders whose data is lost for good, by the IDs in the error message. If no other one is left, the database
- *     begins empty.
+ * @param name Named database in which this application keeps its tables, such as orders. Only nodes that name the same
+ *     database store and receive these tables. Default: the global database.
+ * @param port UDP port on which this node replicates the named database. 0 selects any free port.
+ * @param secret Secret that the nodes which store this named database share. Set it to keep other members of the
+ *     cluster from storing the database. Default: the secret or the SSL bundle of the cluster.
+ * @param acceptedSecrets Additional secrets that this node accepts for the named database. Use them while you replace
+ *     the database's secret node by node.
+ * @param bundle Name of the SSL bundle to use for the named database, instead of a secret. A named database has its own
+ *     actor ID. So if the node's certificate for the cluster names an actor ID, the named database needs this bundle or
+ *     a secret.
+ * @param held Named databases of other applications that this node stores too, as an extra copy and to serve its
+ *     clients. Each entry has a name, and optionally port, secret, accepted-secrets and bundle.
+ * @param existingTables What to do if you add a table to a named database while the global database has rows in a table
+ *     of the same name. With refuse, the application does not start. With move, the rows are copied into the named
+ *     database. With ignore, the new table begins empty.
+ * @param forget Nodes whose copy of the named database is lost for good, so that this node stops waiting for them. Take
+ *     their IDs from the error message. If no other node has a copy, the database begins empty.
  */
 @ConfigurationProperties("corrosion.database")
 public record DatabaseProperties(

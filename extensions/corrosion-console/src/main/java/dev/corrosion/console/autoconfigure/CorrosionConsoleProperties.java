@@ -9,9 +9,11 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * Configuration properties of the console.
  *
  * @param enabled Whether to serve the console.
- * @param path Path of the console in the web server of the application, or on the port of the HTTP API if the application has none.
- * @param allowWrites Whether users who are logged in to the application, and local clients if no token is needed, may write and start
- *     operations. Clients with a token may if it has the scope write.
+ * @param path Path at which your application's web server serves the console. If the application has no web server, the
+ *     console is served at this path on the port of the HTTP API.
+ * @param allowWrites Whether people without a token may change data and start operations in the console. This applies
+ *     to users who are logged in to your application, and to clients on the same machine if no token is required. A
+ *     client with a token may do so if its token has the scope write.
  */
 @ConfigurationProperties("corrosion.console")
 @Internal

@@ -10,15 +10,16 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
 /**
  * Properties of the DNS server. There is none unless the port is set.
  *
- * @param port UDP and TCP port on which services are found by DNS. 0 selects any free port, -1 disables the server.
- *     Default: disabled.
+ * @param port UDP and TCP port of the DNS server. 0 selects any free port, and -1 disables the server. Default:
+ *     disabled.
  * @param host Host name or IP address to which the port is bound.
- * @param domain Domain of all names. The default is that of Consul, so that existing names stay valid.
- * @param ttl Time for which clients may keep an answer. 0 if they should ask each time.
- * @param forward DNS servers that are asked for names outside of the domain, as ip, ip:port or [ipv6]:port. Default:
- *     such queries are refused.
- * @param forwardTimeout Time to wait for the answer of each of these servers before the next one is asked.
- * @param forwardClients Networks of the clients for which other DNS servers are asked.
+ * @param domain Domain below which services are found, as in stock.service.consul. The default is Consul's domain, so
+ *     that existing names keep working after a migration.
+ * @param ttl Time for which clients may cache an answer. With 0, they ask each time.
+ * @param forward DNS servers to which the node forwards queries for names outside its domain, as ip, ip:port or
+ *     [ipv6]:port. Default: such queries are refused.
+ * @param forwardTimeout Time to wait for the answer to a forwarded query before the next server is asked.
+ * @param forwardClients Networks of the clients whose queries may be forwarded to other DNS servers.
  * @param limits Limits of answers and connections.
  */
 @ConfigurationProperties("corrosion.dns")
@@ -36,8 +37,8 @@ public record CorrosionDnsProperties(
     /**
      * Limits of answers and connections.
      *
-     * @param udpAnswers Maximum number of records in an answer by UDP to a client that does not accept more than 512
-     *     bytes. They are chosen at random for each answer.
+     * @param udpAnswers Maximum number of records in a UDP answer, if the client accepts no more than 512 bytes. The
+     *     records are chosen at random for each answer.
      * @param maxConnections Maximum number of TCP connections. Further ones are closed.
      * @param idleTimeout Time without queries after which a TCP connection is closed.
      */

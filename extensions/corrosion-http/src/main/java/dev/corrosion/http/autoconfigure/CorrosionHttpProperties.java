@@ -27,9 +27,10 @@ import org.springframework.util.unit.DataSize;
  * @param host Host name or IP address to which the port is bound. Any address other than loopback requires tokens or client
  *     certificates.
  * @param ssl TLS of the port.
- * @param basePath Path below which the WebFlux server of the application serves the HTTP API, such as /corrosion.
- *     Default: not served.
- * @param tokens Access tokens. If there are any, every request must send one. Default: none.
+ * @param basePath Path below which your application's WebFlux server serves the HTTP API, such as /corrosion. Default:
+ *     not served.
+ * @param tokens Access tokens for the HTTP API, each with a name, a token, and optionally scopes and tables. If you
+ *     configure any token, every request except /v1/ready must send a token. Default: none.
  * @param durableSubscriptions Whether subscriptions are kept on disk, so that clients can resume them after a restart or a crash of
  *     the node.
  * @param limits Limits of requests, results and connections.
@@ -51,8 +52,8 @@ public record CorrosionHttpProperties(
      * TLS of the port.
      *
      * @param bundle Name of the SSL bundle with the certificate of the server. Default: no TLS.
-     * @param clientAuth Whether clients must present a certificate that the SSL bundle trusts. Clients that do need no token, unless
-     *     tokens are configured.
+     * @param clientAuth Whether clients must present a certificate that the SSL bundle trusts (need) or not (none). A
+     *     client with such a certificate needs no token, unless you have configured tokens.
      */
     public record Ssl(
             @Nullable String bundle, @DefaultValue("none") ClientAuth clientAuth) {}

@@ -36,8 +36,8 @@ public record CorrosionPostgresProperties(
      * TLS of the port.
      *
      * @param bundle Name of the SSL bundle with the certificate of the server. Clients then have to use TLS. Default: no TLS.
-     * @param clientAuth Whether clients must present a certificate that the SSL bundle trusts. Clients that do need no password,
-     *     unless tokens are configured.
+     * @param clientAuth Whether clients must present a certificate that the SSL bundle trusts (need) or not (none). A
+     *     client with such a certificate needs no password, unless you have configured tokens.
      */
     public record Ssl(
             @Nullable String bundle, @DefaultValue("none") ClientAuth clientAuth) {}
@@ -56,8 +56,9 @@ public record CorrosionPostgresProperties(
      * @param maxStatements Maximum number of prepared statements of a connection.
      * @param startupTimeout Maximum time for a client to connect and authenticate.
      * @param statementTimeout Maximum duration of a statement. Clients can shorten it by SET statement_timeout.
-     * @param idleTimeout Time without a statement after which a transaction that has written is rolled back, since it blocks all other
-     *     writes. A sixth of it applies while a change of the service catalogue waits. A result that the client does not read for this time is closed.
+     * @param idleTimeout Time for which a transaction that has written may stay open without a statement. The node then
+     *     rolls it back, because it blocks all other writes. While a change of a service registration is waiting, the
+     *     limit is a sixth of this time. The node also closes a result that the client has not read for this time.
      */
     public record Limits(
             @DefaultValue("100") int maxConnections,
