@@ -106,6 +106,12 @@ final class ExampleApplication implements AutoCloseable {
         return with(examples.loadClass(className));
     }
 
+    /** Compiles all blocks of a page, and returns one of their classes. */
+    Class<?> compile(MarkdownPage page, String className) throws ClassNotFoundException {
+        assertThat(JavaBlocks.errors(page, classes())).isEmpty();
+        return examples.loadClass(className);
+    }
+
     ExampleApplication with(Class<?>... beans) {
         sources.addAll(List.of(beans));
         return this;
