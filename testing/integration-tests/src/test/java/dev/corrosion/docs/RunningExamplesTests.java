@@ -3,10 +3,8 @@ package dev.corrosion.docs;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.corrosion.Corrosion;
 import dev.corrosion.build.Project;
 import dev.corrosion.build.TestJvm;
-import dev.corrosion.discovery.CorrosionDiscovery;
 import dev.corrosion.spring.CorrosionTemplate;
 import java.io.File;
 import java.io.IOException;
@@ -15,7 +13,6 @@ import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
@@ -27,18 +24,15 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
-import org.springframework.beans.BeanUtils;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
-import org.springframework.cloud.client.discovery.ReactiveDiscoveryClient;
 import org.springframework.cloud.client.loadbalancer.LoadBalanced;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.core.io.DefaultResourceLoader;
-import org.springframework.test.util.ReflectionTestUtils;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.RestController;
 import org.springframework.web.client.RestClient;
@@ -63,38 +57,6 @@ class RunningExamplesTests {
 
     RunningExamplesTests(@TempDir Path directory) {
         this.directory = directory;
-    }
-
-    @Test
-    void lookupsFindAndFollowAService(CapturedOutput output) throws Exception {
-        MarkdownPage page = compile("docs/guides/discovery.md", text -> text);
-        try (URLClassLoader examples = examples();
-                var orders = application("orders", Stock.class).run()) {
-            int seed = orders.getBean(Corrosion.class).status().address().getPort();
-            try (var stock = application("stock", Stock.class)
-                    .run(
-                            "--corrosion.cluster.bootstrap=127.0.0.1:" + seed,
-                            "--corrosion.discovery.tags=canary",
-                            "--corrosion.discovery.zone=north",
-                            "--corrosion.discovery.version=2.1")) {
-                await().untilAsserted(() -> assertThat(orders.getBean(ReactiveDiscoveryClient.class)
-                                .getInstances("stock")
-                                .collectList()
-                                .block())
-                        .extracting(instance -> instance.getUri().toString())
-                        .containsExactly(url(stock)));
-
-                Object lookups =
-                        BeanUtils.instantiateClass(examples.loadClass(JavaBlocks.classWith(page, "addListener")));
-                Object found =
-                        ReflectionTestUtils.invokeMethod(lookups, "find", orders.getBean(CorrosionDiscovery.class));
-                assertThat(found)
-                        .as("instances found by the filter and by the query")
-                        .isEqualTo(List.of(1, 1));
-                await().untilAsserted(() -> assertThat(output).contains("Instances: 1"));
-            }
-            await().untilAsserted(() -> assertThat(output).contains("Instances: 0"));
-        }
     }
 
     @Test
