@@ -1,0 +1,3 @@
+package com.example.demo;
+
+// @block docs/guides/jdbc.md java `class MemoKeys`

@@ -1,0 +1,13 @@
+<dependencies>
+  <!-- @block docs/guides/tables.md xml `corrosion-spring-boot-starter` -->
+  <!-- @block docs/guides/jdbc.md xml `hibernate-community-dialects` -->
+  <dependency>
+    <groupId>org.springframework.boot</groupId>
+    <artifactId>spring-boot-starter-data-jpa</artifactId>
+  </dependency>
+  <dependency>
+    <groupId>org.springframework.boot</groupId>
+    <artifactId>spring-boot-starter-test</artifactId>
+    <scope>test</scope>
+  </dependency>
+</dependencies>

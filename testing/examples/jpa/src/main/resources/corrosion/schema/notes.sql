@@ -1,0 +1,1 @@
+-- @block docs/guides/jdbc.md sql `CREATE TABLE notes`
