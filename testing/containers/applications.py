@@ -115,7 +115,7 @@ def works(page, what, store=False):
     for application in Application.running:
         address = application.host.address
         assert re.search(rf"Registered .*{address}\b.* as UP", application.text()), f"{address} is not registered; see {application.log}"
-    print(f"  {what}: calls work {seconds:.0f} s after the last health check has passed")
+    print(f"{what}: calls work {seconds:.0f} s after the last health check has passed")
 
 
 @contextlib.contextmanager

@@ -33,7 +33,7 @@ def compose(folder):
     (PROJECT / ".env").unlink(missing_ok=True)
     refusal = subprocess.run(["docker-compose", "config"], cwd=PROJECT, capture_output=True, text=True)
     assert refusal.returncode != 0 and "CLUSTER_SECRET" in refusal.stderr, "the file is accepted without a secret"
-    run("sh", "-c", page.find(r"(echo .*\.env)\n"), cwd=PROJECT)
+    run("sh", "-c", page.find(r"(echo .*\.env)\n"), cwd=FOLDER)
     services = json.loads(run("docker-compose", "config", "--format", "json", cwd=PROJECT))["services"]
     for service in services.values():
         assert (PROJECT / service["build"]["context"] / service["build"]["dockerfile"]).is_file()
@@ -118,7 +118,7 @@ def ecs(folder):
 
     Application.running.append(cut_off)
     assert cut_off.ended() == 1 and page.find(r"`(has not received the data[^`]*)`") in cut_off.text(), f"see {cut_off.log}"
-    print("  a task whose UDP port is blocked exits")
+    print("a task whose UDP port is blocked exits")
 
     remove(Application.running)
     await_health([start(name, strict) for name in APPLICATIONS])
@@ -175,7 +175,7 @@ def main(name):
     folder.mkdir(parents=True)
     create_network(folder)
     {"compose": compose, "ecs": ecs, "vms": vms}[name](folder)
-    print(f"  passed in {time.monotonic() - BEGAN:.0f} s")
+    print(f"passed in {time.monotonic() - BEGAN:.0f} s")
 
 
 BEGAN = time.monotonic()
