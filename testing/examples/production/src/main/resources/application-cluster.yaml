@@ -1,0 +1,1 @@
+# @block docs/deploy/cluster.md yaml `bootstrap`
