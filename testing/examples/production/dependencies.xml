@@ -1,6 +1,8 @@
 <dependencies>
-  <!-- @block README.md xml `corrosion-discovery` -->
+  <!-- @block docs/start/two-services.md xml `corrosion-discovery` -->
   <!-- @block docs/deploy/production.md xml `spring-boot-starter-actuator` -->
+  <!-- @block docs/deploy/production.md xml `spring-boot-starter-restclient` -->
+  <!-- @block docs/deploy/production.md xml `micrometer-registry-prometheus` -->
   <dependency>
     <groupId>org.springframework.boot</groupId>
     <artifactId>spring-boot-starter-webmvc</artifactId>

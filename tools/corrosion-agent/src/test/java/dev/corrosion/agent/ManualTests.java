@@ -42,7 +42,8 @@ class ManualTests {
         try (var first = start("first", yaml, "")) {
             int port = first.getBean(Corrosion.class).status().address().getPort();
             try (var second = start("second", yaml, "127.0.0.1:" + port)) {
-                await().untilAsserted(() -> assertThat(send(second, "GET /v1/metrics", "", "").body())
+                await().untilAsserted(() -> assertThat(
+                                send(second, "GET /v1/metrics", "", "").body())
                         .contains("corrosion_members{state=\"alive\"} 1"));
             }
         }
@@ -52,9 +53,12 @@ class ManualTests {
     void onlyOperatorsReloadTheSchema() throws Exception {
         try (var agent = start("agent", block(GUIDE, "tokens"), "")) {
             assertThat(send(agent, "GET /v1/health", "", "").statusCode()).isEqualTo(401);
-            assertThat(send(agent, "GET /v1/health", APPLICATION, "").statusCode()).isEqualTo(200);
-            assertThat(send(agent, "PUT /v1/schema/reload", APPLICATION, "").statusCode()).isEqualTo(403);
-            assertThat(send(agent, "PUT /v1/schema/reload", OPERATOR, "").statusCode()).isEqualTo(200);
+            assertThat(send(agent, "GET /v1/health", APPLICATION, "").statusCode())
+                    .isEqualTo(200);
+            assertThat(send(agent, "PUT /v1/schema/reload", APPLICATION, "").statusCode())
+                    .isEqualTo(403);
+            assertThat(send(agent, "PUT /v1/schema/reload", OPERATOR, "").statusCode())
+                    .isEqualTo(200);
         }
     }
 
@@ -64,8 +68,11 @@ class ManualTests {
                 {"instance": {"app": "ORDERS", "hostName": "127.0.0.1", "ipAddr": "127.0.0.1",
                 "port": {"$": 8080}, "dataCenterInfo": {"name": "MyOwn"}}}""";
         try (var agent = start("agent", block("docs/reference/eureka-api.md", "tokens"), "")) {
-            assertThat(send(agent, "POST /eureka/apps/ORDERS", "", instance).statusCode()).isEqualTo(401);
-            assertThat(send(agent, "POST /eureka/apps/ORDERS", APPLICATION, instance).statusCode()).isEqualTo(204);
+            assertThat(send(agent, "POST /eureka/apps/ORDERS", "", instance).statusCode())
+                    .isEqualTo(401);
+            assertThat(send(agent, "POST /eureka/apps/ORDERS", APPLICATION, instance)
+                            .statusCode())
+                    .isEqualTo(204);
         }
     }
 
@@ -80,7 +87,9 @@ class ManualTests {
 
     private ConfigurableApplicationContext start(String name, String yaml, String seeds) throws IOException {
         return AgentApplication.run(
-                "--spring.config.location=" + Files.writeString(directory.resolve(name + ".yaml"), yaml).toUri(),
+                "--spring.config.location="
+                        + Files.writeString(directory.resolve(name + ".yaml"), yaml)
+                                .toUri(),
                 "--CLUSTER_SECRET=random-key:AAECAwQFBgcICQoLDA0ODxAREhMUFRYXGBkaGxwdHh8=",
                 "--AGENT_TOKEN=" + APPLICATION,
                 "--EUREKA_TOKEN=" + APPLICATION,
