@@ -18,15 +18,19 @@ import java.util.stream.Stream;
 /** The processes with {@link CrowdNodes}, as the benchmark controls them. */
 final class Crowd {
 
-    static final int PROCESSES = 4;
+    static final int QUARTERS = 4;
     static final int SEED_NODES = 3;
     static final Duration PATIENCE = Duration.ofMinutes(15);
     static final long SECOND = Duration.ofSeconds(1).toNanos();
 
     private static final long POLL_NANOS = SECOND / 10;
 
+    /** A node has about 70 open files, and some systems allow a process only 20 000. */
+    private static final int MAX_NODES_OF_PROCESS = 250;
+
     private final ProcessGroup group;
     private final int nodes;
+    private final int processes;
     private final int regions;
     private final Report report;
     private final List<NodeProcess> running = new ArrayList<>();
@@ -37,37 +41,46 @@ final class Crowd {
     Crowd(ProcessGroup group, int nodes, int regions, Report report) {
         this.group = group;
         this.nodes = nodes;
+        this.processes = processesFor(nodes);
         this.regions = regions;
         this.report = report;
     }
 
+    static int processesFor(int nodes) {
+        return QUARTERS * (1 + (nodes - 1) / (QUARTERS * MAX_NODES_OF_PROCESS));
+    }
+
     /** Opens all nodes. */
     void start() throws IOException {
-        for (int i = 0; i < PROCESSES; i++) {
+        for (int i = 0; i < processes; i++) {
             running.add(group.startNode(i, CrowdNodes.COMMAND));
             group.node(i).requireSameClock(PATIENCE);
             group.ask(i, regionsOf(i));
         }
         String first = group.ask(0, "fill 1 " + group.secret());
         String seeds = group.ask(0, "fill " + SEED_NODES + " " + group.secret() + " " + first);
-        fill = "fill " + nodes / PROCESSES + " " + group.secret() + " " + seeds;
+        fill = "fill " + nodes / processes + " " + group.secret() + " " + seeds;
         group.askAll(fill);
     }
 
     private String regionsOf(int process) {
-        return "regions " + regions + " " + process * nodes / PROCESSES;
+        return "regions " + regions + " " + process * nodes / processes;
     }
 
     void killQuarter() {
-        running.remove(PROCESSES - 1).kill();
+        for (int i = 0; i < processes / QUARTERS; i++) {
+            running.remove(running.size() - 1).kill();
+        }
     }
 
     /** Starts empty nodes in place of the killed ones. */
     void replaceQuarter() throws IOException {
-        NodeProcess replacement = group.start("replacement", PROCESSES, CrowdNodes.COMMAND);
-        running.add(replacement);
-        replacement.ask(regionsOf(PROCESSES - 1), PATIENCE);
-        replacement.ask(fill, PATIENCE);
+        for (int i = running.size(); i < processes; i++) {
+            NodeProcess replacement = group.start("replacement-" + i, i + processes / QUARTERS, CrowdNodes.COMMAND);
+            running.add(replacement);
+            replacement.ask(regionsOf(i), PATIENCE);
+            replacement.ask(fill, PATIENCE);
+        }
     }
 
     /** Waits until all nodes have all rows. */
@@ -77,7 +90,7 @@ final class Crowd {
 
     /** Waits until exactly the running nodes are present in the view {@code corrosion_members} of each. */
     void awaitMembers() {
-        running.forEach(process -> process.ask("members " + nodes / PROCESSES * running.size(), PATIENCE));
+        running.forEach(process -> process.ask("members " + nodes / processes * running.size(), PATIENCE));
     }
 
     /** Drops the packets between these nodes and all others. An empty set ends that. */

@@ -27,13 +27,13 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.springframework.util.StringUtils;
 
-/** Starts many real nodes in four processes, writes to them, and lets some of them fail. */
+/** Starts many real nodes in a few processes, writes to them, and lets some of them fail. */
 public final class CrowdBenchmark {
 
     public static final String HELP = """
             crowd: measures many nodes with QUIC on loopback: their start, idle cost and writes, and the death of some of them.
 
-              --nodes N        number of nodes, a multiple of 4 (default 48)
+              --nodes N        number of nodes, a multiple of the processes, which are 4 for each 1000 nodes (default 48)
               --regions N      regions, with round trips of up to 266 ms between them; more than one needs Linux (default 1)
               --slow N         factor by which all clocks run slower, so that the cores carry more nodes; needs Linux and cc (default 1)
               --phases "..."   what follows the start (default "idle writes quarter"):
@@ -44,10 +44,10 @@ public final class CrowdBenchmark {
                                  outage   a third of the regions are cut off until they are down, and return
                                  crash    one node is cut off
                                  region   one region is cut off
-                                 quarter  one of the four processes is killed and replaced
+                                 quarter  a quarter of the processes is killed and replaced
               --writes N       writes in the phase "writes" and after the replacement; load has 4 and rush 20 times as many (default 60)
               --idle N         seconds of the idle measurement, and of the pause before it (default 20)
-              --jvm OPTIONS    options of the four processes (default -Xmx4g -XX:+UseSerialGC -XX:TieredStopAtLevel=1)
+              --jvm OPTIONS    options of the processes (default -Xmx4g -XX:+UseSerialGC -XX:TieredStopAtLevel=1)
               --consul PATH    Consul's program, to measure the start and idle cost of as many of its agents
 
             CPU time, links and packets are those of one node. A link counts at both of its ends. The cost of the start includes
@@ -78,7 +78,7 @@ public final class CrowdBenchmark {
     private final Set<Integer> crashed = new HashSet<>();
 
     public CrowdBenchmark(Arguments given, Report report) {
-        this.nodes = given.number("--nodes", 48, Crowd.PROCESSES * Crowd.SEED_NODES, 4000);
+        this.nodes = given.number("--nodes", 48, Crowd.QUARTERS * Crowd.SEED_NODES, 4000);
         this.regions = given.number("--regions", 1, 1, 250);
         this.slow = given.number("--slow", 1, 1, 100);
         this.phases = given.words("--phases", List.of("idle", "writes", "quarter"));
@@ -87,7 +87,8 @@ public final class CrowdBenchmark {
         this.jvm = given.words("--jvm", List.of("-Xmx4g", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
         this.consul = given.path("--consul");
         this.report = report;
-        require(nodes % Crowd.PROCESSES == 0, "--nodes must be a multiple of " + Crowd.PROCESSES);
+        int processes = Crowd.processesFor(nodes);
+        require(nodes % processes == 0, "--nodes must be a multiple of " + processes);
         require(PHASES.containsAll(phases), "--phases must be some of " + String.join(" ", PHASES));
         require(regions > 1 || !hasAny("outage", "crash", "region"), "outage, crash and region need several --regions");
         require(!hasAny("quarter") || !hasAny("crash", "region"), "quarter cannot follow crash or region");
