@@ -17,7 +17,6 @@ import dev.corrosion.sync.SyncEvent;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -50,8 +49,8 @@ public final class Broadcast {
     /** Under steady writes, announcements that no leaf of a tree depends on are collected for this long. */
     private static final Duration ANNOUNCEMENT_PERIOD = Duration.ofSeconds(1);
 
-    /** A peer that has asked for a version may be behind a dead member. It is told of each version for this long. */
-    private static final long AFTER_WANT_NANOS = Duration.ofSeconds(5).toNanos();
+    /** After a version has gone around its tree, other trees may be broken too. So no announcement is collected for this long. */
+    private static final long AFTER_REPAIR_NANOS = Duration.ofSeconds(5).toNanos();
 
     /** Heads that wait to be forwarded; further ones are left to anti-entropy. */
     private static final int MAX_HEADS = 256;
@@ -73,13 +72,11 @@ public final class Broadcast {
     private final Announcements collectedFarAnnouncements;
     private final List<Announcements> allAnnouncements;
 
-    /** When each receiver of announcements has last asked for a version. */
-    private final Map<ActorId, Long> lastWants = new HashMap<>();
-
     private List<BroadcastEffect> effects = new ArrayList<>();
     private Routes routes;
     private long headsAt = NEVER;
     private long armed = NEVER;
+    private long collectFrom = Long.MIN_VALUE;
     private boolean flushing;
     private long duplicates;
     private long refused;
@@ -141,7 +138,6 @@ public final class Broadcast {
         } else if (event instanceof BroadcastEvent.ViewChanged changed) {
             routes = changed.routes();
             outbox.retain(this::isPeer);
-            lastWants.keySet().removeIf(peer -> !routes.announcesTo(peer));
         } else if (event instanceof BroadcastEvent.ContentReplaced) {
             recent.clear();
             outbox.clear();
@@ -180,9 +176,7 @@ public final class Broadcast {
         } else if (message instanceof Announcement announcement) {
             announced(received, announcement);
         } else if (message instanceof Want want) {
-            if (routes.announcesTo(received.from())) {
-                lastWants.put(received.from(), now);
-            }
+            collectFrom = now + AFTER_REPAIR_NANOS;
             for (VersionId id : want.versions()) {
                 recent.find(id).ifPresent(item -> outbox.own(received.address(), item));
             }
@@ -260,7 +254,17 @@ public final class Broadcast {
                 outbox.relay(peer.address(), item);
             }
         }
+        if (isAroundTree(from, targets)) {
+            collectFrom = now + AFTER_REPAIR_NANOS;
+        }
         tell(item.id(), targets, now);
+    }
+
+    /** Returns whether the sender of a version is in this region, but no neighbour in the version's tree. */
+    private boolean isAroundTree(ActorId from, List<BroadcastPeer> targets) {
+        return !from.equals(self)
+                && routes.isNear(from)
+                && targets.stream().noneMatch(peer -> peer.id().equals(from));
     }
 
     private void tell(VersionId id, List<BroadcastPeer> targets, long now) {
@@ -272,8 +276,7 @@ public final class Broadcast {
     }
 
     private Announcements announcementsFor(ActorId peer, ActorId origin, long now) {
-        Long lastWant = lastWants.get(peer);
-        if (routes.isToldAtOnce(peer, origin) || (lastWant != null && now - lastWant < AFTER_WANT_NANOS)) {
+        if (now < collectFrom || routes.isToldAtOnce(peer, origin)) {
             return routes.isNear(peer) ? announcements : farAnnouncements;
         }
         return routes.isNear(peer) ? collectedAnnouncements : collectedFarAnnouncements;

@@ -218,10 +218,6 @@ public final class Routes {
         return targets;
     }
 
-    boolean announcesTo(ActorId member) {
-        return announced.stream().anyMatch(peer -> peer.id().equals(member));
-    }
-
     /** Returns the peers that are told of each new version, unless they are its targets. */
     List<BroadcastPeer> announced() {
         return announced;

@@ -5,10 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.corrosion.ActorId;
 import dev.corrosion.MembershipOptions;
 import dev.corrosion.broadcast.BroadcastEffect.Send;
+import dev.corrosion.crdt.Change;
 import dev.corrosion.protocol.broadcast.Announcement;
+import dev.corrosion.protocol.broadcast.Changes;
 import dev.corrosion.protocol.broadcast.VersionHead;
 import dev.corrosion.protocol.broadcast.VersionId;
+import dev.corrosion.protocol.broadcast.VersionPart;
 import dev.corrosion.protocol.broadcast.Want;
+import dev.corrosion.protocol.message.Message;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -19,6 +23,8 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** How often the first member of a cluster announces the versions of another. */
 class AnnouncementsTest {
@@ -27,6 +33,14 @@ class AnnouncementsTest {
     private static final int LEAF = -1;
 
     private static final long TICK = Duration.ofMillis(20).toNanos();
+
+    /** What the member receives from one neighbour before the versions. */
+    enum First {
+        NOTHING,
+        WANT,
+        VERSION_AROUND_THE_TREE,
+        VERSION_ALONG_THE_TREE
+    }
 
     @Test
     void collectsSteadyWritesExceptForALeaf() {
@@ -39,13 +53,14 @@ class AnnouncementsTest {
         });
     }
 
-    @Test
-    void tellsAPeerOfEachVersionForFiveSecondsAfterItHasAskedForOne() {
-        Map<Integer, List<Announcement>> told = announcements(40, 100, Duration.ofMillis(100), true);
+    @ParameterizedTest
+    @CsvSource({"WANT, 55, 57", "VERSION_AROUND_THE_TREE, 56, 58", "VERSION_ALONG_THE_TREE, 10, 12"})
+    void tellsAllPeersOfEachVersionForFiveSecondsAfterATreeHasFailed(First first, int least, int most) {
+        Map<Integer, List<Announcement>> told = announcements(40, 100, Duration.ofMillis(100), first);
 
         told.remove(LEAF);
-        assertThat(told.values()).isNotEmpty().allSatisfy(some -> assertThat(some)
-                .hasSizeBetween(55, 57));
+        assertThat(told.values()).hasSizeGreaterThan(1).allSatisfy(some -> assertThat(some)
+                .hasSizeBetween(least, most));
     }
 
     @Test
@@ -72,12 +87,12 @@ class AnnouncementsTest {
     }
 
     private static Map<Integer, List<Announcement>> announcements(int size, int versions, Duration interval) {
-        return announcements(size, versions, interval, false);
+        return announcements(size, versions, interval, First.NOTHING);
     }
 
     /** Returns the announcements by the number of their receiver. The origin is one in whose tree this member announces to one leaf. */
     private static Map<Integer, List<Announcement>> announcements(
-            int size, int versions, Duration interval, boolean allAskFirst) {
+            int size, int versions, Duration interval, First first) {
         List<BroadcastPeer> members =
                 IntStream.range(0, size).mapToObj(AnnouncementsTest::member).toList();
         ActorId self = members.get(0).id();
@@ -89,11 +104,15 @@ class AnnouncementsTest {
                 .findFirst()
                 .orElseThrow();
         InetSocketAddress leaf = toldAtOnce(routes, origin).get(0).address();
-        Broadcast broadcast = new Broadcast(self, BroadcastOptions.DEFAULT, (actor, version) -> true);
+        Broadcast broadcast = new Broadcast(self, BroadcastOptions.DEFAULT, (actor, version) -> version <= versions);
         broadcast.on(new BroadcastEvent.ViewChanged(routes), 0);
-        if (allAskFirst) {
-            Want want = new Want(List.of(new VersionId(origin.id(), 1)));
-            members.forEach(peer -> broadcast.on(new BroadcastEvent.Received(peer.id(), peer.address(), want), 0));
+        List<BroadcastPeer> tree = routes.targets(origin.id());
+        BroadcastPeer sender = routes.announced().stream()
+                .filter(peer -> tree.contains(peer) == (first == First.VERSION_ALONG_THE_TREE))
+                .findFirst()
+                .orElseThrow();
+        if (first != First.NOTHING) {
+            broadcast.on(new BroadcastEvent.Received(sender.id(), sender.address(), message(first, origin.id())), 0);
         }
 
         Map<Integer, List<Announcement>> told = new HashMap<>();
@@ -113,6 +132,14 @@ class AnnouncementsTest {
             }
         }
         return told;
+    }
+
+    private static Message message(First first, ActorId origin) {
+        long version = 1000;
+        Change change = new Change("note", new byte[] {1, 1}, "text", "x", 1, version, origin, 1, 0, "0");
+        return first == First.WANT
+                ? new Want(List.of(new VersionId(origin, version)))
+                : new Changes(List.of(new VersionPart(origin, version, 0, 0, true, List.of(change))));
     }
 
     private static List<BroadcastPeer> toldAtOnce(Routes routes, BroadcastPeer origin) {

@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -22,35 +23,30 @@ class ViewRepairTest {
 
     @Test
     void nodeThatGetsNoRumorLearnsOfNewMember() {
-        for (int seed = 1; seed <= 10; seed++) {
-            SwimWorld world = new SwimWorld(seed);
-            List<Node> nodes = world.cluster(40);
-            world.run(Duration.ofSeconds(10));
-            Node deaf = nodes.get(7);
-            world.dropRumorsTo(deaf);
-
-            Node joined = world.start(nodes.get(0));
-            world.run(Duration.ofMillis(2500));
-
-            assertThat(deaf.viewOf(joined)).as("seed %d", seed).isEqualTo(Member.State.ALIVE);
-        }
+        assertNodeWithoutRumorsLearnsOfNewMember(world -> world.run(Duration.ofMillis(2500)));
     }
 
     @Test
     void repeatsComparisonThatIsLost() {
-        for (int seed = 1; seed <= 10; seed++) {
-            SwimWorld world = new SwimWorld(seed);
-            List<Node> nodes = world.cluster(40);
-            world.run(Duration.ofSeconds(10));
-            Node deaf = nodes.get(7);
-            world.dropRumorsTo(deaf);
-
-            Node joined = world.start(nodes.get(0));
+        assertNodeWithoutRumorsLearnsOfNewMember(world -> {
             world.run(Duration.ofSeconds(1));
             world.loseViews(1);
             world.run(Duration.ofSeconds(2));
             world.loseViews(0);
             world.run(Duration.ofSeconds(2));
+        });
+    }
+
+    private static void assertNodeWithoutRumorsLearnsOfNewMember(Consumer<SwimWorld> afterJoin) {
+        for (int seed = 1; seed <= 10; seed++) {
+            SwimWorld world = new SwimWorld(seed);
+            List<Node> nodes = world.cluster(40);
+            world.run(Duration.ofSeconds(10));
+            Node deaf = nodes.get(7);
+            world.dropRumorsTo(deaf);
+
+            Node joined = world.start(nodes.get(0));
+            afterJoin.accept(world);
 
             assertThat(deaf.viewOf(joined)).as("seed %d", seed).isEqualTo(Member.State.ALIVE);
         }

@@ -1,6 +1,7 @@
 package dev.corrosion.discovery.loadbalancer;
 
 import java.net.URI;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -34,7 +35,10 @@ final class FollowedRequest implements ClientRequest {
         return request.body().equals(BodyInserters.empty());
     }
 
-    /** Returns whether the HTTP client or a later filter has asked for the request or its body. */
+    /**
+     * Returns whether the HTTP client or a later filter has asked for the body. A request without a body counts only if Spring Cloud's
+     * copy keeps {@link #httpRequest}, which it need not do.
+     */
     boolean isWritten() {
         return written;
     }
@@ -66,7 +70,7 @@ final class FollowedRequest implements ClientRequest {
 
     @Override
     public Map<String, Object> attributes() {
-        return attributes;
+        return Collections.unmodifiableMap(attributes);
     }
 
     @Override
