@@ -15,13 +15,17 @@ public final class RateLimitedLog {
     /** Usual limit of warnings in each {@link #QUIET}. */
     public static final int MAX_WARNINGS = 20;
 
+    private static final String SUPPRESSED = "More than {} messages of this kind; further ones are suppressed for {}";
+
     private final QueuedLog log;
     private final int maxLines;
     private final LongSupplier nanoTime;
     private long quietSince;
     private int lines;
+    private boolean informed;
+    private boolean warned;
 
-    /** @param maxLines in each {@link #QUIET}, plus one that announces the suppression */
+    /** @param maxLines in each {@link #QUIET}, plus those that announce the suppression */
     public RateLimitedLog(QueuedLog log, int maxLines, LongSupplier nanoTime) {
         this.log = log;
         this.maxLines = maxLines;
@@ -30,36 +34,43 @@ public final class RateLimitedLog {
     }
 
     public void warn(String format, Object... arguments) {
-        if (mayLog()) {
+        if (mayLog(true)) {
             log.warn(format, arguments);
         }
     }
 
     public void info(String format, Object... arguments) {
-        if (mayLog()) {
+        if (mayLog(false)) {
             log.info(format, arguments);
         }
     }
 
     public void error(String format, Object... arguments) {
-        if (mayLog()) {
+        if (mayLog(true)) {
             log.error(format, arguments);
         }
     }
 
-    private synchronized boolean mayLog() {
+    /** Only a suppressed problem is worth a warning: the healthy start of a large cluster exceeds the limit too. */
+    private synchronized boolean mayLog(boolean problem) {
         long now = nanoTime.getAsLong();
         if (now - quietSince >= QUIET.toNanos()) {
             quietSince = now;
             lines = 0;
+            informed = false;
+            warned = false;
         }
-        if (lines > maxLines) {
-            return false;
+        if (lines < maxLines) {
+            lines++;
+            return true;
         }
-        lines++;
-        if (lines > maxLines) {
-            log.warn("More than {} messages of this kind; further ones are suppressed for {}", maxLines, QUIET);
+        if (problem && !warned) {
+            log.warn(SUPPRESSED, maxLines, QUIET);
+            warned = true;
+        } else if (!informed) {
+            log.info(SUPPRESSED, maxLines, QUIET);
         }
-        return lines <= maxLines;
+        informed = true;
+        return false;
     }
 }
