@@ -46,7 +46,7 @@ groups:
         annotations:
           summary: >-
             A live query on {{ $labels.instance }} is more than 5 s behind the database. Find it in /actuator/corrosion/queries.
-            See docs/guides/subscriptions.md#find-a-costly-query
+            See docs/reference/subscriptions.md#find-a-costly-query
 
       - alert: CorrosionWriteAheadLogLarge
         expr: corrosion_db_wal_size_bytes > 64 * 1024 * 1024
@@ -97,7 +97,7 @@ groups:
         annotations:
           summary: >-
             Node {{ $labels.instance }} is overloaded, or a member sends too much. Look for the member's name in the log.
-            See docs/operating/security.md#limits-for-peers
+            See docs/reference/security.md#limits-for-peers
 
   - name: corrosion-replication
     rules:
