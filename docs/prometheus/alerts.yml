@@ -134,7 +134,7 @@ groups:
         annotations:
           summary: >-
             Node {{ $labels.instance }} has found rows that differ from those of a member. Read the table and the keys in the log.
-            See docs/internals/sync.md#verification-of-the-data
+            See docs/operating/damage.md#rows-that-differ-between-nodes
 
       # The limit is 10 times corrosion.cluster.sync-interval. Until a first comparison completes, the age is NaN, which differs from itself.
       - alert: CorrosionSyncFails
