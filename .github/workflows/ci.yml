@@ -28,7 +28,7 @@ jobs:
       fail-fast: false
       matrix:
         # The steps of ".ci/run all". The step "applications" runs "release" first.
-        step: [lint, verify, medium, long, browser, postgres, eureka, disks, kubernetes, distribution, compatibility, applications, deployment, containers]
+        step: [lint, verify, medium, long, browser, postgres, eureka, disks, kubernetes, distribution, compatibility, applications, deployment, containers, examples, site]
     steps:
       - uses: actions/checkout@v6
         with:

@@ -116,6 +116,14 @@ class DocumentationTests {
     }
 
     @Test
+    void pagesForUsersDoNotNeedTheInternals() {
+        assertThat(pages().filter(page -> page.toString().matches("README.md|docs/(?!internals/|README).*"))
+                        .flatMap(page -> page.links().stream().map(link -> page + ": " + link.target())))
+                .isNotEmpty()
+                .noneMatch(link -> link.contains("internals/"));
+    }
+
+    @Test
     void troubleshootingQuotesMessagesThatExist() throws IOException {
         String code = joinLiterals(String.join("\n", sources(".*/src/main/.*\\.java")));
         assertThat(matches(MESSAGE, page("docs/operating/troubleshooting.md").text())

@@ -1,0 +1,3 @@
+package com.example.demo;
+
+// @block README.md java `class Clients`
