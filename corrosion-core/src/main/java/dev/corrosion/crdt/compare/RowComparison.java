@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Compares two copies of a row: finds the differences, decides whether a version in transit explains them, and computes
- * the row that both nodes should have. Free of SQLite. docs/internals/sync.md explains the reasons.
+ * the row that both nodes should have. Free of SQLite. docs/internals/anti-entropy.md explains the reasons.
  */
 public final class RowComparison {
 

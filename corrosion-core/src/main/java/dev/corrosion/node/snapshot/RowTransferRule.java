@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Decides what becomes of a row when a database meets another one that may have collected the row's tombstone (G5). The
  * other side has deleted the row if it holds the version that inserted the row, and lacks the row. Everything else is
- * merged by the conflict rules. Free of SQLite; docs/internals/sync.md explains the reasons.
+ * merged by the conflict rules. Free of SQLite; docs/internals/anti-entropy.md explains the reasons.
  *
  * <p>No row gets another causal length, so the result does not depend on the order in which nodes bring their copies of it.
  * Earlier releases raise new rows instead, and a node that returns with one of them must do the same.

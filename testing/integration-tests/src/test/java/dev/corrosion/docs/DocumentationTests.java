@@ -140,7 +140,7 @@ class DocumentationTests {
         String texts = ".*\\.(java|kt|js|html|json|py|sh|sql|xml|ya?ml|properties|service)";
         assertThat(
                         sources("(?!.*/DocumentationTests)(" + texts
-                                        + "|(deploy|\\.ci|testing/kubernetes|.*/bin)/.*|demo)")
+                                        + "|(deploy|\\.ci|testing/kubernetes|.*/bin)/.*|demo|manual)")
                                 .stream()
                                 .flatMap(text -> matches(PAGE_PATH, joinLiterals(text))))
                 .anyMatch(link -> link.contains("#"))
