@@ -259,6 +259,8 @@
                 </goals>
                 <configuration>
                   <name>kotlin.skip</name>
+                  <!-- In capitals, since the plugin refuses two equal values, as it would get with -Dmaven.test.skip. -->
+                  <value>TRUE</value>
                   <else>${maven.test.skip}</else>
                   <fileSet>
                     <directory>${project.basedir}/src/test/kotlin</directory>

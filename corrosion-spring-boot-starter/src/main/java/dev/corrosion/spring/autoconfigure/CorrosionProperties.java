@@ -87,7 +87,7 @@ public record CorrosionProperties(
      * @param tombstoneRetention Minimum time for which the node keeps the record that a row was deleted (a tombstone),
      *     so that nodes that were offline learn of the deletion. The record is also kept until all members have
      *     received it. If a node was offline for longer and has missed a deletion, it copies the whole database of
-     *     another node, and merges its own changes into that copy.
+     *     another node, and adds the changes that the copy lacks.
      * @param keepIdentity Whether the node keeps its actor ID when it starts on a database that was copied, moved to
      *     another disk or restored from a backup. If false, the node takes a new ID, so that no two nodes share an ID.
      *     Enable this only if the original database is gone for good, and nothing was written to it after the copy was
