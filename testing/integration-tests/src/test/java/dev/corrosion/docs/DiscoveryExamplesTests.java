@@ -105,7 +105,8 @@ class DiscoveryExamplesTests {
                 "--corrosion.discovery.version=2.1");
         await().untilAsserted(() -> assertThat(output).contains("Instances: 1"));
         assertThat(output)
-                .containsPattern("Registered CorrosionRegistration\\[stock:\\w{8}:18080 at http://localhost:18080] as UP");
+                .containsPattern(
+                        "Registered CorrosionRegistration\\[stock:\\w{8}:18080 at http://localhost:18080] as UP");
         assertThat(run(examples, "getMetadata", "read", orders.getBean(DiscoveryClient.class)))
                 .isEqualTo(List.of("north", "canary", "checkout"));
         assertThat(run(examples, "InstanceQuery", "find", discovery)).isEqualTo(List.of(1, 1, 1));
@@ -149,8 +150,8 @@ class DiscoveryExamplesTests {
         RestClient client = client(startCaller());
         startStock("small");
         startStock("large", yaml(BALANCING, "weight: 3"));
-        await().untilAsserted(() -> assertThat(Collections.frequency(answers(client), "large"))
-                .isEqualTo(30));
+        await().untilAsserted(() ->
+                assertThat(Collections.frequency(answers(client), "large")).isEqualTo(30));
     }
 
     @Test
@@ -176,10 +177,10 @@ class DiscoveryExamplesTests {
         // The web server of the application stands in for the database.
         String port = node.getEnvironment().getRequiredProperty("local.server.port");
         MarkdownPage page = page(LANGUAGES);
-        List<MatchResult> requests =
-                CURL.matcher(page.text().replace("10.0.0.7", "127.0.0.1").replace("5432", port))
-                        .results()
-                        .toList();
+        List<MatchResult> requests = CURL.matcher(
+                        page.text().replace("10.0.0.7", "127.0.0.1").replace("5432", port))
+                .results()
+                .toList();
         RestClient anonymous = RestClient.create(api(node));
         RestClient client =
                 anonymous.mutate().defaultHeader("X-Consul-Token", token).build();
@@ -251,14 +252,15 @@ class DiscoveryExamplesTests {
     }
 
     private static void awaitWeights(ConfigurableApplicationContext node, String... weights) {
-        await().untilAsserted(() -> assertThat(
-                        node.getBean(CorrosionDiscovery.class).instances("orders"))
-                .map(DiscoveryExamplesTests::idAndWeight)
-                .containsExactlyInAnyOrder(weights));
+        await().untilAsserted(
+                        () -> assertThat(node.getBean(CorrosionDiscovery.class).instances("orders"))
+                                .map(DiscoveryExamplesTests::idAndWeight)
+                                .containsExactlyInAnyOrder(weights));
     }
 
     private static String idAndWeight(ServiceInstance instance) {
-        return instance.getInstanceId() + "=" + Objects.requireNonNull(instance.getMetadata()).get("weight");
+        return instance.getInstanceId() + "="
+                + Objects.requireNonNull(instance.getMetadata()).get("weight");
     }
 
     private static void put(RestClient client, MatchResult curl) {

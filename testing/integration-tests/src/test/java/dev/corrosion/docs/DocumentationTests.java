@@ -138,11 +138,10 @@ class DocumentationTests {
     @Test
     void pagesAndHeadingsThatOtherFilesNameExist() throws IOException {
         String texts = ".*\\.(java|kt|js|html|json|py|sh|sql|xml|ya?ml|properties|service)";
-        assertThat(
-                        sources("(?!.*/DocumentationTests)(" + texts
-                                        + "|(deploy|\\.ci|testing/kubernetes|.*/bin)/.*|demo|manual)")
-                                .stream()
-                                .flatMap(text -> matches(PAGE_PATH, joinLiterals(text))))
+        assertThat(sources("(?!.*/DocumentationTests)(" + texts
+                                + "|(deploy|\\.ci|testing/kubernetes|.*/bin)/.*|demo|manual)")
+                        .stream()
+                        .flatMap(text -> matches(PAGE_PATH, joinLiterals(text))))
                 .anyMatch(link -> link.contains("#"))
                 .filteredOn(link -> !isGood(page("README.md"), link))
                 .isEmpty();

@@ -97,14 +97,14 @@ class OperatingExamplesTests {
                         .endsWith("All is well.");
 
                 // Comes last, since an application that stops takes Reactor Netty's shared threads with it.
-            try (var stranger = application("stranger").run(seed(orders), "--corrosion.cluster.id=other")) {
-                assertThat(stranger.isRunning()).isTrue();
-                Pattern grep = Pattern.compile(quoted(blocks.get(indexOf(blocks, "grep -E"))));
-                await().untilAsserted(() -> assertThat(
-                                output.getAll().lines().filter(grep.asPredicate()))
-                        .anyMatch(line -> line.contains("Corrosion node 'stranger'"))
-                        .anyMatch(line -> line.contains("the nodes belong to different clusters")));
-            }
+                try (var stranger = application("stranger").run(seed(orders), "--corrosion.cluster.id=other")) {
+                    assertThat(stranger.isRunning()).isTrue();
+                    Pattern grep = Pattern.compile(quoted(blocks.get(indexOf(blocks, "grep -E"))));
+                    await().untilAsserted(
+                                    () -> assertThat(output.getAll().lines().filter(grep.asPredicate()))
+                                            .anyMatch(line -> line.contains("Corrosion node 'stranger'"))
+                                            .anyMatch(line -> line.contains("the nodes belong to different clusters")));
+                }
             }
         }
     }
@@ -149,7 +149,8 @@ class OperatingExamplesTests {
     }
 
     private static String quoted(MarkdownPage.CodeBlock block) {
-        return block.text().substring(block.text().indexOf('\'') + 1, block.text().lastIndexOf('\''));
+        return block.text()
+                .substring(block.text().indexOf('\'') + 1, block.text().lastIndexOf('\''));
     }
 
     /** Puts the ID and the addresses of a running application in the place of those that the page shows. */
@@ -177,7 +178,8 @@ class OperatingExamplesTests {
     }
 
     private static String corrosion(MarkdownPage.CodeBlock command, ConfigurableApplicationContext application) {
-        String port = String.valueOf(application.getBean(HttpServerLifecycle.class).port());
+        String port =
+                String.valueOf(application.getBean(HttpServerLifecycle.class).port());
         StringWriter out = new StringWriter();
         new CommandLine(new CorrosionCommand())
                 .setOut(new PrintWriter(out, true))

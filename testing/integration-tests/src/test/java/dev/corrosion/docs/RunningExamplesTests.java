@@ -86,12 +86,12 @@ class RunningExamplesTests {
     void actuatorAnswersWithTheFieldsOfItsPage() throws Exception {
         MarkdownPage page = compile("docs/reference/actuator.md", text -> text);
         try (var stock = application("stock", Orders.class)
-                        .sources(Stock.class)
-                        .properties(block(page, "properties").code().toArray(String[]::new))
-                        .run(
-                                schema("CREATE TABLE orders (id TEXT PRIMARY KEY);"),
-                                "--corrosion.database.held[0].name=carts",
-                                "--corrosion.backup.directory=" + directory.resolve("backups"))) {
+                .sources(Stock.class)
+                .properties(block(page, "properties").code().toArray(String[]::new))
+                .run(
+                        schema("CREATE TABLE orders (id TEXT PRIMARY KEY);"),
+                        "--corrosion.database.held[0].name=carts",
+                        "--corrosion.backup.directory=" + directory.resolve("backups"))) {
             RestClient client = RestClient.create(url(stock));
             await().ignoreExceptions().until(() -> "42"
                     .equals(client.get().uri("/order").retrieve().body(String.class)));

@@ -81,7 +81,8 @@ class SharedDataGuidesTests {
         await().untilAsserted(() -> assertThat(shop).hasFieldOrPropertyWithValue("limit", 20));
 
         execute(insert.replace("'20'", "'2O'"));
-        await().untilAsserted(() -> assertThat(texts("SELECT id FROM config_rejections")).hasSize(1));
+        await().untilAsserted(() ->
+                assertThat(texts("SELECT id FROM config_rejections")).hasSize(1));
         assertThat(shop).hasFieldOrPropertyWithValue("limit", 20);
 
         execute("DELETE FROM config");
@@ -116,7 +117,8 @@ class SharedDataGuidesTests {
 
     private static String block(MarkdownPage page, String language, String part) {
         return page.blocks().stream()
-                .filter(block -> block.language().equals(language) && block.text().contains(part))
+                .filter(block ->
+                        block.language().equals(language) && block.text().contains(part))
                 .findFirst()
                 .orElseThrow()
                 .text();

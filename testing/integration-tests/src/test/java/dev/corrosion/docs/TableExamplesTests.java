@@ -143,7 +143,8 @@ class TableExamplesTests {
     private URLClassLoader compile(MarkdownPage page) throws IOException {
         Path classes = directory.resolve("classes");
         assertThat(JavaBlocks.errors(page, classes)).isEmpty();
-        return new URLClassLoader(new URL[] {classes.toUri().toURL()}, getClass().getClassLoader());
+        return new URLClassLoader(
+                new URL[] {classes.toUri().toURL()}, getClass().getClassLoader());
     }
 
     private static TestCluster cluster(int nodes, String schema) {

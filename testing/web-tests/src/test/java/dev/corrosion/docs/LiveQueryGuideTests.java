@@ -37,7 +37,8 @@ class LiveQueryGuideTests {
 
     LiveQueryGuideTests(@TempDir Path directory) throws Exception {
         application = new ExampleApplication(directory)
-                .withSchema(ExampleApplication.block(ExampleApplication.GUIDE, "sql").text());
+                .withSchema(ExampleApplication.block(ExampleApplication.GUIDE, "sql")
+                        .text());
     }
 
     @AfterEach
@@ -86,7 +87,8 @@ class LiveQueryGuideTests {
         addSecondTodo();
         assertThat(titles.next()).isEqualTo("[\"Bake\",\"Cook\"]");
 
-        try (Stream<String> board = application.send(application.request("/board")).body()) {
+        try (Stream<String> board =
+                application.send(application.request("/board")).body()) {
             assertThat(board.filter(line -> line.matches("(event|data):.*")).limit(4))
                     .containsSequence("event:titles", "data:[\"Bake\",\"Cook\"]")
                     .containsSequence("event:count", "data:2");
