@@ -57,6 +57,13 @@ final class Announcements {
         }
     }
 
+    /** Lets the announcements that wait for the next period leave after the short delay. */
+    void endPeriod(long now) {
+        if (!waiting.isEmpty()) {
+            due = Math.min(due, now + delay);
+        }
+    }
+
     /** Sends the announcements if they are due. */
     void tell(SendQueues outbox, long now) {
         if (now >= due) {

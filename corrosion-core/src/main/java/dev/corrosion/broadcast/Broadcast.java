@@ -176,7 +176,7 @@ public final class Broadcast {
         } else if (message instanceof Announcement announcement) {
             announced(received, announcement);
         } else if (message instanceof Want want) {
-            collectFrom = now + AFTER_REPAIR_NANOS;
+            stopCollecting(now);
             for (VersionId id : want.versions()) {
                 recent.find(id).ifPresent(item -> outbox.own(received.address(), item));
             }
@@ -255,9 +255,15 @@ public final class Broadcast {
             }
         }
         if (isAroundTree(from, targets)) {
-            collectFrom = now + AFTER_REPAIR_NANOS;
+            stopCollecting(now);
         }
         tell(item.id(), targets, now);
+    }
+
+    private void stopCollecting(long now) {
+        collectFrom = now + AFTER_REPAIR_NANOS;
+        collectedAnnouncements.endPeriod(now);
+        collectedFarAnnouncements.endPeriod(now);
     }
 
     /** Returns whether the sender of a version is in this region, but no neighbour in the version's tree. */

@@ -64,6 +64,33 @@ class AnnouncementsTest {
     }
 
     @Test
+    void sendsCollectedAnnouncementsAsSoonAsATreeHasFailed() {
+        List<BroadcastPeer> members =
+                IntStream.range(0, 40).mapToObj(AnnouncementsTest::member).toList();
+        ActorId self = members.get(0).id();
+        Routes routes = Topology.empty(BroadcastOptions.DEFAULT).of(members).routesOf(self);
+        BroadcastPeer origin = members.get(1);
+        Broadcast broadcast = new Broadcast(self, BroadcastOptions.DEFAULT, (actor, version) -> true);
+        broadcast.on(new BroadcastEvent.ViewChanged(routes), 0);
+        List<Integer> receivers = new ArrayList<>();
+
+        for (Message message : List.of(
+                new VersionHead(origin.id(), 1), new VersionHead(origin.id(), 2), message(First.WANT, origin.id()))) {
+            long now = 2 * TICK * receivers.size();
+            broadcast.on(new BroadcastEvent.Received(origin.id(), origin.address(), message), now);
+            broadcast.on(new BroadcastEvent.Tick(), now + TICK);
+            broadcast.on(new BroadcastEvent.Tick(), now + 2 * TICK);
+            receivers.add(broadcast.on(new BroadcastEvent.Flush(), now + 2 * TICK).stream()
+                    .mapToInt(effect -> effect instanceof Send send && send.message() instanceof Announcement
+                            ? send.to().size()
+                            : 0)
+                    .sum());
+        }
+
+        assertThat(receivers.get(2)).isPositive().isEqualTo(receivers.get(0) - receivers.get(1));
+    }
+
+    @Test
     void announcesRareWritesOneByOne() {
         assertThat(announcements(40, 10, Duration.ofSeconds(1)).values())
                 .hasSizeGreaterThan(1)

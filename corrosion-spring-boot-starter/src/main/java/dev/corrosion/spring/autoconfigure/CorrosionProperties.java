@@ -211,8 +211,9 @@ public record CorrosionProperties(
      * @param maxHealthMultiplier Maximum factor by which a node lengthens its own intervals and timeouts while it is
      *     short of processor time or bandwidth. This keeps an overloaded node from suspecting healthy members.
      * @param minSuspicion Minimum time that a suspected member gets to answer before it is declared down.
-     * @param suspicionMultiplier Factor for the time that a suspected member gets to answer. That time is about this
-     *     factor, times probe-interval, times log10 of the number of members. It is never shorter than min-suspicion.
+     * @param suspicionMultiplier Factor for the time that a suspected member gets to answer. That time is this
+     *     factor, times probe-interval, times log10 of the number of members, less 2.5 probe intervals for the failed
+     *     probe. It is never shorter than min-suspicion.
      * @param suspicionStretch Maximum factor by which a suspected member gets more time to answer if it has recently
      *     been suspected by mistake.
      * @param confirmations Number of additional reports about an already suspected member that a node passes on to

@@ -46,8 +46,13 @@ final class Crowd {
         this.report = report;
     }
 
-    static int processesFor(int nodes) {
-        return QUARTERS * (1 + (nodes - 1) / (QUARTERS * MAX_NODES_OF_PROCESS));
+    /** All processes have the same number of nodes, so there are fewer if the nodes cannot be divided. */
+    private static int processesFor(int nodes) {
+        int processes = QUARTERS * (1 + (nodes - 1) / (QUARTERS * MAX_NODES_OF_PROCESS));
+        while (nodes % processes != 0) {
+            processes -= QUARTERS;
+        }
+        return processes;
     }
 
     /** Opens all nodes. */

@@ -33,7 +33,7 @@ public final class CrowdBenchmark {
     public static final String HELP = """
             crowd: measures many nodes with QUIC on loopback: their start, idle cost and writes, and the death of some of them.
 
-              --nodes N        number of nodes, a multiple of the processes, which are 4 for each 1000 nodes (default 48)
+              --nodes N        number of nodes, a multiple of 4; above 1000, more than four processes share them if they can be divided (default 48)
               --regions N      regions, with round trips of up to 266 ms between them; more than one needs Linux (default 1)
               --slow N         factor by which all clocks run slower, so that the cores carry more nodes; needs Linux and cc (default 1)
               --phases "..."   what follows the start (default "idle writes quarter"):
@@ -87,8 +87,7 @@ public final class CrowdBenchmark {
         this.jvm = given.words("--jvm", List.of("-Xmx4g", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
         this.consul = given.path("--consul");
         this.report = report;
-        int processes = Crowd.processesFor(nodes);
-        require(nodes % processes == 0, "--nodes must be a multiple of " + processes);
+        require(nodes % Crowd.QUARTERS == 0, "--nodes must be a multiple of " + Crowd.QUARTERS);
         require(PHASES.containsAll(phases), "--phases must be some of " + String.join(" ", PHASES));
         require(regions > 1 || !hasAny("outage", "crash", "region"), "outage, crash and region need several --regions");
         require(!hasAny("quarter") || !hasAny("crash", "region"), "quarter cannot follow crash or region");
