@@ -75,7 +75,10 @@ class AnnouncementsTest {
         List<Integer> receivers = new ArrayList<>();
 
         for (Message message : List.of(
-                new VersionHead(origin.id(), 1), new VersionHead(origin.id(), 2), message(First.WANT, origin.id()))) {
+                new VersionHead(origin.id(), 1),
+                new VersionHead(origin.id(), 2),
+                new VersionHead(origin.id(), 3),
+                message(First.WANT, origin.id()))) {
             long now = 2 * TICK * receivers.size();
             broadcast.on(new BroadcastEvent.Received(origin.id(), origin.address(), message), now);
             broadcast.on(new BroadcastEvent.Tick(), now + TICK);
@@ -87,7 +90,8 @@ class AnnouncementsTest {
                     .sum());
         }
 
-        assertThat(receivers.get(2)).isPositive().isEqualTo(receivers.get(0) - receivers.get(1));
+        // A period ends after the first version, so the third is the first that is collected.
+        assertThat(receivers.get(3)).isPositive().isEqualTo(receivers.get(0) - receivers.get(2));
     }
 
     @Test
