@@ -7,7 +7,7 @@ x-node: &node                                   # what all services share
     CORROSION_CLUSTER_ID: shop
     CORROSION_SECURITY_SECRET: ${CLUSTER_SECRET:?put it into the file .env}
     CORROSION_READINESS_WAITFOR: synced         # no calls before the node has the data
-    CORROSION_READINESS_FAILONTIMEOUT: "true"   # a node that reaches no other node exits
+    CORROSION_READINESS_FAILONTIMEOUT: "true"   # exit if other nodes run, but none answers
   networks:
     default:
       aliases: [corrosion]

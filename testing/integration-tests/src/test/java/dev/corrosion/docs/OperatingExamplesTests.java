@@ -17,7 +17,9 @@ import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -34,6 +36,8 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.cloud.client.loadbalancer.LoadBalanced;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.core.env.StandardEnvironment;
+import org.springframework.core.env.SystemEnvironmentPropertySource;
 import org.springframework.test.util.ReflectionTestUtils;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.RestController;
@@ -88,6 +92,20 @@ class OperatingExamplesTests {
                             shown));
                 }
 
+                int names = indexOf(blocks, CURL + "/actuator/health/discoveryComposite");
+                String pointer = "/components/discoveryClient/details/services";
+                JsonNode known = Objects.requireNonNull(actuator.get()
+                        .uri(blocks.get(names).text().strip().substring(CURL.length()))
+                        .retrieve()
+                        .body(JsonNode.class));
+                assertThat(known.at(pointer).values())
+                        .as("%s", known)
+                        .isNotEmpty()
+                        .containsExactlyInAnyOrderElementsOf(JsonMapper.shared()
+                                .readTree(blocks.get(names + 1).text())
+                                .at(pointer)
+                                .values());
+
                 assertThat(corrosion(blocks.get(indexOf(blocks, "corrosion services")), orders))
                         .containsPattern("(?i)service .* called +reason")
                         .containsPattern("(?m)^stock .* UP ");
@@ -106,6 +124,74 @@ class OperatingExamplesTests {
                                             .anyMatch(line -> line.contains("the nodes belong to different clusters")));
                 }
             }
+        }
+    }
+
+    @Test
+    void commandLineNeedsOnlyThePort() throws Exception {
+        List<MarkdownPage.CodeBlock> blocks = page("operations.md").blocks();
+        String port = blocks.get(indexOf(blocks, "corrosion.http.port")).text().strip();
+        try (var orders = application("orders").run("--" + port.replace("8788", "0"))) {
+            await().untilAsserted(() -> assertThat(corrosion(blocks.get(indexOf(blocks, "corrosion status")), orders))
+                    .contains("All is well."));
+        }
+    }
+
+    @Test
+    void commandLineNeedsTheTokenOfAContainer() throws Exception {
+        List<MarkdownPage.CodeBlock> blocks = page("operations.md").blocks();
+        int settings = indexOf(blocks, "CORROSION_HTTP_HOST");
+        String token = "a-token-only-for-this-test";
+        String variables = blocks.get(settings).text().replace("0.0.0.0", "127.0.0.1");
+        try (var orders = application("orders")
+                .environment(environment(variables.replace("${OPERATOR_TOKEN}", token)))
+                .run("--corrosion.http.port=0")) {
+            String command = blocks.get(settings + 1).text().replace("\"$OPERATOR_TOKEN\"", token);
+            await().untilAsserted(() -> assertThat(corrosion(command, orders)).contains("All is well."));
+            assertThat(corrosion(command.replace(token, "another-token-of-this-test"), orders))
+                    .doesNotContain("All is well.");
+        }
+    }
+
+    @Test
+    void nodesOfSuccessiveRoundsOfARotationJoinEachOther() throws Exception {
+        List<String> rounds = page("security.md").blocks().stream()
+                .map(MarkdownPage.CodeBlock::text)
+                .filter(text -> text.startsWith("CORROSION_SECURITY_SECRET="))
+                .map(text -> text.replace("OLD", "random-key:" + "A".repeat(43) + "=")
+                        .replace("NEW", "random-key:" + "E".repeat(43) + "="))
+                .toList();
+        assertThat(rounds).hasSize(3);
+        String[] strict = {"corrosion.readiness.wait-for=synced", "corrosion.readiness.fail-on-timeout=true"};
+        try (var first = application("first")
+                        .environment(environment(rounds.get(0)))
+                        .run();
+                var second = application("second")
+                        .environment(environment(rounds.get(1)))
+                        .properties(strict)
+                        .run(seed(first));
+                var third = application("third")
+                        .environment(environment(rounds.get(2)))
+                        .properties(strict)
+                        .run(seed(second))) {
+            assertThat(third.isRunning()).isTrue();
+        }
+    }
+
+    @Test
+    void requestTakesAnInstanceOutOfService() throws Exception {
+        List<MarkdownPage.CodeBlock> blocks = page("../reference/actuator.md").blocks();
+        String command =
+                blocks.get(indexOf(blocks, CURL + "/actuator/serviceregistry")).text();
+        try (var orders = application("orders").run("--management.endpoints.web.exposure.include=serviceregistry")) {
+            RestClient endpoint = RestClient.create("http://127.0.0.1:" + port(orders) + "/actuator/serviceregistry");
+            endpoint.post()
+                    .header("Content-Type", "application/json")
+                    .body(command.substring(command.indexOf('{'), command.indexOf('}') + 1))
+                    .retrieve()
+                    .toBodilessEntity();
+            await().untilAsserted(() ->
+                    assertThat(endpoint.get().retrieve().body(String.class)).contains("\"status\":\"OUT_OF_SERVICE\""));
         }
     }
 
@@ -134,6 +220,16 @@ class OperatingExamplesTests {
                         .isEqualTo("march");
             }
         }
+    }
+
+    /** Puts the lines, such as {@code A=1} or {@code A: 1}, in the place of the environment variables. */
+    private static StandardEnvironment environment(String lines) {
+        Map<String, Object> variables = new HashMap<>();
+        lines.lines().map(line -> line.split("=|: ", 2)).forEach(parts -> variables.put(parts[0], parts[1]));
+        String name = StandardEnvironment.SYSTEM_ENVIRONMENT_PROPERTY_SOURCE_NAME;
+        StandardEnvironment environment = new StandardEnvironment();
+        environment.getPropertySources().replace(name, new SystemEnvironmentPropertySource(name, variables));
+        return environment;
     }
 
     private static MarkdownPage page(String name) throws IOException {
@@ -178,12 +274,16 @@ class OperatingExamplesTests {
     }
 
     private static String corrosion(MarkdownPage.CodeBlock command, ConfigurableApplicationContext application) {
+        return corrosion(command.text(), application);
+    }
+
+    private static String corrosion(String command, ConfigurableApplicationContext application) {
         String port =
                 String.valueOf(application.getBean(HttpServerLifecycle.class).port());
         StringWriter out = new StringWriter();
         new CommandLine(new CorrosionCommand())
                 .setOut(new PrintWriter(out, true))
-                .execute(Stream.of(command.text().strip().replace("8788", port).split(" ", -1))
+                .execute(Stream.of(command.strip().replace("8788", port).split(" ", -1))
                         .skip(1)
                         .toArray(String[]::new));
         return out.toString();

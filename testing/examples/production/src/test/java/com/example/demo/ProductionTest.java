@@ -52,6 +52,7 @@ class ProductionTest {
                         .contains("\ncorrosion_problems", "\ncorrosion_members", "\ncorrosion_versions_missing");
                 assertThat(get(second, "/actuator/corrosion/warnings")).startsWith("[");
                 assertThat(get(second, "/actuator/corrosion/backups")).contains("\"next\"");
+                assertThat(get(second, "/actuator/loadbalancer")).startsWith("{");
                 HttpClientSettings clients = second.getBean(HttpClientSettings.class);
                 assertThat(clients.connectTimeout()).isEqualTo(Duration.ofSeconds(1));
                 assertThat(clients.readTimeout()).isEqualTo(Duration.ofSeconds(10));
