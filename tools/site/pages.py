@@ -49,7 +49,8 @@ def copy(source, pages):
 
     def relink(found):
         if not found[1]:
-            return found[0]
+            # GitHub needs the backslash in the code of a table cell, and the generator would show it.
+            return found[0] if "\n" in found[0] else found[0].replace("\\|", "|")
         linked = (source.parent / found[1]).resolve()
         copy(linked, pages)
         return f"]({os.path.relpath(pages / page_of(linked), target.parent)}{found[2] or ''})"
