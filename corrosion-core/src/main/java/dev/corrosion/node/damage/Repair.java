@@ -1,5 +1,6 @@
 package dev.corrosion.node.damage;
 
+import dev.corrosion.CorrosionException;
 import dev.corrosion.crdt.replica.RowCounts;
 import dev.corrosion.internal.DatabaseNames;
 import dev.corrosion.node.runtime.Incidents;
@@ -67,11 +68,19 @@ final class Repair {
     /** Like {@link FileCheck#find}, but a fault counts as one of derived data only if no table has lost or regained rows. */
     static Optional<Finding> find(Connection connection, boolean thorough) throws SQLException {
         Optional<Finding> found = FileCheck.find(connection, thorough);
-        return found.filter(finding -> finding.isDamage() && finding.isDerived())
-                                .isPresent()
-                        && !RowCounts.matchClocks(connection)
-                ? found.map(finding -> Finding.ofRows(finding.text(), List.of(finding.text())))
-                : found;
+        if (found.isEmpty() || !found.get().isDamage() || !found.get().isDerived()) {
+            return found;
+        }
+        String text = found.get().text();
+        try {
+            return RowCounts.matchClocks(connection) ? found : Optional.of(Finding.ofRows(text, List.of(text)));
+        } catch (CorrosionException e) {
+            if (e.getCause() != null) {
+                throw e;
+            }
+            // The definition of a replicated table is damaged. SQLite only reports that the table's pages are not used.
+            return Optional.of(Finding.ofContent(text + "; " + e.getMessage()));
+        }
     }
 
     /** Returns the next read of a running node. Only the first of a periodic check gives way to the writer, since the others follow a finding. */

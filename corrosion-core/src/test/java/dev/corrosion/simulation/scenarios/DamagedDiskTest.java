@@ -122,6 +122,29 @@ class DamagedDiskTest extends DamageFixture {
         assertThat(warnings()).contains("left-out");
     }
 
+    /** SQLite notices only the pages of the lost index. */
+    @Test
+    void healsWhenTheDefinitionOfATableIsDamaged() throws SQLException {
+        fillBoth();
+        cluster.stop(a);
+        try (Connection connection = DriverManager.getConnection("jdbc:sqlite:" + a.file())) {
+            PlainSql.execute(
+                    connection,
+                    List.of(
+                            "CREATE INDEX lost ON t (v)",
+                            "PRAGMA writable_schema = ON",
+                            "DELETE FROM sqlite_schema WHERE name = 'lost'",
+                            "UPDATE sqlite_schema SET sql = 'CREATE TABLE t (k, v)' WHERE name = 't'"));
+        }
+
+        a.start();
+        heal();
+
+        cluster.assertEverywhere(COUNT + " WHERE k IS NOT NULL", "[300]");
+        assertThat(state().isReady()).isTrue();
+        assertThat(aside.resolve("corrosion.db")).isNotEmptyFile();
+    }
+
     private void zeroRoot(String table) throws SQLException {
         long root;
         try (Connection connection = DriverManager.getConnection("jdbc:sqlite:" + a.file())) {
