@@ -29,9 +29,18 @@ class ConflictExamplesTests {
     private static final Pattern SQL_BLOCK = Pattern.compile("```sql\n([^`]*)```");
 
     /** A heading, the block below it, and the table that follows the block. */
-    private static final Pattern EXAMPLE = Pattern.compile("(?m)^#+ (.*)\n(?:(?!#|```).*\n)*```sql\n"
-            + "([^`]*)-- On node A\n([^`]*)-- On node B\n([^`]*)-- On both nodes.*\n([^`]*);\n```\n\n"
-            + "((?:\\|.*\n)+)");
+    private static final Pattern EXAMPLE = Pattern.compile("""
+            (?m)^#+ (.*)
+            (?:(?!#|```).*
+            )*```sql
+            ([^`]*)-- On node A
+            ([^`]*)-- On node B
+            ([^`]*)-- On both nodes.*
+            ([^`]*);
+            ```
+
+            ((?:\\|.*
+            )+)""");
 
     /**
      * An example of the page.
