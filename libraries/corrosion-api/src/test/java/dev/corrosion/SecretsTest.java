@@ -190,7 +190,8 @@ class SecretsTest {
     @Test
     void rejectsSecretsShownInDocumentation() throws IOException {
         Pattern example = Pattern.compile("(?s)```.*?```");
-        Pattern assignment = Pattern.compile("(?i)(?:secret|token|password)[:=]\\s*(\\S*\\$\\([^)]*\\)|[^\\s,]+)");
+        Pattern assignment =
+                Pattern.compile("(?i)(?:secret|token|password)[:=]\\s*(\\S*\\$\\([^)]*\\)|\\$\\{[^}]*}|[^\\s,]+)");
         List<String> shown = new ArrayList<>();
         try (Stream<Path> docs = Files.walk(Project.ROOT.resolve("docs"))) {
             for (Path page : Stream.concat(
