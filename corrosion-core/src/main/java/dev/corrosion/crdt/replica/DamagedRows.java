@@ -1,6 +1,7 @@
 package dev.corrosion.crdt.replica;
 
 import dev.corrosion.ActorId;
+import dev.corrosion.CorrosionException;
 import dev.corrosion.crdt.PackedKey;
 import dev.corrosion.crdt.ReplicatedTable;
 import dev.corrosion.crdt.RowState.Cell;
@@ -58,7 +59,8 @@ public final class DamagedRows implements AutoCloseable {
     }
 
     private interface Read<T> {
-        @Nullable T run() throws SQLException;
+        @Nullable
+        T run() throws SQLException;
     }
 
     /** @param table null for the parked changes, whose keys begin with their table */
@@ -70,7 +72,8 @@ public final class DamagedRows implements AutoCloseable {
     public DamagedRows(Connection connection) throws SQLException {
         this.connection = connection;
         this.statements = new PreparedStatements(connection);
-        List<ReplicatedTable> found = tolerate(() -> ReplicatedTables.read(connection));
+        List<CorrosionException> unreadable = new ArrayList<>();
+        List<ReplicatedTable> found = tolerate(() -> ReplicatedTables.read(connection, unreadable::add));
         this.tables = found == null ? List.of() : found;
         this.lookup = new RowLookup(connection, tables);
         Boolean numbered = tolerate(() -> {
@@ -80,7 +83,7 @@ public final class DamagedRows implements AutoCloseable {
                     row -> actors.put(row.getLong(1), ActorId.of(row.getBytes(2))));
             return true;
         });
-        complete = found != null && numbered != null;
+        complete = found != null && unreadable.isEmpty() && numbered != null;
     }
 
     public List<ReplicatedTable> tables() {

@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -64,7 +65,8 @@ final class ReplicatedTables {
     }
 
     /** Returns the table for writing remote changes, or null if it is not replicated. */
-    @Nullable UserTable writable(PreparedStatements statements, String table) {
+    @Nullable
+    UserTable writable(PreparedStatements statements, String table) {
         UserTable known = writable.get(table);
         ReplicatedTable found = known == null ? current.get(table) : null;
         if (found == null) {
@@ -112,6 +114,14 @@ final class ReplicatedTables {
 
     /** Reads the tables. It writes only if another program has changed their columns. */
     static List<ReplicatedTable> read(Connection connection) throws SQLException {
+        return read(connection, failure -> {
+            throw failure;
+        });
+    }
+
+    /** Leaves out each table that cannot be replicated, and reports it. */
+    static List<ReplicatedTable> read(Connection connection, Consumer<CorrosionException> failures)
+            throws SQLException {
         List<ReplicatedTable> tables = new ArrayList<>();
         Map<String, List<Column>> columns = TableReader.columnsByTable(connection, null);
         Map<String, TableOptions> options = TableOptions.read(connection);
@@ -122,15 +132,20 @@ final class ReplicatedTables {
             if (row.getString(3) == null) {
                 log.warn("The replicated table {} does not exist any more; its changes cannot be merged", name);
             } else {
-                tables.add(TableReader.read(
-                        connection, row.getLong(1), name, columns.getOrDefault(name, List.of()), options));
+                try {
+                    tables.add(TableReader.read(
+                            connection, row.getLong(1), name, columns.getOrDefault(name, List.of()), options));
+                } catch (CorrosionException e) {
+                    failures.accept(e);
+                }
             }
         });
         return tables;
     }
 
     /** Makes a table replicated, except for its triggers, see {@link #writeTriggers}. Returns null if it already is. */
-    @Nullable ReplicatedTable add(Connection connection, String table) throws SQLException {
+    @Nullable
+    ReplicatedTable add(Connection connection, String table) throws SQLException {
         if (current.containsKey(table)) {
             return null;
         }

@@ -125,7 +125,11 @@ class DamagedDiskTest extends DamageFixture {
     /** SQLite notices only the pages of the lost index. */
     @Test
     void healsWhenTheDefinitionOfATableIsDamaged() throws SQLException {
-        fillBoth();
+        cluster.start(SCHEMA + "CREATE TABLE intact (k INTEGER PRIMARY KEY, v TEXT);", a, b);
+        cluster.write(a, FILL);
+        cluster.healAndAgree();
+        world.cutOff(a);
+        cluster.write(a, "INSERT INTO intact VALUES (1, 'unsent')");
         cluster.stop(a);
         try (Connection connection = DriverManager.getConnection("jdbc:sqlite:" + a.file())) {
             PlainSql.execute(
@@ -141,6 +145,8 @@ class DamagedDiskTest extends DamageFixture {
         heal();
 
         cluster.assertEverywhere(COUNT + " WHERE k IS NOT NULL", "[300]");
+        cluster.assertEverywhere("SELECT v FROM intact", "[unsent]");
+        assertThat(warnings()).contains("may be lost");
         assertThat(state().isReady()).isTrue();
         assertThat(aside.resolve("corrosion.db")).isNotEmptyFile();
     }
