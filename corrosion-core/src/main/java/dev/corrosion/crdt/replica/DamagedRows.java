@@ -59,8 +59,7 @@ public final class DamagedRows implements AutoCloseable {
     }
 
     private interface Read<T> {
-        @Nullable
-        T run() throws SQLException;
+        @Nullable T run() throws SQLException;
     }
 
     /** @param table null for the parked changes, whose keys begin with their table */

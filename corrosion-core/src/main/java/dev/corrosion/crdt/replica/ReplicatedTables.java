@@ -65,8 +65,7 @@ final class ReplicatedTables {
     }
 
     /** Returns the table for writing remote changes, or null if it is not replicated. */
-    @Nullable
-    UserTable writable(PreparedStatements statements, String table) {
+    @Nullable UserTable writable(PreparedStatements statements, String table) {
         UserTable known = writable.get(table);
         ReplicatedTable found = known == null ? current.get(table) : null;
         if (found == null) {
@@ -144,8 +143,7 @@ final class ReplicatedTables {
     }
 
     /** Makes a table replicated, except for its triggers, see {@link #writeTriggers}. Returns null if it already is. */
-    @Nullable
-    ReplicatedTable add(Connection connection, String table) throws SQLException {
+    @Nullable ReplicatedTable add(Connection connection, String table) throws SQLException {
         if (current.containsKey(table)) {
             return null;
         }
