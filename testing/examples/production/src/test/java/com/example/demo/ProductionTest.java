@@ -16,7 +16,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
 import org.springframework.boot.http.client.HttpClientSettings;
+import org.springframework.cloud.client.discovery.DiscoveryClient;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.web.client.HttpClientErrorException.NotFound;
 import org.springframework.web.client.RestClient;
 
 /** Starts applications with the files of the pages. Only their addresses and directories are replaced. */
@@ -75,6 +77,20 @@ class ProductionTest {
         }
     }
 
+    @Test
+    void actuatorWithItsOwnPortIsPrivateAndNotRegistered() {
+        try (var node = start("production,private", "first", silentSeed, FIRST, SHORT_WAIT, "--management.server.port=0")) {
+            assertThatThrownBy(() -> get(node, "/actuator/health")).isInstanceOf(NotFound.class);
+            await().atMost(Duration.ofMinutes(1))
+                    .untilAsserted(() -> assertThat(node.getBean(DiscoveryClient.class).getServices())
+                            .containsExactly("orders"));
+            assertThat(get(node, "local.management.port", "/actuator/health/readiness"))
+                    .contains("UP");
+            assertThat(get(node, "local.management.port", "/actuator/corrosion/warnings"))
+                    .startsWith("[");
+        }
+    }
+
     private ConfigurableApplicationContext start(String profile, String name, String seeds, String... more) {
         Stream<String> arguments = Stream.of(
                 "--spring.profiles.active=" + profile,
@@ -102,7 +118,11 @@ class ProductionTest {
     }
 
     private static String get(ConfigurableApplicationContext application, String path) {
-        String port = application.getEnvironment().getRequiredProperty("local.server.port");
+        return get(application, "local.server.port", path);
+    }
+
+    private static String get(ConfigurableApplicationContext application, String portProperty, String path) {
+        String port = application.getEnvironment().getRequiredProperty(portProperty);
         return RestClient.create("http://127.0.0.1:" + port)
                 .get()
                 .uri(path)
