@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.corrosion.Corrosion;
+import dev.corrosion.Statement;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.nio.file.Path;
@@ -16,7 +17,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
 import org.springframework.boot.http.client.HttpClientSettings;
-import org.springframework.cloud.client.discovery.DiscoveryClient;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.web.client.HttpClientErrorException.NotFound;
 import org.springframework.web.client.RestClient;
@@ -81,9 +81,10 @@ class ProductionTest {
     void actuatorWithItsOwnPortIsPrivateAndNotRegistered() {
         try (var node = start("production,private", "first", silentSeed, FIRST, SHORT_WAIT, "--management.server.port=0")) {
             assertThatThrownBy(() -> get(node, "/actuator/health")).isInstanceOf(NotFound.class);
-            await().atMost(Duration.ofMinutes(1))
-                    .untilAsserted(() -> assertThat(node.getBean(DiscoveryClient.class).getServices())
-                            .containsExactly("orders"));
+            // Lookups follow the table a moment later, so they could miss a second service.
+            assertThat(node.getBean(Corrosion.class).query(Statement.of("SELECT service FROM services")))
+                    .extracting(row -> row.getString("service"))
+                    .containsExactly("orders");
             assertThat(get(node, "local.management.port", "/actuator/health/readiness"))
                     .contains("UP");
             assertThat(get(node, "local.management.port", "/actuator/corrosion/warnings"))
