@@ -40,7 +40,7 @@ def memory(cleanup, name, java, web):
     """An application with the options of the buildpacks moves much data while it serves pages."""
     options = buildpack_options(java, web)
     print(" ", *options)
-    first = Application(cleanup, f"{name}-first", java, web, options).ready()
+    first = Application(cleanup, f"{name}-first", java, web, options).healthy()
     peaks = {}
 
     def measure(what, application=first):
@@ -78,7 +78,7 @@ def memory(cleanup, name, java, web):
     second.kill()
     first.kill()
 
-    first = Application(cleanup, f"{name}-among-peers", java, web, options).ready()
+    first = Application(cleanup, f"{name}-among-peers", java, web, options).healthy()
     peers = Peers(cleanup, f"{name}-peers", JAVA_17, 30, first)
 
     def converged(rows):
@@ -113,7 +113,7 @@ def limits(_, name):
     options = [*buildpack_options(JAVA_17, "webmvc"), "-Dserver.tomcat.threads.max=1", "-Dserver.tomcat.threads.min-spare=1"]
     for resource in resources:
         with contextlib.ExitStack() as own:
-            application = Application(own, f"{name}-{resource}", JAVA_17, "webmvc", options, launcher=launcher).ready()
+            application = Application(own, f"{name}-{resource}", JAVA_17, "webmvc", options, launcher=launcher).healthy()
             with application.connect() as connection:  # a new one needs a file
                 request(connection, "GET", "/actuator/health")
                 statuses = collections.Counter()

@@ -86,6 +86,16 @@ class Application(Process):
         wait("the application is registered", lambda: "Registered" in self.text())
         return self
 
+    def healthy(self):
+        """A first node registers at once, but its catalogue is DOWN until the node has stopped waiting for its seed nodes."""
+        def is_up():
+            with self.connect() as connection:
+                return request(connection, "GET", "/actuator/health")[0] == 200
+
+        self.ready()
+        wait("the application is healthy", is_up)
+        return self
+
     def connect(self, port=None):
         return contextlib.closing(http.client.HTTPConnection("127.0.0.1", port or self.port, timeout=PATIENCE_SECONDS))
 
