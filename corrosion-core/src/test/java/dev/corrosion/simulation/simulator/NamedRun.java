@@ -52,6 +52,7 @@ public final class NamedRun {
         start.update(node.options()
                 .flatMap(options -> {
                     world.log.note(machine + " opens " + name);
+                    opening.followClockOf(global); // the clock may have been set while the start waited
                     SimulatedNode opened = machine.open(options, opening, node.registry());
                     run = opening;
                     world.started(opening);

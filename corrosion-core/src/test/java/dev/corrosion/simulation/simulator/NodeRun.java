@@ -98,8 +98,13 @@ public final class NodeRun implements SimulatedNode.Machine, SimulatedDatabase.H
         skew = machine.skew;
         NodeRun named = machine.runningNamed();
         if (named != null) {
-            named.skew = skew;
+            named.followClockOf(this);
         }
+    }
+
+    /** Sets the clock to that of another node of the same process. */
+    void followClockOf(NodeRun other) {
+        skew = other.skew;
     }
 
     /** Keeps the writer of its database from its next task for some time. */
