@@ -4,9 +4,11 @@ import dev.corrosion.ActorId;
 import dev.corrosion.ledger.RangeSet;
 import dev.corrosion.protocol.sync.SyncPhase;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
@@ -79,6 +81,9 @@ public final class InitialSync {
     private final @Nullable Duration timeout;
     private final Map<ActorId, Goal> goals = new LinkedHashMap<>();
 
+    /** Peers with a goal that may have missed deletions, so that no versions can be fetched from them for now. */
+    private final Set<ActorId> behind = new HashSet<>();
+
     /** Start of the search: when the node started, or was last receiving data. */
     private long since;
 
@@ -110,6 +115,7 @@ public final class InitialSync {
      * @param inService whether the peer is listed as ready, or is current and so has passed this wait itself
      */
     public void compared(ActorId peer, SyncPhase phase, boolean inService, Map<ActorId, RangeSet> lacking) {
+        behind.remove(peer);
         Goal known = goals.get(peer);
         boolean awaited = inService && lacksReadyNode;
         if (known != null && known.phase() == phase && !awaited) {
@@ -119,6 +125,25 @@ public final class InitialSync {
             goals.put(peer, new Goal(phase, inService, new TreeMap<>(lacking)));
         }
         metSource |= phase == SyncPhase.COMPLETE;
+    }
+
+    /**
+     * Records that a peer has not passed the tombstone horizon of this node. Its goal stays, because the peer may have the only
+     * copy of these versions, and hands them over when it has merged a snapshot.
+     */
+    void foundBehind(ActorId peer) {
+        if (goals.containsKey(peer)) {
+            behind.add(peer);
+        }
+    }
+
+    /** Returns a peer that is behind, if only such peers have the versions that are missing. */
+    Optional<ActorId> blockedBy() {
+        List<ActorId> holders = awaited().entrySet().stream()
+                .filter(entry -> !entry.getValue().missing().isEmpty())
+                .map(Map.Entry::getKey)
+                .toList();
+        return behind.containsAll(holders) ? holders.stream().findFirst() : Optional.empty();
     }
 
     /** Removes versions from the goal: those of each actor that are applied, or that this node refuses. */
@@ -135,6 +160,7 @@ public final class InitialSync {
             return;
         }
         goals.keySet().retainAll(facts.members());
+        behind.retainAll(goals.keySet());
         copying = facts.snapshot() || missing() > 0 || (facts.expectsRows() && !goals.isEmpty());
         if (copying && waiting) {
             since = now;
@@ -201,11 +227,17 @@ public final class InitialSync {
         return goals.values().stream().filter(Goal::isSource).toList();
     }
 
+    /** Returns the goals that count: those of the sources, or all if no peer is a source. */
+    private Map<ActorId, Goal> awaited() {
+        Map<ActorId, Goal> ofSources = new LinkedHashMap<>(goals);
+        ofSources.values().removeIf(goal -> !goal.isSource());
+        return ofSources.isEmpty() ? goals : ofSources;
+    }
+
     /** Returns the number of versions up to the goal. */
     public long missing() {
-        List<Goal> sources = sources();
         Map<ActorId, RangeSet> missing = new TreeMap<>();
-        for (Goal goal : sources.isEmpty() ? goals.values() : sources) {
+        for (Goal goal : awaited().values()) {
             VersionSets.add(missing, goal.missing());
         }
         return VersionSets.size(missing);

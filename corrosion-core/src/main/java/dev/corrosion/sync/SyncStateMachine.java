@@ -211,6 +211,11 @@ public final class SyncStateMachine {
         pending().forEach(sync -> sync.compared(peer, phase, inService, lacking));
     }
 
+    /** See {@link InitialSync#foundBehind}. */
+    public void foundBehind(ActorId peer) {
+        initial.foundBehind(peer);
+    }
+
     /** See {@link InitialSync#received}. */
     public void received(Function<ActorId, RangeSet> versions) {
         pending().forEach(sync -> sync.received(versions));
@@ -322,7 +327,12 @@ public final class SyncStateMachine {
         } else if (facts.snapshot().isPresent()) {
             return facts.snapshot().get();
         } else if (initial.isCopying()) {
-            return "it is fetching transactions, " + initial.missing() + " are left";
+            return initial.blockedBy()
+                    .map(peer ->
+                            "it needs transactions of member " + peer.shortId() + ", which was away for longer than the"
+                                    + " cluster keeps tombstones and sends none until it has installed a snapshot. If that lasts,"
+                                    + " read the health and the log of that member")
+                    .orElseGet(() -> "it is fetching transactions, " + initial.missing() + " are left");
         } else if (initial.lacksReadyNode()) {
             return switch (facts.sync().ready()) {
                 case UNKNOWN ->

@@ -68,6 +68,28 @@ class InitialSyncTest {
     }
 
     @Test
+    void namesASourceThatIsBehindOnlyWhileNoOtherSourceHasMissingVersions() {
+        ActorId away = new ActorId(new UUID(1, 1));
+        ActorId current = new ActorId(new UUID(2, 2));
+        RangeSet versions = RangeSet.EMPTY.plus(1, 2);
+        InitialSync.Facts facts = new InitialSync.Facts(
+                Set.of(away, current), true, false, false, false, ReadyNodes.NOT_CONFIGURED, false);
+        InitialSync sync = new InitialSync(InitialSync.Start.JOINING, null, 0);
+        sync.compared(away, SyncPhase.COMPLETE, true, Map.of(away, versions));
+        sync.compared(current, SyncPhase.COMPLETE, true, Map.of(current, versions));
+        sync.foundBehind(away);
+        assertThat(sync.blockedBy()).isEmpty();
+
+        sync.received(actor -> actor.equals(current) ? versions : RangeSet.EMPTY);
+        sync.update(facts, HOUR);
+        assertThat(sync.blockedBy()).contains(away);
+        assertThat(sync.isAvailable()).isFalse();
+
+        sync.compared(away, SyncPhase.COMPLETE, true, Map.of(away, versions));
+        assertThat(sync.blockedBy()).isEmpty();
+    }
+
+    @Test
     void emptyNodeOfAnEarlierVersionIsNotTheOnlySource() {
         ActorId empty = new ActorId(new UUID(1, 1));
         ActorId full = new ActorId(new UUID(2, 2));

@@ -292,14 +292,16 @@ public final class SyncClient {
 
     /** Ends an exchange, unless it was cancelled. */
     void end(long task, SyncEvent event) {
-        loop.execute(() -> {
-            if (running.remove(task) != null) {
-                if (event instanceof SyncEvent.Compared compared) {
-                    timers.cancel(new SyncEvent.CheckProgress(task, compared.peer()));
-                }
-                handle(event);
+        loop.execute(() -> endOnLoop(task, event));
+    }
+
+    private void endOnLoop(long task, SyncEvent event) {
+        if (running.remove(task) != null) {
+            if (event instanceof SyncEvent.Compared compared) {
+                timers.cancel(new SyncEvent.CheckProgress(task, compared.peer()));
             }
-        });
+            handle(event);
+        }
     }
 
     void failed(long task, ActorId peer, Timing what, long begun, Throwable cause) {
@@ -424,7 +426,12 @@ public final class SyncClient {
     @SuppressWarnings("FutureReturnValueIgnored") // it does not fail
     private void align(SyncEffect.Compare compare, LedgerComparison.OtherHorizon other) {
         horizons.answered(compare.peer(), other.answer()).thenAccept(moved -> {
-            end(compare.task(), new SyncEvent.Compared(compare.task(), compare.peer(), Map.of()));
+            loop.execute(() -> {
+                if (other.answer().behind()) {
+                    progress.foundBehind(compare.peer());
+                }
+                endOnLoop(compare.task(), new SyncEvent.Compared(compare.task(), compare.peer(), Map.of()));
+            });
             if (moved) {
                 lacking(compare.peer());
             }

@@ -184,6 +184,11 @@ public final class SyncProgress {
         completed.incrementAndGet();
     }
 
+    /** Records that a peer has not passed the tombstone horizon of this node. On the event loop. */
+    void foundBehind(ActorId peer) {
+        machine.foundBehind(peer);
+    }
+
     /** Stops waiting for versions that the write rules have refused. On the event loop. */
     void forbidden(ActorId author, RangeSet versions) {
         machine.received(actor -> actor.equals(author) ? versions : RangeSet.EMPTY);

@@ -1,5 +1,6 @@
 package dev.corrosion.simulation.scenarios;
 
+import dev.corrosion.Member;
 import dev.corrosion.internal.BackupStep;
 import dev.corrosion.named.ExistingTables;
 import dev.corrosion.simulation.invariants.Agreement;
@@ -288,7 +289,12 @@ final class OperatedCluster {
         machines.stream().filter(machine -> machine.running() == null).forEach(this::start);
         long end = world.time.now() + Scenario.CONVERGENCE.multipliedBy(2).toNanos();
         String obstacle = "";
+        boolean hasWaitedForLostMembers = false;
         for (int calm = 0; calm < 2; calm = obstacle.isEmpty() ? calm + 1 : 0) {
+            if (world.time.now() > end && !hasWaitedForLostMembers && waitsForLostMembers()) {
+                hasWaitedForLostMembers = true;
+                end += world.membership.retention().toNanos();
+            }
             if (world.time.now() > end) {
                 findings.add(Check.AGREEMENT, obstacle);
                 return false;
@@ -302,6 +308,20 @@ final class OperatedCluster {
         }
         lenient().forEach(oracle::check);
         return true;
+    }
+
+    /**
+     * Returns whether a node refuses snapshots while a member is down, and all nodes that are not ready name that node as the
+     * cause. The member may have the only complete copy, so the refusal lasts until the member is forgotten.
+     */
+    private boolean waitsForLostMembers() {
+        return machines.stream()
+                        .anyMatch(machine -> advice(machine).contains("refuses writes until it can install a snapshot")
+                                && node(machine).node().members().stream()
+                                        .anyMatch(member -> member.state() == Member.State.DOWN))
+                && machines.stream()
+                        .allMatch(machine ->
+                                isReady(machine) || advice(machine).contains("than the cluster keeps tombstones"));
     }
 
     private List<NodeRun> lenient() {
