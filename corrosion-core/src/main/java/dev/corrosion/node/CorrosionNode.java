@@ -576,6 +576,10 @@ final class CorrosionNode implements Corrosion, NodeInternals, SpooledRows.Sourc
         log.debug("Node {} is closed", options.name());
     }
 
+    NodeParts parts() {
+        return parts;
+    }
+
     Membership membership() {
         return membership;
     }

@@ -128,12 +128,16 @@ public final class InitialSync {
     }
 
     /**
-     * Records that a peer has not passed the tombstone horizon of this node. Its goal stays, because the peer may have the only
-     * copy of these versions, and hands them over when it has merged a snapshot.
+     * Records that a peer has another tombstone horizon. Its goal stays, because the peer may have the only copy of these
+     * versions, and sends them once the horizons are equal.
+     *
+     * @param peerIsBehind whether the peer may have missed deletions
      */
-    void foundBehind(ActorId peer) {
-        if (goals.containsKey(peer)) {
+    void mismatched(ActorId peer, boolean peerIsBehind) {
+        if (peerIsBehind && goals.containsKey(peer)) {
             behind.add(peer);
+        } else {
+            behind.remove(peer);
         }
     }
 

@@ -211,9 +211,9 @@ public final class SyncStateMachine {
         pending().forEach(sync -> sync.compared(peer, phase, inService, lacking));
     }
 
-    /** See {@link InitialSync#foundBehind}. */
-    public void foundBehind(ActorId peer) {
-        initial.foundBehind(peer);
+    /** See {@link InitialSync#mismatched}. */
+    public void mismatched(ActorId peer, boolean peerIsBehind) {
+        initial.mismatched(peer, peerIsBehind);
     }
 
     /** See {@link InitialSync#received}. */
@@ -328,10 +328,9 @@ public final class SyncStateMachine {
             return facts.snapshot().get();
         } else if (initial.isCopying()) {
             return initial.blockedBy()
-                    .map(peer ->
-                            "it needs transactions of member " + peer.shortId() + ", which was away for longer than the"
-                                    + " cluster keeps tombstones and sends none until it has installed a snapshot. If that lasts,"
-                                    + " read the health and the log of that member")
+                    .map(peer -> "it needs transactions of member " + peer.shortId()
+                            + ", which may have missed deletions and sends no changes until its data has been merged with"
+                            + " that of the cluster. If that lasts, read the health and the log of that member")
                     .orElseGet(() -> "it is fetching transactions, " + initial.missing() + " are left");
         } else if (initial.lacksReadyNode()) {
             return switch (facts.sync().ready()) {

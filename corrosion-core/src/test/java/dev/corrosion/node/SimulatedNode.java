@@ -191,6 +191,12 @@ public final class SimulatedNode {
         members().forEach(member -> node.membership().tellOtherRuns(member.id()));
     }
 
+    /** Returns whether the node knows of collected tombstones, but lacks some of the versions before them. */
+    public boolean lacksVersionsBelowItsHorizon() {
+        NodeParts parts = node.parts();
+        return !parts.horizons().horizon().isHeldBy(parts.context().committedVersions());
+    }
+
     public NodeStatus status() {
         return node.status();
     }

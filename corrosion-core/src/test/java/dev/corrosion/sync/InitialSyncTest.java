@@ -77,7 +77,7 @@ class InitialSyncTest {
         InitialSync sync = new InitialSync(InitialSync.Start.JOINING, null, 0);
         sync.compared(away, SyncPhase.COMPLETE, true, Map.of(away, versions));
         sync.compared(current, SyncPhase.COMPLETE, true, Map.of(current, versions));
-        sync.foundBehind(away);
+        sync.mismatched(away, true);
         assertThat(sync.blockedBy()).isEmpty();
 
         sync.received(actor -> actor.equals(current) ? versions : RangeSet.EMPTY);
@@ -85,6 +85,10 @@ class InitialSyncTest {
         assertThat(sync.blockedBy()).contains(away);
         assertThat(sync.isAvailable()).isFalse();
 
+        sync.mismatched(away, false);
+        assertThat(sync.blockedBy()).isEmpty();
+
+        sync.mismatched(away, true);
         sync.compared(away, SyncPhase.COMPLETE, true, Map.of(away, versions));
         assertThat(sync.blockedBy()).isEmpty();
     }

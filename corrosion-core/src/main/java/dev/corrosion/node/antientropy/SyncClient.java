@@ -427,9 +427,7 @@ public final class SyncClient {
     private void align(SyncEffect.Compare compare, LedgerComparison.OtherHorizon other) {
         horizons.answered(compare.peer(), other.answer()).thenAccept(moved -> {
             loop.execute(() -> {
-                if (other.answer().behind()) {
-                    progress.foundBehind(compare.peer());
-                }
+                progress.mismatched(compare.peer(), other.answer().behind());
                 endOnLoop(compare.task(), new SyncEvent.Compared(compare.task(), compare.peer(), Map.of()));
             });
             if (moved) {

@@ -184,9 +184,9 @@ public final class SyncProgress {
         completed.incrementAndGet();
     }
 
-    /** Records that a peer has not passed the tombstone horizon of this node. On the event loop. */
-    void foundBehind(ActorId peer) {
-        machine.foundBehind(peer);
+    /** See {@link SyncStateMachine#mismatched}. On the event loop. */
+    void mismatched(ActorId peer, boolean peerIsBehind) {
+        machine.mismatched(peer, peerIsBehind);
     }
 
     /** Stops waiting for versions that the write rules have refused. On the event loop. */

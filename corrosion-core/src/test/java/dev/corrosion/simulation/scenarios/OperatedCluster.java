@@ -35,6 +35,8 @@ final class OperatedCluster {
 
     static final String DATABASE = "shop";
 
+    private static final String NEEDS_SNAPSHOT = "refuses writes until it can install a snapshot";
+
     private static final Pattern FORGET = Pattern.compile("corrosion\\.database\\.forget=([\\w,]+)");
 
     /** A backup, and the writes that its node owed. */
@@ -311,17 +313,26 @@ final class OperatedCluster {
     }
 
     /**
-     * Returns whether a node refuses snapshots while a member is down, and all nodes that are not ready name that node as the
-     * cause. The member may have the only complete copy, so the refusal lasts until the member is forgotten.
+     * Returns whether a node refuses snapshots because those of all other nodes are incomplete, while a member is down. That
+     * member may have the only complete copy, so the refusal lasts until the member is forgotten. Each node that is not ready
+     * must say that it needs a snapshot, or that it waits for a member which does.
      */
     private boolean waitsForLostMembers() {
-        return machines.stream()
-                        .anyMatch(machine -> advice(machine).contains("refuses writes until it can install a snapshot")
-                                && node(machine).node().members().stream()
-                                        .anyMatch(member -> member.state() == Member.State.DOWN))
-                && machines.stream()
-                        .allMatch(machine ->
-                                isReady(machine) || advice(machine).contains("than the cluster keeps tombstones"));
+        List<NodeRun> refusing = oracle.nodes().stream()
+                .filter(process -> process.node().status().problems().toString().contains(NEEDS_SNAPSHOT))
+                .toList();
+        boolean missesMember = refusing.stream()
+                .flatMap(process -> process.node().members().stream())
+                .anyMatch(member -> member.state() == Member.State.DOWN);
+        boolean hasCompleteCopy = oracle.nodes().stream()
+                .anyMatch(process ->
+                        !refusing.contains(process) && !process.node().lacksVersionsBelowItsHorizon());
+        boolean allNameTheCause = machines.stream()
+                .filter(machine -> !isReady(machine))
+                .map(this::advice)
+                .allMatch(advice ->
+                        advice.contains(NEEDS_SNAPSHOT) || advice.contains("it needs transactions of member"));
+        return missesMember && !hasCompleteCopy && allNameTheCause;
     }
 
     private List<NodeRun> lenient() {
