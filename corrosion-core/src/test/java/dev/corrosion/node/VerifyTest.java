@@ -468,6 +468,30 @@ class VerifyTest {
     }
 
     @Test
+    void takesAMissingTombstoneBelowTheFloorWithoutAReport() {
+        Duration retention = Duration.ofMillis(500);
+        a = cluster.start(cluster.options("a", NO_SECRET).tombstoneRetention(retention));
+        add(a, "collected");
+        add(a, "x");
+        a.write(Statement.of("DELETE FROM todo WHERE id = 'collected'"));
+        await().until(() -> a.status().counters().getOrDefault("corrosion.tombstones.collected", 0L) > 0);
+        cluster.stop(a);
+        startTwo();
+        a.write(Statement.of("DELETE FROM todo"));
+        awaitEqualLedgers();
+        tamperWithB("DELETE FROM __corrosion_1_row");
+        Statement tombstones = Statement.of("SELECT cl FROM __corrosion_1_row");
+        assertThat(b.query(tombstones)).isEmpty();
+
+        for (NodeStatus.Verification found : List.of(verify(a, b, "todo"), verify(b, a, "todo"))) {
+            assertThat(found.diverged()).isZero();
+            assertThat(found.note()).isEmpty();
+        }
+        assertThat(b.query(tombstones)).extracting(row -> row.get(0)).containsExactly(2L);
+        assertThat(counter(a, "rows.diverged") + counter(b, "rows.diverged")).isZero();
+    }
+
+    @Test
     void verifiesPeriodically() {
         Duration often = Duration.ofMillis(300);
         a = cluster.start(cluster.options("a", NO_SECRET).verifyInterval(often));

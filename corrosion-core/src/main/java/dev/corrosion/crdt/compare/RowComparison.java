@@ -6,6 +6,7 @@ import dev.corrosion.crdt.SiteStamp;
 import dev.corrosion.crdt.replica.ConflictOrder;
 import dev.corrosion.ledger.ActorVersions;
 import dev.corrosion.ledger.Fingerprint;
+import dev.corrosion.ledger.Horizon;
 import dev.corrosion.ledger.RangeSet;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -13,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -65,6 +67,18 @@ public final class RowComparison {
                         && stamps(theirs.row(), difference.column()).stream()
                                 .noneMatch(stamp -> theirs.holds(stamp) && !mine.holds(stamp)))
                 .collect(Collectors.toSet());
+    }
+
+    /**
+     * Returns whether both nodes have deleted the row, and collection explains why only one has a tombstone that counts. A node
+     * that returns may bring a second deletion of a row whose first tombstone is below the horizon. That deletion loses on a node
+     * that has not learned the horizon yet, and is stored by the others.
+     */
+    public static boolean isDeletedOnBoth(String table, RowState mine, RowState theirs, Horizon horizon) {
+        return Stream.of(mine, theirs)
+                        .allMatch(row ->
+                                !row.present() && !row.lives() && row.regular() && row.cl() <= horizon.floor(table))
+                && Stream.of(mine, theirs).anyMatch(row -> row.stamps().isEmpty() || row.isCollected(table, horizon));
     }
 
     /**

@@ -6,6 +6,7 @@ import dev.corrosion.crdt.RowState;
 import dev.corrosion.crdt.compare.RowComparison;
 import dev.corrosion.crdt.compare.RowView;
 import dev.corrosion.ledger.ActorVersions;
+import dev.corrosion.ledger.Horizon;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -43,8 +44,9 @@ final class DifferingRows {
      *
      * @param diverged rows whose difference nothing explains
      * @param overwritten the peer's copies of rows from which a version that neither node has may have removed changes (R3)
+     * @param deleted the peer's copies of rows that differ only because a tombstone was collected
      */
-    record Outcome(List<Row> diverged, List<RowState> overwritten) {}
+    record Outcome(List<Row> diverged, List<RowState> overwritten, List<RowState> deleted) {}
 
     private final Deque<Row> found = new ArrayDeque<>();
     private final Deque<Row> due = new ArrayDeque<>();
@@ -105,9 +107,11 @@ final class DifferingRows {
             Map<ActorId, ActorVersions> holds,
             List<RowState> mine,
             Map<ActorId, ActorVersions> theirHolds,
-            List<RowState> theirs) {
+            List<RowState> theirs,
+            Horizon horizon) {
         List<Row> diverged = new ArrayList<>();
         List<RowState> overwritten = new ArrayList<>();
+        List<RowState> deleted = new ArrayList<>();
         boolean lackTheSame = RowComparison.lackTheSame(holds, theirHolds);
         for (int i = 0; i < rows.size(); i++) {
             Row row = rows.get(i);
@@ -126,12 +130,14 @@ final class DifferingRows {
                     lackTheSame && !mine.get(i).stamps().equals(theirs.get(i).stamps());
             if (row.looks() == 0 || (mayBeOverwritten && row.looks() < MAX_LOOKS)) {
                 waiting.add(new Row(row.table(), row.key(), now, row.looks() + 1));
+            } else if (RowComparison.isDeletedOnBoth(row.table().name(), mine.get(i), theirs.get(i), horizon)) {
+                deleted.add(theirs.get(i));
             } else if (mayBeOverwritten) {
                 overwritten.add(theirs.get(i));
             } else {
                 diverged.add(row);
             }
         }
-        return new Outcome(diverged, overwritten);
+        return new Outcome(diverged, overwritten, deleted);
     }
 }

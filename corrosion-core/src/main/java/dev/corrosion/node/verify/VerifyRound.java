@@ -174,9 +174,20 @@ final class VerifyRound {
         ask(horizon, new VerifyRows(horizon.fingerprint(), own.scope(), keys), VerifyStates.class, (from, theirs) -> {
             int answered = answered(keys, theirs);
             rows.giveBack(batch.subList(answered, batch.size()));
-            DifferingRows.Outcome outcome =
-                    rows.look(batch.subList(0, answered), own.holds(), own.rows(), theirs.holds(), theirs.rows());
-            Runnable next = () -> repair(horizon, table, own, outcome.diverged());
+            DifferingRows.Outcome outcome = rows.look(
+                    batch.subList(0, answered),
+                    own.holds(),
+                    own.rows(),
+                    theirs.holds(),
+                    theirs.rows(),
+                    horizon.horizon());
+            Runnable report = () -> repair(horizon, table, own, outcome.diverged());
+            // This node takes the tombstones that it lacks, so that both nodes treat a late insert alike. That is no
+            // fault either.
+            VerifyStates deleted = new VerifyStates(theirs.holds(), outcome.deleted());
+            Runnable next = deleted.rows().isEmpty()
+                    ? report
+                    : () -> take(horizon, own.scope(), from, deleted, result -> report.run());
             if (outcome.overwritten().isEmpty()) {
                 next.run();
                 return;

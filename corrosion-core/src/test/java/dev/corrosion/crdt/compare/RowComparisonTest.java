@@ -8,6 +8,7 @@ import dev.corrosion.crdt.RowKey;
 import dev.corrosion.crdt.RowState;
 import dev.corrosion.crdt.SiteStamp;
 import dev.corrosion.ledger.ActorVersions;
+import dev.corrosion.ledger.Horizon;
 import dev.corrosion.ledger.RangeSet;
 import java.util.ArrayList;
 import java.util.List;
@@ -68,6 +69,26 @@ class RowComparisonTest {
         RowState unknown = liveRow(stamp(1, B, 77), "x");
         assertThat(hasDiverged(new RowView(unknown, ALL), new RowView(liveRow(stamp(1, B, 7), "x"), ALL)))
                 .isTrue();
+    }
+
+    @Test
+    void excusesOnlyATombstoneThatMayHaveLostToACollectedOne() {
+        Horizon horizon = new Horizon(Map.of(A, 5L), Map.of("t", 2L));
+        RowState collected = tombstone(2, A, 5);
+        RowState nothing = RowState.nothing(KEY, List.of("c"));
+        RowState second = tombstone(2, B, 1);
+        RowState withoutRecords = new RowState(KEY, 0, true, true, null, List.of(new RowState.Cell("c", null, "x")));
+
+        for (RowState mine : List.of(collected, nothing)) {
+            assertThat(RowComparison.isDeletedOnBoth("t", mine, second, horizon))
+                    .isTrue();
+            assertThat(RowComparison.isDeletedOnBoth("t", second, mine, horizon))
+                    .isTrue();
+            assertThat(List.of(tombstone(4, B, 1), liveRow(stamp(1, B, 1), "x"), withoutRecords))
+                    .noneMatch(theirs -> RowComparison.isDeletedOnBoth("t", mine, theirs, horizon));
+        }
+        assertThat(RowComparison.isDeletedOnBoth("t", tombstone(2, A, 6), second, horizon))
+                .isFalse();
     }
 
     @Test
