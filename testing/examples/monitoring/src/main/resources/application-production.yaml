@@ -1,0 +1,1 @@
+# @block docs/deploy/production.md yaml `fail-on-timeout`

@@ -1,0 +1,1 @@
+-- @block README.md sql `CREATE TABLE messages`
