@@ -63,8 +63,12 @@ class DocumentationTests {
 
     /** The module web-tests compiles the guide to subscriptions, and the projects in testing/examples the others. */
     static Stream<MarkdownPage> pagesOfThisClassPath() {
-        List<String> elsewhere =
-                List.of("guides/subscriptions.md", "guides/rest-client.md", "guides/feign.md", "guides/testing.md");
+        List<String> elsewhere = List.of(
+                "guides/subscriptions.md",
+                "guides/rest-client.md",
+                "guides/feign.md",
+                "guides/testing.md",
+                "deploy/production.md");
         return pages().filter(page -> elsewhere.stream().noneMatch(page.toString()::endsWith));
     }
 

@@ -1,0 +1,3 @@
+package com.example.demo;
+
+// @block docs/deploy/production.md java `EndpointRequest`
