@@ -14,7 +14,7 @@ public sealed interface BroadcastEvent {
     /** A local version was committed that fits a frame. */
     record Committed(VersionPart part) implements BroadcastEvent {}
 
-    /** A local version was committed that is too large to be pushed. */
+    /** A local version was committed that peers must fetch, usually because it is too large to be pushed. */
     record CommittedLarge(long version) implements BroadcastEvent {}
 
     /** A frame was received: changes, a head, an announcement or a request. */

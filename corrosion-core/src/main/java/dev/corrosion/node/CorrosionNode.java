@@ -143,6 +143,7 @@ final class CorrosionNode implements Corrosion, NodeInternals, SpooledRows.Sourc
                 guard,
                 bandwidth,
                 received -> horizons.admits(received.from(), received.horizon()),
+                horizons::mayPush,
                 horizons::horizon);
         this.antiEntropy = new AntiEntropy(
                 context,
@@ -578,10 +579,6 @@ final class CorrosionNode implements Corrosion, NodeInternals, SpooledRows.Sourc
 
     NodeParts parts() {
         return parts;
-    }
-
-    Membership membership() {
-        return membership;
     }
 
     Future<Void> healable() {

@@ -82,7 +82,7 @@ final class NodeStart {
         if (!answer.isDone()) {
             return damaged;
         }
-        List<MemberRecord> met = damaged.membership().members();
+        List<MemberRecord> met = damaged.parts().membership().members();
         damaged.leaveCluster();
         check.closeUnchanged(damaged::releaseExceptSeeds);
         check.replace(met);
@@ -141,7 +141,7 @@ final class NodeStart {
             CorrosionNode node = new CorrosionNode(context, seeds, subscriptions, state, policy);
             node.start(state);
             // Until this node is a member in SQL, the views would take its instances for those of an unknown node.
-            context.host().await(node.membership().started(), Duration.ofSeconds(5));
+            context.host().await(node.parts().membership().started(), Duration.ofSeconds(5));
             return node;
         } catch (Throwable e) {
             subscriptions.close(); // their journal is a separate file

@@ -183,12 +183,12 @@ public final class SimulatedNode {
 
     /** Returns the other members, as this node sees them. */
     public List<Member> members() {
-        return node.membership().view();
+        return node.parts().membership().view();
     }
 
     /** Exchanges a ping with each member, as a repair would. */
     public void pingAll() {
-        members().forEach(member -> node.membership().tellOtherRuns(member.id()));
+        members().forEach(member -> node.parts().membership().tellOtherRuns(member.id()));
     }
 
     /** Returns whether the node knows of collected tombstones, but lacks some of the versions before them. */

@@ -14,7 +14,7 @@ final class Verifications {
     /** Waits for the result; fails if the other node is not a present member. */
     static List<NodeStatus.Verification> run(Corrosion asker, Corrosion other) {
         CorrosionNode node = (CorrosionNode) asker;
-        MemberRecord peer = node.membership().members().stream()
+        MemberRecord peer = node.parts().membership().members().stream()
                 .filter(member -> member.id().equals(other.actorId()) && member.isPresent())
                 .findFirst()
                 .orElseThrow();

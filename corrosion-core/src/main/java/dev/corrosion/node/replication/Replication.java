@@ -14,6 +14,7 @@ import dev.corrosion.sync.SyncEvent;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -37,13 +38,17 @@ public final class Replication {
     private final Acknowledgements acknowledgements;
     private final LocalWriter writer;
     private final PriorityChanges priorityChanges;
+    private final BooleanSupplier mayPush;
     private @Nullable Consumer<SyncEvent> scheduler;
     private Runnable outdated = () -> {};
 
     /** Last local version before the latest snapshot, which may have left out some of their changes. */
     private long replacedAfter;
 
-    /** @param admitted whether received versions may be merged; others are requested again */
+    /**
+     * @param admitted whether received versions may be merged; others are requested again
+     * @param mayPush whether a local version is broadcast with its changes; otherwise peers fetch them
+     */
     public Replication(
             NodeContext context,
             MemberView members,
@@ -51,7 +56,9 @@ public final class Replication {
             WriteGuard guard,
             Bandwidth bandwidth,
             Predicate<ReceivedVersions> admitted,
+            BooleanSupplier mayPush,
             Supplier<Horizon> horizons) {
+        this.mayPush = mayPush;
         this.context = context;
         this.subscriptions = subscriptions;
         this.applier = new Applier(
@@ -112,7 +119,7 @@ public final class Replication {
      * Announces a committed local version once it is on disk: to the replica, which never reuses its number, to the ledger,
      * and to the peers. A version lost in a power failure has therefore been seen by nobody (rule V7).
      *
-     * @param part all changes of the version; null if they are too large to be pushed, so that peers fetch them
+     * @param part all changes of the version; null if peers must fetch them, for example because they are too large to be pushed
      */
     public void publish(long version, @Nullable VersionPart part) {
         context.database().whenDurable(() -> {
@@ -199,7 +206,7 @@ public final class Replication {
         @Override
         public void committed(long version, Commit commit, @Nullable VersionPart part) {
             subscriptions.committed(commit);
-            publish(version, part);
+            publish(version, mayPush.getAsBoolean() ? part : null);
         }
     }
 }

@@ -259,6 +259,11 @@ public final class HorizonAlignment {
                 || (rule.horizon().isNone() && listener().isCurrent());
     }
 
+    /** See {@link TombstoneRule#mayPush}. */
+    public boolean mayPush() {
+        return rule.mayPush();
+    }
+
     MemberPresence members() {
         return MemberPresence.of(members.members(), listener().isCurrent());
     }

@@ -73,6 +73,14 @@ final class TombstoneRule {
                 && !(hasServed && here.getOrDefault(self, ActorVersions.NONE).head() > 0);
     }
 
+    /**
+     * Returns whether new rows may be pushed to peers. A fresh node raises its rows when it learns its first horizon, which would
+     * undo a deletion by a peer that has received them unnoticed. Peers fetch them instead, which ends the freshness.
+     */
+    boolean mayPush() {
+        return hasServed || !horizon.isNone();
+    }
+
     /** Records that a peer was allowed to fetch versions from this database. */
     void served() {
         hasServed = true;

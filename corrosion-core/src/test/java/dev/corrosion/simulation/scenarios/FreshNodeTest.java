@@ -1,0 +1,85 @@
+package dev.corrosion.simulation.scenarios;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.corrosion.simulation.simulator.Link;
+import dev.corrosion.simulation.simulator.LogsDisabled;
+import dev.corrosion.simulation.simulator.Machine;
+import dev.corrosion.simulation.simulator.World;
+import java.nio.file.Path;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A fresh node raises its rows when it learns its first horizon (G2), which must not undo what a peer has done to them. */
+@Tag("medium")
+@ExtendWith(LogsDisabled.class)
+class FreshNodeTest {
+
+    private static final String SCHEMA = "CREATE TABLE t (k TEXT PRIMARY KEY);";
+    private static final String EARLY_ROW = "SELECT k FROM t WHERE k = 'early'";
+    private static final String HORIZON = "SELECT 1 FROM __corrosion_horizon";
+
+    private final ScriptedCluster cluster;
+    private final World world;
+
+    FreshNodeTest(@TempDir Path directory) {
+        cluster = new ScriptedCluster(directory);
+        world = cluster.world;
+    }
+
+    @AfterEach
+    void close() {
+        cluster.close();
+    }
+
+    @Test
+    void earlyRowStaysDeletedIfANodeWithoutAHorizonDeletesIt() {
+        Machine current = cluster.a;
+        Machine returning = cluster.b;
+        Machine fresh = cluster.c;
+        cluster.start(SCHEMA, current, returning);
+        cluster.write(current, "INSERT INTO t VALUES ('kept'), ('collected')");
+        cluster.stop(returning);
+        cluster.write(current, "DELETE FROM t WHERE k = 'collected'");
+        cluster.passRetention();
+        separate(current, returning);
+        separate(current, fresh);
+        cluster.start(SCHEMA, returning);
+
+        // The fresh node learns of the returning one, and writes before that has compared their versions.
+        fresh.schema = SCHEMA;
+        fresh.start();
+        assertThat(world.runUntil(() -> !fresh.process().node().members().isEmpty(), Scenario.CONVERGENCE))
+                .isTrue();
+        world.links.change(returning.address, fresh.address, Link::broken);
+        cluster.write(fresh, "INSERT INTO t VALUES ('early')");
+        boolean wasDeleted = finds(returning, EARLY_ROW);
+        cluster.write(returning, "DELETE FROM t WHERE k = 'early'");
+
+        world.links.heal();
+        separate(returning, current);
+        separate(returning, fresh);
+        assertThat(world.runUntil(() -> finds(fresh, HORIZON), Scenario.CONVERGENCE))
+                .isTrue();
+        // The returning node merges a snapshot that lacks the raised row.
+        world.links.heal();
+        world.cutOff(fresh);
+        assertThat(world.runUntil(() -> finds(returning, HORIZON), Scenario.CONVERGENCE))
+                .isTrue();
+        cluster.healAndAgree();
+
+        cluster.assertEverywhere(EARLY_ROW, wasDeleted ? new String[0] : new String[] {"[early]"});
+    }
+
+    private void separate(Machine one, Machine other) {
+        world.links.change(one.address, other.address, Link::broken);
+        world.links.change(other.address, one.address, Link::broken);
+    }
+
+    private static boolean finds(Machine machine, String query) {
+        return !machine.process().node().query(query).isEmpty();
+    }
+}
