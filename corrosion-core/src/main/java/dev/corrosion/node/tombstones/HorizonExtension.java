@@ -18,6 +18,7 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.LongConsumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,6 +29,7 @@ final class HorizonExtension implements WriteTask<Boolean> {
 
     private final Replica replica;
     private final Ledger ledger;
+    private final Supplier<Map<ActorId, ActorVersions>> committedVersions;
     private final Clock clock;
     private final MemberView members;
     private final TombstoneRule rule;
@@ -53,6 +55,7 @@ final class HorizonExtension implements WriteTask<Boolean> {
             LongConsumer recorded) {
         this.replica = context.replica();
         this.ledger = context.ledger();
+        this.committedVersions = context::committedVersions;
         this.clock = context.clock();
         this.members = members;
         this.rule = rule;
@@ -66,7 +69,8 @@ final class HorizonExtension implements WriteTask<Boolean> {
         Horizon horizon = rule.horizon();
         Tombstones tombstones = replica.tombstones(connection);
         GoneActors gone = new GoneActors(tombstones, here, kept());
-        fresh = rule.isFresh(here);
+        // A write that awaits its flush is not in the ledger yet, but may be about to be pushed.
+        fresh = rule.isFresh(committedVersions.get());
         if (other == null) {
             extension = horizon.nextGeneration(gone.find(horizon), clock.millis());
         } else if (fresh || other.isPassedBy(here, horizon)) {

@@ -78,7 +78,7 @@ final class TombstoneRule {
      * undo a deletion by a peer that has received them unnoticed. Peers fetch them instead, which ends the freshness.
      */
     boolean mayPush() {
-        return hasServed || !horizon.isNone();
+        return hasServed || hasMetAnybody || !horizon.isNone();
     }
 
     /** Records that a peer was allowed to fetch versions from this database. */

@@ -7,6 +7,7 @@ import dev.corrosion.simulation.simulator.LogsDisabled;
 import dev.corrosion.simulation.simulator.Machine;
 import dev.corrosion.simulation.simulator.World;
 import java.nio.file.Path;
+import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -72,6 +73,33 @@ class FreshNodeTest {
         cluster.healAndAgree();
 
         cluster.assertEverywhere(EARLY_ROW, wasDeleted ? new String[0] : new String[] {"[early]"});
+    }
+
+    /** The write may be pushed as soon as it is on disk, so the node must not count as fresh until then either. */
+    @Test
+    void nodeThatAPeerHasComparedWithRaisesNoRowThatAwaitsItsFlush() {
+        Machine current = cluster.a;
+        Machine peer = cluster.b;
+        Machine writer = cluster.c;
+        cluster.start(SCHEMA, current, peer);
+        cluster.write(current, "INSERT INTO t VALUES ('collected')", "DELETE FROM t");
+        cluster.passRetention();
+        cluster.stop(peer);
+        peer.wipe();
+        separate(current, peer);
+        separate(current, writer);
+        cluster.start(SCHEMA, peer, writer);
+        world.run(Duration.ofSeconds(10));
+
+        writer.hangDisk();
+        world.write(writer, "INSERT INTO t VALUES ('early')");
+        world.links.heal();
+        world.run(Duration.ofSeconds(20));
+        writer.resumeDisk();
+        world.run(Duration.ofSeconds(20));
+        cluster.healAndAgree();
+
+        cluster.assertEverywhere("SELECT DISTINCT cl FROM corrosion_changes WHERE cl % 2 = 1", "[1]");
     }
 
     private void separate(Machine one, Machine other) {
