@@ -216,6 +216,17 @@ class RolloutTest {
                     "INSERT INTO t VALUES (" + i + ", x'" + HexFormat.of().formatHex(value) + "')");
         }
         world.run(TIMEOUT);
+        // The burst exceeds the bandwidth, so some rows wait for a comparison with a random peer.
+        assertThat(world.runUntil(
+                        () -> machines.stream()
+                                .allMatch(machine -> machine.process()
+                                                .node()
+                                                .query("SELECT k FROM t")
+                                                .size()
+                                        == ROWS),
+                        Scenario.CONVERGENCE))
+                .as("all nodes have the rows before any is replaced")
+                .isTrue();
     }
 
     /** Runs until all nodes are available, and checks the rows of each in the step in which it becomes so. */
