@@ -2,6 +2,7 @@ package dev.corrosion.simulation.scenarios;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.corrosion.ActorId;
 import dev.corrosion.CorrosionOptions;
 import dev.corrosion.MembershipOptions;
 import dev.corrosion.node.SimulatedNode;
@@ -28,6 +29,7 @@ import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.DoubleStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Run in which an operator does, by seed, what operators do on purpose. */
@@ -331,14 +333,20 @@ final class OperatorScenario {
         }
         write();
         cluster.pass(Duration.ofMillis(50)); // a write that is not flushed yet may be lost without a trace
+        Machine first = victims.get(0);
+        List<ActorId> actors = Stream.of(first.running(), first.runningNamed())
+                .filter(Objects::nonNull)
+                .map(process -> process.node().actorId())
+                .toList();
         victims.forEach(machine -> cluster.stop(machine, random.nextBoolean()));
+        boolean anyPeerCanTell = victims.size() == 1 && actors.stream().allMatch(this::haveSameVersionsOf);
         cluster.unblock();
         DiskFaults faults = new DiskFaults(random);
         boolean leavesTrace = true;
         for (Machine machine : victims) {
             Path database = cluster.oracle.named ? machine.file(OperatedCluster.DATABASE) : machine.file();
             DiskFaults.Done done =
-                    faults.strike(machine, database, Objects.requireNonNull(earlier.get(machine)), victims.size() == 1);
+                    faults.strike(machine, database, Objects.requireNonNull(earlier.get(machine)), anyPeerCanTell);
             tell(done.story() + " of " + machine);
             leavesTrace &= done.leavesTrace();
         }
@@ -351,6 +359,18 @@ final class OperatorScenario {
         if (cluster.settle()) {
             cluster.oracle.checkLosses(cluster.node(victims.get(0)), leavesTrace);
         }
+    }
+
+    /** Returns whether all running nodes that know an actor have the same versions of it. */
+    private boolean haveSameVersionsOf(ActorId actor) {
+        return world.machines.stream()
+                        .flatMap(machine -> Stream.of(machine.running(), machine.runningNamed()))
+                        .filter(Objects::nonNull)
+                        .map(process -> process.node().status().versions().get(actor))
+                        .filter(Objects::nonNull)
+                        .distinct()
+                        .count()
+                <= 1;
     }
 
     /** One clock is wrong while nodes restart. */

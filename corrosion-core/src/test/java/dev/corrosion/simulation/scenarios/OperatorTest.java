@@ -36,7 +36,7 @@ class OperatorTest {
     };
 
     private static final long[] FAILED_WITH_DAMAGE = {
-        94, 107, 6299825, 26101065, 123867350, 224675838, 763406564, 818326006, 877772435
+        94, 107, 6299825, 26101065, 123867350, 224675838, 499820100, 763406564, 818326006, 877772435
     };
 
     private final Path directory;

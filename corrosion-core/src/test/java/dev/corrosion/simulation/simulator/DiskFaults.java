@@ -29,7 +29,7 @@ public final class DiskFaults {
      * Damages the files of a stopped machine.
      *
      * @param earlier the files of the machine at an earlier time
-     * @param alone whether all other nodes are intact, so that the first one which it meets can tell it that it was set back
+     * @param alone whether all other nodes are intact and have the same versions of it, so that the first one which it meets can tell it that it was set back
      */
     public Done strike(Machine machine, Path database, List<Machine.Backup> earlier, boolean alone) {
         if (random.nextInt(8) == 0) {
