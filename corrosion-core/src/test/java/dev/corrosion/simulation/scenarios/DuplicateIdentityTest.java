@@ -9,7 +9,6 @@ import dev.corrosion.Statement;
 import dev.corrosion.build.DiskClone;
 import dev.corrosion.build.Seeds;
 import dev.corrosion.simulation.invariants.SameClocks;
-import dev.corrosion.simulation.simulator.Link;
 import dev.corrosion.simulation.simulator.LogsDisabled;
 import dev.corrosion.simulation.simulator.Machine;
 import dev.corrosion.simulation.simulator.NodeRun;
@@ -71,7 +70,7 @@ class DuplicateIdentityTest {
         Random random = new Random(seed);
         cloneMember(seed, 4);
         // Each has a peer of its own, so that third nodes have different content under one number.
-        separate(List.of(machine(0), original), List.of(machine(1), copy));
+        world.separate(List.of(machine(0), original));
         original.start();
         world.run(Duration.ofMillis(random.nextInt(3) * 700L));
         startCopy();
@@ -91,7 +90,7 @@ class DuplicateIdentityTest {
     void updatesAndDeletionsWithTheSameNumbersReachAllNodes() throws IOException {
         cloneMember(1, 4);
         write(machine(0), "INSERT INTO t VALUES ('a', 0), ('b', 0), ('c', 0), ('d', 0), ('both', 0)");
-        separate(List.of(machine(0), original), List.of(machine(1), copy));
+        world.separate(List.of(machine(0), original));
         original.start();
         startCopy();
         world.run(SETTLE);
@@ -187,15 +186,6 @@ class DuplicateIdentityTest {
 
     private Machine machine(int number) {
         return world.machines.get(number);
-    }
-
-    private void separate(List<Machine> some, List<Machine> others) {
-        for (Machine one : some) {
-            for (Machine other : others) {
-                world.links.change(one.address, other.address, Link::broken);
-                world.links.change(other.address, one.address, Link::broken);
-            }
-        }
     }
 
     private void stop(Machine machine) {

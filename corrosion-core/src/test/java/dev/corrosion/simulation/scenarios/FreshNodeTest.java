@@ -46,8 +46,8 @@ class FreshNodeTest {
         cluster.stop(returning);
         cluster.write(current, "DELETE FROM t WHERE k = 'collected'");
         cluster.passRetention();
-        separate(current, returning);
-        separate(current, fresh);
+        world.separate(current, returning);
+        world.separate(current, fresh);
         cluster.start(SCHEMA, returning);
 
         // The fresh node learns of the returning one, and writes before that has compared their versions.
@@ -61,8 +61,8 @@ class FreshNodeTest {
         cluster.write(returning, "DELETE FROM t WHERE k = 'early'");
 
         world.links.heal();
-        separate(returning, current);
-        separate(returning, fresh);
+        world.separate(returning, current);
+        world.separate(returning, fresh);
         assertThat(world.runUntil(() -> finds(fresh, HORIZON), Scenario.CONVERGENCE))
                 .isTrue();
         // The returning node merges a snapshot that lacks the raised row.
@@ -86,8 +86,8 @@ class FreshNodeTest {
         cluster.passRetention();
         cluster.stop(peer);
         peer.wipe();
-        separate(current, peer);
-        separate(current, writer);
+        world.separate(current, peer);
+        world.separate(current, writer);
         cluster.start(SCHEMA, peer, writer);
         world.run(Duration.ofSeconds(10));
 
@@ -100,11 +100,6 @@ class FreshNodeTest {
         cluster.healAndAgree();
 
         cluster.assertEverywhere("SELECT DISTINCT cl FROM corrosion_changes WHERE cl % 2 = 1", "[1]");
-    }
-
-    private void separate(Machine one, Machine other) {
-        world.links.change(one.address, other.address, Link::broken);
-        world.links.change(other.address, one.address, Link::broken);
     }
 
     private static boolean finds(Machine machine, String query) {

@@ -6,7 +6,6 @@ import dev.corrosion.CorrosionOptions;
 import dev.corrosion.Row;
 import dev.corrosion.Statement;
 import dev.corrosion.simulation.simulator.Delivery;
-import dev.corrosion.simulation.simulator.Link;
 import dev.corrosion.simulation.simulator.LogsDisabled;
 import dev.corrosion.simulation.simulator.Machine;
 import dev.corrosion.simulation.simulator.PlantedBug;
@@ -220,8 +219,7 @@ class JoiningTest {
     }
 
     private void cut(Machine a, Machine b) {
-        world.links.change(a.address, b.address, Link::broken);
-        world.links.change(b.address, a.address, Link::broken);
+        world.separate(a, b);
     }
 
     private long accounts(Machine machine) {

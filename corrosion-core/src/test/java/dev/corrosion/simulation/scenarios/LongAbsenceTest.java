@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.corrosion.feature.Feature;
 import dev.corrosion.feature.Software;
 import dev.corrosion.simulation.invariants.SameClocks;
-import dev.corrosion.simulation.simulator.Link;
 import dev.corrosion.simulation.simulator.LogsDisabled;
 import dev.corrosion.simulation.simulator.Machine;
 import dev.corrosion.simulation.simulator.World;
@@ -190,7 +189,7 @@ class LongAbsenceTest {
             cluster.write(inserter, "UPDATE t SET " + early + " = 1");
         }
         world.links.heal();
-        separate(List.of(inserter, away));
+        cluster.world.separate(List.of(inserter, away));
         assertThat(world.runUntil(
                         () -> away.process().node().query("SELECT k FROM t").size() == 3, Scenario.CONVERGENCE))
                 .isTrue();
@@ -219,7 +218,7 @@ class LongAbsenceTest {
         Machine first = cluster.b;
         cluster.start(ONE, cluster.a, first, away, world.add(), world.add());
         cluster.write(cluster.a, "INSERT INTO t (k) VALUES ('gone')");
-        separate(List.of(first, away));
+        cluster.world.separate(List.of(first, away));
         cluster.write(cluster.a, "DELETE FROM t");
         cluster.write(first, "INSERT INTO t VALUES ('new', 0)");
         cluster.passRetention();
@@ -299,7 +298,7 @@ class LongAbsenceTest {
         }
         cluster.start(ONE, cluster.a, mate, away, world.add(), world.add());
         cluster.write(cluster.a, "INSERT INTO t (k) VALUES ('gone')");
-        separate(List.of(mate, away));
+        cluster.world.separate(List.of(mate, away));
         cluster.write(cluster.a, "DELETE FROM t");
         cluster.write(away, "INSERT INTO t VALUES ('new', 0)");
         cluster.passRetention();
@@ -337,17 +336,6 @@ class LongAbsenceTest {
 
         cluster.assertEverywhere("SELECT k, v FROM t", "[kept, 1]");
         assertNothingLeftOut();
-    }
-
-    private void separate(List<Machine> part) {
-        for (Machine inside : part) {
-            cluster.world.machines.stream()
-                    .filter(other -> !part.contains(other))
-                    .forEach(outside -> {
-                        cluster.world.links.change(inside.address, outside.address, Link::broken);
-                        cluster.world.links.change(outside.address, inside.address, Link::broken);
-                    });
-        }
     }
 
     /** Broadcasts carry a version as it was written: through the relays of a large cluster, or late from a slow disk. */

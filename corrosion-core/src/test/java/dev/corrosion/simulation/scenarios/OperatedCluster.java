@@ -6,7 +6,6 @@ import dev.corrosion.named.ExistingTables;
 import dev.corrosion.simulation.invariants.Agreement;
 import dev.corrosion.simulation.scenarios.FleetFindings.Check;
 import dev.corrosion.simulation.scenarios.OperatorOracle.RowKey;
-import dev.corrosion.simulation.simulator.Link;
 import dev.corrosion.simulation.simulator.Machine;
 import dev.corrosion.simulation.simulator.NodeRun;
 import dev.corrosion.simulation.simulator.World;
@@ -234,12 +233,7 @@ final class OperatedCluster {
 
     /** Lets some machines reach only each other. */
     void separate(List<Machine> part) {
-        for (Machine inside : part) {
-            world.machines.stream().filter(other -> !part.contains(other)).forEach(outside -> {
-                world.links.change(inside.address, outside.address, Link::broken);
-                world.links.change(outside.address, inside.address, Link::broken);
-            });
-        }
+        world.separate(part);
         contacts.networkChanged();
     }
 

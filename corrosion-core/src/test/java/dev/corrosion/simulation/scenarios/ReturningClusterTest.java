@@ -12,7 +12,6 @@ import dev.corrosion.simulation.invariants.NoDivergence;
 import dev.corrosion.simulation.invariants.SameClocks;
 import dev.corrosion.simulation.simulator.Delivery;
 import dev.corrosion.simulation.simulator.Invariant;
-import dev.corrosion.simulation.simulator.Link;
 import dev.corrosion.simulation.simulator.LogsDisabled;
 import dev.corrosion.simulation.simulator.Machine;
 import dev.corrosion.simulation.simulator.World;
@@ -150,8 +149,8 @@ class ReturningClusterTest {
     void newNodeThatHasOnlyTheHorizonMakesNoDeletedRowReturn() {
         giveNewNodeOnlyTheHorizon();
         world.links.heal();
-        separate(a, b);
-        separate(a, c);
+        world.separate(a, b);
+        world.separate(a, c);
         world.run(Duration.ofSeconds(30));
         assertThat(has(b, "old")).isFalse();
         assertThat(c.process().node().status().problems()).isEmpty();
@@ -247,7 +246,7 @@ class ReturningClusterTest {
         scaleToZeroAndStartTwoEmpty();
         shareRowsThenChangeThemOnC();
         world.links.heal();
-        separate(b, c);
+        world.separate(b, c);
 
         cluster.start(SCHEMA, a);
 
@@ -321,8 +320,8 @@ class ReturningClusterTest {
         cluster.start(SCHEMA, a, b, c);
         cluster.write(a, "INSERT INTO t VALUES ('kept', 0), ('by a', 0), ('by b', 0), ('a, b', 0), ('b, a', 0)");
         cluster.stop(a);
-        separate(a, b);
-        separate(a, c);
+        world.separate(a, b);
+        world.separate(a, c);
         cluster.write(
                 b,
                 "DELETE FROM t WHERE k IN ('by b', 'b, a')",
@@ -392,8 +391,8 @@ class ReturningClusterTest {
         cluster.start(SCHEMA, a);
         world.links.heal();
         for (Machine machine : List.of(b, c)) {
-            separate(a, machine);
-            separate(d, machine);
+            world.separate(a, machine);
+            world.separate(d, machine);
         }
         cluster.start(SCHEMA, d);
         cluster.write(b, "INSERT INTO t VALUES ('new', 0)");
@@ -507,8 +506,8 @@ class ReturningClusterTest {
         cluster.write(a, "DELETE FROM t WHERE k = 'gone'");
         cluster.passRetention();
         assertThat(cluster.tombstones(a)).isZero();
-        separate(a, b);
-        separate(a, c);
+        world.separate(a, b);
+        world.separate(a, c);
         cluster.start(SCHEMA, b, c);
     }
 
@@ -545,11 +544,6 @@ class ReturningClusterTest {
         cluster.stop(machine);
         machine.wipe();
         cluster.start(SCHEMA, machine);
-    }
-
-    private void separate(Machine one, Machine other) {
-        world.links.change(one.address, other.address, Link::broken);
-        world.links.change(other.address, one.address, Link::broken);
     }
 
     private static String address(Machine machine) {

@@ -280,8 +280,7 @@ class SharedWorkTest {
         work.passing = seed % 2 == 0 ? 0.5 : 0;
         for (Machine one : world.machines.subList(0, 2)) {
             for (Machine other : world.machines.subList(2, MACHINES)) {
-                world.links.change(one.address, other.address, Link::broken);
-                world.links.change(other.address, one.address, Link::broken);
+                world.separate(one, other);
             }
         }
         int before = work.orders();

@@ -15,7 +15,6 @@ import dev.corrosion.query.OracleWorkload;
 import dev.corrosion.simulation.invariants.Agreement;
 import dev.corrosion.simulation.invariants.SameRows;
 import dev.corrosion.simulation.simulator.Invariant;
-import dev.corrosion.simulation.simulator.Link;
 import dev.corrosion.simulation.simulator.Machine;
 import dev.corrosion.simulation.simulator.NodeRun;
 import dev.corrosion.simulation.simulator.PlantedBug;
@@ -501,8 +500,7 @@ final class SubscriptionOracle implements Invariant, AutoCloseable {
         addToScript("-- nobody reaches " + one);
         for (Machine other : world.machines) {
             if (other != one) {
-                world.links.change(one.address, other.address, Link::broken);
-                world.links.change(other.address, one.address, Link::broken);
+                world.separate(one, other);
             }
         }
     }

@@ -211,9 +211,21 @@ public final class World {
         log.note(machine + " is cut off");
         for (Machine other : machines) {
             if (other != machine) {
-                links.change(machine.address, other.address, Link::broken);
-                links.change(other.address, machine.address, Link::broken);
+                separate(machine, other);
             }
+        }
+    }
+
+    /** Breaks the link between two machines, in both directions. */
+    public void separate(Machine one, Machine other) {
+        links.change(one.address, other.address, Link::broken);
+        links.change(other.address, one.address, Link::broken);
+    }
+
+    /** Breaks all links between some machines and the others. */
+    public void separate(List<Machine> part) {
+        for (Machine inside : part) {
+            machines.stream().filter(other -> !part.contains(other)).forEach(outside -> separate(inside, outside));
         }
     }
 
