@@ -109,6 +109,11 @@ public final class AntiEntropy {
             }
 
             @Override
+            public void changesReported() {
+                progress.update();
+            }
+
+            @Override
             public void heard(ActorId member) {
                 progress.heard(member);
             }

@@ -148,11 +148,10 @@ public final class SyncProgress {
                 .isPresent();
     }
 
-    /** On the event loop. */
+    /** Records a change for the next {@link #update}. On the event loop. */
     void memberChanged(MemberRecord member) {
         if (!member.id().equals(context.self())) {
             machine.memberChanged(member.id(), member.state());
-            update();
         }
     }
 

@@ -582,5 +582,8 @@ public final class Membership implements MemberView {
         List<SwimEffect.MemberChanged> news = List.copyOf(untold);
         untold.clear();
         news.forEach(change -> listeners.forEach(listener -> listener.memberChanged(change.before(), change.after())));
+        if (!news.isEmpty()) {
+            listeners.forEach(Listener::changesReported);
+        }
     }
 }

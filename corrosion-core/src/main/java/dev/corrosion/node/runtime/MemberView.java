@@ -21,6 +21,12 @@ public interface MemberView {
          */
         void memberChanged(@Nullable MemberRecord before, MemberRecord after);
 
+        /**
+         * All changes of one event have been reported. Until then {@link MemberView#members} is ahead of the listener, so a
+         * decision that depends on several members must wait for this call.
+         */
+        default void changesReported() {}
+
         /** A member has sent a message of membership. */
         default void heard(ActorId member) {}
     }
