@@ -107,6 +107,11 @@ final class SnapshotRecovery implements SnapshotInstall.Listener {
     }
 
     @Override
+    public void copyOwnState(Connection database, Connection snapshot) throws SQLException {
+        SyncMarks.copy(database, snapshot);
+    }
+
+    @Override
     public void contentChanges() {
         server.contentChanges();
     }

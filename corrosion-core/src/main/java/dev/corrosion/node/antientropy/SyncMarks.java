@@ -68,6 +68,22 @@ public final class SyncMarks {
         return new Memory(absent, alone == null ? Memory.ALWAYS : Duration.ofMillis(alone), refused);
     }
 
+    /**
+     * Replaces the entries of a peer's snapshot with those of the database whose content it is going to replace. The result has the
+     * data of both, so it is a part of a first copy only if both are.
+     */
+    static void copy(Connection database, Connection snapshot) throws SQLException {
+        if (!isJoining(database)) {
+            clearJoining(snapshot);
+        }
+        String memory = " FROM __corrosion_meta WHERE name IN ('" + ALONE + "', '" + REFUSED + "') OR name GLOB '"
+                + ABSENT + "*'";
+        PlainSql.execute(snapshot, "DELETE" + memory);
+        for (String name : PlainSql.texts(database, "SELECT name" + memory)) {
+            PlainSql.update(snapshot, PUT, name, PlainSql.number(database, GET, name));
+        }
+    }
+
     static boolean store(Connection connection, Memory memory) throws SQLException {
         PlainSql.execute(connection, "DELETE FROM __corrosion_meta WHERE name GLOB '" + ABSENT + "*'");
         for (ActorId member : memory.absent()) {

@@ -45,6 +45,9 @@ public final class SnapshotInstall implements WriteTask<LocalChangesTransfer.Res
         /** Returns whether an incomplete snapshot must do, because no better one is to be expected. */
         boolean isCompleteCopyLost();
 
+        /** Copies further state of this node into the snapshot, which has that of the peer. Writer thread. */
+        void copyOwnState(Connection database, Connection snapshot) throws SQLException;
+
         /** Called before the content changes, and again when the change is complete or has failed. */
         void contentChanges();
 
@@ -154,6 +157,7 @@ public final class SnapshotInstall implements WriteTask<LocalChangesTransfer.Res
         MemberStore.copy(connection, offline);
         SnapshotDatabase.copyDatabaseName(connection, offline);
         CheckpointCounts.copy(connection, offline, context.self());
+        listener.copyOwnState(connection, offline);
         return true;
     }
 

@@ -18,6 +18,7 @@ import java.util.Collections;
 import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.SplittableRandom;
@@ -201,6 +202,54 @@ class RolloutTest {
                         Duration.ofMinutes(1)))
                 .isTrue();
         assertThat(watch(TIMEOUT)).isTrue();
+    }
+
+    @Test
+    void memberThatInstallsSnapshotOfJoiningNodeIsAvailableAfterRestart() {
+        Machine member = machine(0);
+        fill(List.of(member));
+        machine(1).start();
+        assertThat(watch(Duration.ofSeconds(1))).isFalse();
+        member.process().node().corrosion().operations().snapshot(Optional.empty());
+        assertThat(world.runUntil(
+                        () -> member.process().node().status().counters().get("corrosion.snapshots.installed") == 1,
+                        TIMEOUT))
+                .isTrue();
+
+        machine(1).crash(1);
+        member.crash(1);
+        member.start();
+
+        assertThat(watch(Duration.ofSeconds(1))).isTrue();
+    }
+
+    /** The member with the data is the last seed node to appear, and one gossip message also has news of another member. */
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2, 3, 4, 5, 6})
+    void newNodeThatHearsOfTwoMembersAtOnceDoesNotBeginCluster(long seed) {
+        world.close();
+        world = world(seed, false);
+        Machine withData = machine(0);
+        Machine listening = machine(2);
+        Machine other = machine(3);
+        world.machines.forEach(machine -> machine.waitForSync = TIMEOUT);
+        fill(List.of(withData));
+        withData.crash(1);
+        world.machines.subList(1, 4).forEach(Machine::start);
+        assertThat(watch(Duration.ofMillis(3100))).isFalse();
+
+        world.separate(listening, withData);
+        world.separate(listening, other);
+        // The first news is gossiped at once, and the next two wait for the same message. Its recipients are random.
+        for (Machine machine : seed % 2 == 0 ? List.of(other, withData, other) : List.of(other, other, withData)) {
+            machine.crash(1);
+            machine.start();
+            world.run(Duration.ofMillis(2));
+        }
+        assertThat(watch(Duration.ofSeconds(1))).isFalse();
+        world.links.heal();
+
+        assertThat(watch(Duration.ofMinutes(3))).isTrue();
     }
 
     /** Starts nodes, and gives them rows that take more than two seconds to copy. */
