@@ -88,11 +88,30 @@ record Identity(ActorId actorId, long number, @Nullable PreviousIdentity previou
             self = insert(connection, newActor.get());
             InternalTables.putMeta(connection, SELF, self);
         }
-        Long number = InternalTables.meta(connection, PREVIOUS_ACTOR);
+        return new Identity(actor(connection, self), self, readPrevious(connection));
+    }
+
+    private static @Nullable PreviousIdentity readPrevious(Connection connection) throws SQLException {
+        ActorId actor = previousIfAny(connection);
         Long version = InternalTables.meta(connection, PREVIOUS_VERSION);
-        PreviousIdentity previous =
-                number == null || version == null ? null : new PreviousIdentity(actor(connection, number), version);
-        return new Identity(actor(connection, self), self, previous);
+        return actor == null || version == null ? null : new PreviousIdentity(actor, version);
+    }
+
+    /** Copies the record of the previous identity to another database, and returns it. */
+    static @Nullable PreviousIdentity copyPrevious(Connection from, Connection to) throws SQLException {
+        PreviousIdentity previous = readPrevious(from);
+        if (previous != null) {
+            InternalTables.putMeta(to, PREVIOUS_ACTOR, numberOf(to, previous.actorId()));
+            InternalTables.putMeta(to, PREVIOUS_VERSION, previous.version());
+        }
+        return previous;
+    }
+
+    /** Returns the number of an actor, which gets one if it has none. */
+    private static long numberOf(Connection connection, ActorId actor) throws SQLException {
+        PlainSql.update(
+                connection, "INSERT INTO __corrosion_actor (actor) VALUES (?) ON CONFLICT DO NOTHING", actor.bytes());
+        return PlainSql.number(connection, "SELECT id FROM __corrosion_actor WHERE actor = ?", actor.bytes());
     }
 
     /**
@@ -106,14 +125,11 @@ record Identity(ActorId actorId, long number, @Nullable PreviousIdentity previou
             throw new SQLException("the database has no identity");
         }
         PreviousIdentity previous = new PreviousIdentity(actor(connection, self), lastVersion(connection));
-        PlainSql.update(
-                connection, "INSERT INTO __corrosion_actor (actor) VALUES (?) ON CONFLICT DO NOTHING", actor.bytes());
         PlainSql.execute(
                 connection,
                 "DELETE FROM __corrosion_meta WHERE name IN ('" + RENEW + "', '" + PREVIOUS_ACTOR + "', '"
                         + PREVIOUS_VERSION + "')");
-        long number = PlainSql.number(connection, "SELECT id FROM __corrosion_actor WHERE actor = ?", actor.bytes());
-        InternalTables.putMeta(connection, SELF, number);
+        InternalTables.putMeta(connection, SELF, numberOf(connection, actor));
         InternalTables.putMeta(connection, VERSION, 0);
         UncomparedRuns.forget(connection);
         return previous;

@@ -95,6 +95,12 @@ public final class OwnActor {
         return Identity.assume(copy, actor);
     }
 
+    /** Gives a snapshot the {@link #previous} identity of the database whose content it is going to replace, and returns that identity. */
+    public static Optional<PreviousIdentity> copyPrevious(Connection database, Connection snapshot)
+            throws SQLException {
+        return Optional.ofNullable(Identity.copyPrevious(database, snapshot));
+    }
+
     /** Marks all versions up to this one as used, inside the caller's transaction. Only {@link Replica#offline}. */
     public void advanceTo(Connection connection, long version) throws SQLException {
         writer.statements(connection);

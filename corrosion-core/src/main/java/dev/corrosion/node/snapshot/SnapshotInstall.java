@@ -3,7 +3,9 @@ package dev.corrosion.node.snapshot;
 import dev.corrosion.ActorId;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.CorrosionOptions.SchemaSource;
+import dev.corrosion.crdt.PreviousIdentity;
 import dev.corrosion.crdt.replica.CheckpointCounts;
+import dev.corrosion.crdt.replica.OwnActor;
 import dev.corrosion.crdt.replica.Replica;
 import dev.corrosion.crdt.replica.Tombstones;
 import dev.corrosion.ledger.ActorVersions;
@@ -24,6 +26,7 @@ import java.time.Clock;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -192,6 +195,11 @@ public final class SnapshotInstall implements WriteTask<LocalChangesTransfer.Res
             result = transfer.run(behind, ahead, clock.instant());
         }
         keepEpoch(collected);
+        Optional<PreviousIdentity> previous = OwnActor.copyPrevious(connection, offline);
+        if (previous.isPresent()) {
+            // Without an entry in the ledger, the next start would count all versions of that actor as applied.
+            Ledger.adopt(offline, previous.get().actorId(), 0);
+        }
         return result;
     }
 

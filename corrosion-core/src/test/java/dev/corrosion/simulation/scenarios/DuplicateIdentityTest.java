@@ -19,6 +19,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
@@ -119,6 +120,36 @@ class DuplicateIdentityTest {
         startCopy();
 
         assertResolved();
+    }
+
+    /** Without that record, a restart would never declare the versions empty that only the copy has used. */
+    @Test
+    void previousIdentityStaysOnRecordAfterSnapshot() throws IOException {
+        cloneMember(1, 3);
+        original.start();
+        world.run(SETTLE);
+        insert(original, 3);
+        stop(original);
+        world.cutOff(copy);
+        startCopy();
+        insert(copy, 5);
+        world.links.heal();
+        assertThat(world.runUntil(
+                        () -> copy.running() != null
+                                && !copy.process().node().actorId().equals(shared),
+                        Duration.ofMinutes(5)))
+                .isTrue();
+        world.run(Duration.ofMillis(100));
+        copy.process().node().corrosion().operations().snapshot(Optional.empty());
+        assertThat(world.runUntil(() -> copy.snapshotsInstalled() == 1, SETTLE)).isTrue();
+
+        String previous = "SELECT actor FROM __corrosion_meta JOIN __corrosion_actor ON id = value"
+                + " WHERE name = 'previous_actor'";
+        assertThat(copy.process().node().query(previous)).singleElement().satisfies(row -> assertThat(row.values())
+                .containsExactly(shared.bytes()));
+        copy.crash(1);
+        copy.start();
+        assertSettles();
     }
 
     @Test

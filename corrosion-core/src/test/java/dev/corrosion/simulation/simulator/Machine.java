@@ -258,6 +258,11 @@ public final class Machine {
         }
     }
 
+    /** Returns the number of snapshots that the running node has installed. */
+    public long snapshotsInstalled() {
+        return process().node().status().counters().getOrDefault("corrosion.snapshots.installed", 0L);
+    }
+
     /** Replaces its disk by an empty one. The node must not be running. */
     public void wipe() {
         wipe(directory);
