@@ -68,18 +68,12 @@ public final class SyncMarks {
         return new Memory(absent, alone == null ? Memory.ALWAYS : Duration.ofMillis(alone), refused);
     }
 
-    /**
-     * Replaces the entries of a peer's snapshot with those of the database whose content it is going to replace. The result has the
-     * data of both, so it is a part of a first copy only if both are.
-     */
+    /** Replaces the entries of a peer's snapshot with those of the database whose content it is going to replace. */
     static void copy(Connection database, Connection snapshot) throws SQLException {
-        if (!isJoining(database)) {
-            clearJoining(snapshot);
-        }
-        String memory = " FROM __corrosion_meta WHERE name IN ('" + ALONE + "', '" + REFUSED + "') OR name GLOB '"
-                + ABSENT + "*'";
-        PlainSql.execute(snapshot, "DELETE" + memory);
-        for (String name : PlainSql.texts(database, "SELECT name" + memory)) {
+        String entries = " FROM __corrosion_meta WHERE name IN ('" + JOINING + "', '" + ALONE + "', '" + REFUSED
+                + "') OR name GLOB '" + ABSENT + "*'";
+        PlainSql.execute(snapshot, "DELETE" + entries);
+        for (String name : PlainSql.texts(database, "SELECT name" + entries)) {
             PlainSql.update(snapshot, PUT, name, PlainSql.number(database, GET, name));
         }
     }

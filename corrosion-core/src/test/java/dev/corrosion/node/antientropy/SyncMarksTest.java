@@ -19,14 +19,13 @@ import org.junit.jupiter.params.provider.CsvSource;
 class SyncMarksTest {
 
     @ParameterizedTest
-    @CsvSource({"false, false, false", "false, true, false", "true, false, false", "true, true, true"})
-    void installedSnapshotIsPartOfFirstCopyOnlyIfBothDatabasesAre(boolean here, boolean peer, boolean expected)
-            throws SQLException {
+    @CsvSource({"false, true", "true, false", "true, true"})
+    void installedSnapshotIsPartOfFirstCopyIfThisDatabaseIs(boolean here, boolean peer) throws SQLException {
         try (Connection database = open(here);
                 Connection snapshot = open(peer)) {
             SyncMarks.copy(database, snapshot);
 
-            assertThat(SyncMarks.isJoining(snapshot)).isEqualTo(expected);
+            assertThat(SyncMarks.isJoining(snapshot)).isEqualTo(here);
         }
     }
 

@@ -211,9 +211,7 @@ class RolloutTest {
         machine(1).start();
         assertThat(watch(Duration.ofSeconds(1))).isFalse();
         member.process().node().corrosion().operations().snapshot(Optional.empty());
-        assertThat(world.runUntil(
-                        () -> member.process().node().status().counters().get("corrosion.snapshots.installed") == 1,
-                        TIMEOUT))
+        assertThat(world.runUntil(() -> member.snapshotsInstalled() == 1, TIMEOUT))
                 .isTrue();
 
         machine(1).crash(1);
@@ -221,6 +219,32 @@ class RolloutTest {
         member.start();
 
         assertThat(watch(Duration.ofSeconds(1))).isTrue();
+    }
+
+    /** A node without seed nodes has no mark of an unfinished first copy, even if it has only a part of the rows. */
+    @Test
+    void newNodeThatInstallsPartialSnapshotStillWaitsAfterRestart() {
+        Machine partial = machine(1);
+        Machine joining = machine(2);
+        partial.seeds = List.of();
+        fill(List.of(machine(0)));
+        world.separate(machine(0), joining);
+        partial.start();
+        assertThat(world.runUntil(
+                        () -> !partial.process().node().query("SELECT k FROM t").isEmpty(), Duration.ofMinutes(1)))
+                .isTrue();
+        joining.start();
+        world.run(Duration.ofMillis(50));
+        machine(0).crash(1);
+        joining.process().node().corrosion().operations().snapshot(Optional.empty());
+        assertThat(world.runUntil(() -> joining.snapshotsInstalled() == 1, TIMEOUT))
+                .isTrue();
+        assertThat(isAvailable(joining)).isFalse();
+
+        joining.crash(1);
+        joining.start();
+
+        assertThat(isAvailable(joining)).isFalse();
     }
 
     /** The member with the data is the last seed node to appear, and one gossip message also has news of another member. */
