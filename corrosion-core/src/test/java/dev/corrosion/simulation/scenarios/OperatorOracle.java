@@ -3,6 +3,7 @@ package dev.corrosion.simulation.scenarios;
 import dev.corrosion.ActorId;
 import dev.corrosion.NodeStatus;
 import dev.corrosion.WriteResult;
+import dev.corrosion.crdt.PackedKey;
 import dev.corrosion.named.ExistingTables;
 import dev.corrosion.node.SimulatedNode;
 import dev.corrosion.simulation.scenarios.FleetFindings.Check;
@@ -22,6 +23,7 @@ import java.util.Collection;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.HexFormat;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -71,6 +73,8 @@ final class OperatorOracle implements Invariant {
          * row in it.
          */
         LEFT_OUT_AND_SAVED,
+        /** An update stays invisible if the insert of its row was destroyed with its volumes. The node must still store the value. */
+        INSERT_LOST,
         /**
          * Nothing expires if half of the members were lost at once. A warning must say so, and the operator
          * follows it. Nodes that are replaced one by one have no such exception.
@@ -388,6 +392,7 @@ final class OperatorOracle implements Invariant {
         allOwed()
                 .filter(write -> write.at() < world.time.now() - Contacts.RECENT && !removed.contains(write.key()))
                 .filter(write -> rows.getOrDefault(write.key(), -1L) < write.value() && !isSaved(write))
+                .filter(write -> !awaitsLostInsert(process, write))
                 .forEach(write -> {
                     if (contacts.isClusterOfOne(process)
                             || contacts.isInClusterWithout(process, owing(write::equals))) {
@@ -411,6 +416,18 @@ final class OperatorOracle implements Invariant {
                                 .filter(other -> other.key().equals(write.key()))
                                 .count()
                         > 1;
+    }
+
+    private boolean awaitsLostInsert(NodeRun process, Write update) {
+        RowKey key = update.key();
+        Write insert = writes.stream()
+                .filter(write -> write.key().equals(key))
+                .findFirst()
+                .orElseThrow();
+        String stored = "SELECT 1 FROM __corrosion_incomplete JOIN __corrosion_parked USING (tbl, pk) WHERE tbl = '"
+                + key.table() + "' AND pk = x'" + HexFormat.of().formatHex(PackedKey.pack(List.of(key.id())))
+                + "' AND cid = 'n' AND val >= " + update.value();
+        return owing(insert::equals).isEmpty() && !process.node().query(stored).isEmpty();
     }
 
     /** Checks a node that has become ready in a rollout against the rows that the cluster showed before. */
@@ -441,6 +458,8 @@ final class OperatorOracle implements Invariant {
                     : !removed.contains(write.key())) {
                 if (isSaved(write)) {
                     excuse(Excuse.LEFT_OUT_AND_SAVED, write.key());
+                } else if (awaitsLostInsert(process, write)) {
+                    excuse(Excuse.INSERT_LOST, write.key());
                 } else {
                     findings.add(
                             Check.NOTHING_LOST, process.machine() + " has " + rows.get(write.key()) + " for " + write);
