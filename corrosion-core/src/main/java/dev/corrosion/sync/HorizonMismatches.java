@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /**
  * Peers whose tombstone horizon does not match that of this node, with the time of the first mismatch. A mismatch
@@ -68,11 +69,12 @@ final class HorizonMismatches {
         lacks.clear();
     }
 
-    /** Returns a peer that has lastingly parted from this node. */
-    Optional<ActorId> parted() {
+    /** Returns one of these peers that has lastingly parted from this node. */
+    Optional<ActorId> parted(Predicate<ActorId> among) {
         return lacks.entrySet().stream()
                 .filter(entry -> entry.getValue().parted() && isLasting(entry.getValue()))
                 .map(Map.Entry::getKey)
+                .filter(among)
                 .findFirst();
     }
 

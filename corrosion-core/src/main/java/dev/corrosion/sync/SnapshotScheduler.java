@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -75,6 +76,7 @@ public final class SnapshotScheduler {
     }
 
     private final Duration retention;
+    private final Predicate<ActorId> isNeighbour;
     private final HorizonMismatches mismatches;
 
     private Transfer transfer = Transfer.IDLE;
@@ -97,9 +99,11 @@ public final class SnapshotScheduler {
     /**
      * @param retention how long tombstones are kept
      * @param empty whether this node has nothing of others yet
+     * @param isNeighbour whether a peer is present and regularly compares with this node
      */
-    public SnapshotScheduler(Duration retention, boolean empty, long now) {
+    public SnapshotScheduler(Duration retention, boolean empty, Predicate<ActorId> isNeighbour, long now) {
         this.retention = retention;
+        this.isNeighbour = isNeighbour;
         this.mismatches = new HorizonMismatches(grace(retention));
         this.joining = empty;
         this.completePeerAt = now;
@@ -201,7 +205,8 @@ public final class SnapshotScheduler {
      */
     private void parted(SnapshotEvent.Parted parted, long now, List<SnapshotEffect> effects) {
         boolean reported = partedFrom().isPresent();
-        if (mismatches.note(parted.peer(), now, true) && !reported) {
+        mismatches.note(parted.peer(), now, true);
+        if (!reported && partedFrom().isPresent()) {
             effects.add(new SnapshotEffect.ReportParted(parted.peer()));
         }
         int turnInPart = parted.lower().stream().allMatch(mismatches::isParted) ? 1 : 2;
@@ -236,9 +241,9 @@ public final class SnapshotScheduler {
         return refusesWrites;
     }
 
-    /** Returns a peer that has lastingly parted from this node. */
+    /** Returns a neighbour that has lastingly parted from this node. With any other peer, no comparison would end the mismatch. */
     public Optional<ActorId> partedFrom() {
-        return mismatches.parted();
+        return mismatches.parted(isNeighbour);
     }
 
     /** Returns whether a recovery has failed, and no peer that is ahead has lately had the versions below its horizon. */

@@ -17,11 +17,12 @@ class HorizonMismatchesTest {
     void reportsMismatchAfterGracePeriod() {
         assertThat(mismatches.note(peer(1), 0, true)).isFalse();
         assertThat(mismatches.note(peer(1), GRACE - 1, true)).isFalse();
-        assertThat(mismatches.parted()).isEmpty();
+        assertThat(mismatches.parted(peer -> true)).isEmpty();
         assertThat(mismatches.note(peer(1), GRACE, true)).isTrue();
-        assertThat(mismatches.parted()).contains(peer(1));
+        assertThat(mismatches.parted(peer -> true)).contains(peer(1));
+        assertThat(mismatches.parted(peer(2)::equals)).isEmpty();
         mismatches.forget(peer(1));
-        assertThat(mismatches.parted()).isEmpty();
+        assertThat(mismatches.parted(peer -> true)).isEmpty();
         assertThat(mismatches.note(peer(1), GRACE + 1, true)).isFalse();
     }
 

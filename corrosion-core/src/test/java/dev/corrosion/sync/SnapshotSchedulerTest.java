@@ -40,7 +40,7 @@ class SnapshotSchedulerTest {
     /** Overflows during the tests, as the time of the event loop may. */
     private long now = Long.MAX_VALUE - Duration.ofSeconds(90).toNanos();
 
-    private SnapshotScheduler scheduler = new SnapshotScheduler(Duration.ofDays(1), true, now);
+    private SnapshotScheduler scheduler = new SnapshotScheduler(Duration.ofDays(1), true, peer -> true, now);
 
     private List<SnapshotEffect> on(SnapshotEvent event) {
         return scheduler.on(event, now);
@@ -144,7 +144,7 @@ class SnapshotSchedulerTest {
 
     @Test
     void limitsGraceTimeToRetention() {
-        scheduler = new SnapshotScheduler(Duration.ofSeconds(10), false, now);
+        scheduler = new SnapshotScheduler(Duration.ofSeconds(10), false, peer -> true, now);
         on(BEHIND);
         assertThat(after(10, BEHIND)).containsExactly(RECOVER);
     }

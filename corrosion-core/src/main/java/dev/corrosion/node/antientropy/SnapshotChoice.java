@@ -76,6 +76,7 @@ public final class SnapshotChoice {
         this.scheduler = new SnapshotScheduler(
                 context.options().tombstoneRetention(),
                 isEmpty(),
+                peer -> members.neighbourhood().members().contains(peer),
                 context.loop().now());
     }
 

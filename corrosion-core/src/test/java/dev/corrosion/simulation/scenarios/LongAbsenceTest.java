@@ -205,6 +205,39 @@ class LongAbsenceTest {
         cluster.assertEverywhere("SELECT k, v, w FROM t", "[kept, 1, 1]", "[new, 1, 1]");
     }
 
+    @Test
+    void problemOfSeparationEndsWhenTheOtherNodesAreGone() {
+        World world = cluster.world;
+        List<Machine> otherPart = List.of(away, world.add());
+        cluster.start(ONE, world.machines.toArray(Machine[]::new));
+        cluster.write(cluster.a, "INSERT INTO t (k) VALUES ('here'), ('there')");
+        world.separate(otherPart);
+        cluster.write(cluster.a, "DELETE FROM t WHERE k = 'here'");
+        cluster.write(away, "DELETE FROM t WHERE k = 'there'");
+        cluster.passRetention();
+        cluster.start(ONE, world.machines.toArray(Machine[]::new)); // each part is a majority again
+        cluster.passRetention();
+        world.links.heal();
+        away.process().node().corrosion().operations().rejoin();
+        assertThat(world.runUntil(
+                        () -> world.machines.stream().anyMatch(LongAbsenceTest::reportsSeparation),
+                        Scenario.CONVERGENCE))
+                .isTrue();
+        Machine reporting = world.machines.stream()
+                .filter(LongAbsenceTest::reportsSeparation)
+                .findFirst()
+                .orElseThrow();
+
+        world.machines.stream().filter(machine -> machine != reporting).forEach(machine -> machine.crash(1));
+
+        assertThat(world.runUntil(() -> !reportsSeparation(reporting), Duration.ofSeconds(30)))
+                .isTrue();
+    }
+
+    private static boolean reportsSeparation(Machine machine) {
+        return machine.process().node().status().problems().toString().contains("were separated for longer");
+    }
+
     /** The second copy lacks the row that the first node has brought, and has a higher floor. */
     @ParameterizedTest
     @CsvSource({
