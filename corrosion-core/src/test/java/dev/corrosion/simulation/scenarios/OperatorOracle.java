@@ -390,7 +390,7 @@ final class OperatorOracle implements Invariant {
     void displacesBackups(NodeRun process) {
         Map<RowKey, Long> rows = rows(process);
         allOwed()
-                .filter(write -> write.at() < world.time.now() - Contacts.RECENT && !removed.contains(write.key()))
+                .filter(write -> !isRecent(write) && !removed.contains(write.key()))
                 .filter(write -> rows.getOrDefault(write.key(), -1L) < write.value() && !isSaved(write))
                 .filter(write -> !awaitsLostInsert(process, write))
                 .forEach(write -> {
@@ -401,6 +401,14 @@ final class OperatorOracle implements Invariant {
                         findings.add(Check.BACKUPS_KEPT, process.machine() + " deletes backups without " + write);
                     }
                 });
+    }
+
+    /** A volume also owes a write when its row has got the same value from a later one, which may still be on its way. */
+    private boolean isRecent(Write write) {
+        return writes.stream()
+                .anyMatch(same -> same.key().equals(write.key())
+                        && same.value() == write.value()
+                        && same.at() >= world.time.now() - Contacts.RECENT);
     }
 
     private List<Machine> owing(Predicate<Write> wanted) {
