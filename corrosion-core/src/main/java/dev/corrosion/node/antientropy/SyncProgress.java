@@ -300,14 +300,21 @@ public final class SyncProgress {
     }
 
     /** Clients wait for this write, too: it follows that of the members, without which the views have no callable service. */
-    @SuppressWarnings("FutureReturnValueIgnored") // a mark that stays only makes the next start wait for a peer
     private void clearMark() {
         marked = false;
         clearing = true;
+        deleteMark();
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored") // both outcomes are handled
+    private void deleteMark() {
         context.database().writeInternal(SyncMarks::clearJoining).whenComplete((cleared, failure) -> context.loop()
                 .execute(() -> {
                     clearing = false;
                     update();
+                    if (failure != null && !closed) {
+                        context.loop().schedule(SLOW_TICK, this::deleteMark);
+                    }
                 }));
     }
 

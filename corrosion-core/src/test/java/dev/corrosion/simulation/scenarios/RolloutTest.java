@@ -221,6 +221,26 @@ class RolloutTest {
         assertThat(watch(Duration.ofSeconds(1))).isTrue();
     }
 
+    @Test
+    void nodeWhoseDiskWasFullAtTheEndOfItsCopyIsAvailableAfterRestart() {
+        Machine joining = machine(1);
+        fill(List.of(machine(0)));
+        joining.start();
+        assertThat(world.runUntil(
+                        () -> joining.process().node().query("SELECT k FROM t").size() == ROWS, TIMEOUT))
+                .isTrue();
+        joining.diskFull = true;
+        world.run(Duration.ofSeconds(3));
+        joining.diskFull = false;
+        world.run(TIMEOUT);
+
+        machine(0).crash(1);
+        joining.crash(1);
+        joining.start();
+
+        assertThat(isAvailable(joining)).isTrue();
+    }
+
     /** A node without seed nodes has no mark of an unfinished first copy, even if it has only a part of the rows. */
     @Test
     void newNodeThatInstallsPartialSnapshotStillWaitsAfterRestart() {
