@@ -392,9 +392,10 @@ final class OperatorOracle implements Invariant {
         allOwed()
                 .filter(write -> !isRecent(write) && !removed.contains(write.key()))
                 .filter(write -> rows.getOrDefault(write.key(), -1L) < write.value() && !isSaved(write))
-                .filter(write -> !awaitsLostInsert(process, write))
                 .forEach(write -> {
-                    if (contacts.isClusterOfOne(process)
+                    if (awaitsLostInsert(process, write)) {
+                        excuse(Excuse.INSERT_LOST, write.key());
+                    } else if (contacts.isClusterOfOne(process)
                             || contacts.isInClusterWithout(process, owing(write::equals))) {
                         excuse(Excuse.BACKUP_OUT_OF_REACH, write.key());
                     } else {
@@ -435,7 +436,7 @@ final class OperatorOracle implements Invariant {
         String stored = "SELECT 1 FROM __corrosion_incomplete JOIN __corrosion_parked USING (tbl, pk) WHERE tbl = '"
                 + key.table() + "' AND pk = x'" + HexFormat.of().formatHex(PackedKey.pack(List.of(key.id())))
                 + "' AND cid = 'n' AND val >= " + update.value();
-        return owing(insert::equals).isEmpty() && !process.node().query(stored).isEmpty();
+        return !damaged.contains(insert) && owing(insert::equals).isEmpty() && !process.node().query(stored).isEmpty();
     }
 
     /** Checks a node that has become ready in a rollout against the rows that the cluster showed before. */
