@@ -22,6 +22,7 @@ final class Shop implements AutoCloseable {
 
     private static final Duration LIMIT = Duration.ofMinutes(2);
 
+    final WithheldVersions withheld = new WithheldVersions();
     final ScriptedCluster cluster;
     final World world;
     final Machine agent;
@@ -29,7 +30,7 @@ final class Shop implements AutoCloseable {
     final Machine b;
 
     Shop(Path directory, String schema) {
-        cluster = new ScriptedCluster(directory);
+        cluster = new ScriptedCluster(directory, Duration.ofHours(1), withheld);
         world = cluster.world;
         world.membership = MembershipOptions.builder().retention(RETENTION).build();
         agent = cluster.a;

@@ -7,6 +7,7 @@ import static dev.corrosion.simulation.scenarios.Shop.read;
 import static dev.corrosion.simulation.scenarios.Shop.warnings;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.corrosion.Statement;
 import dev.corrosion.delivery.DeliveryTables;
 import dev.corrosion.simulation.simulator.LogsDisabled;
 import dev.corrosion.simulation.simulator.Machine;
@@ -210,6 +211,23 @@ class TableMoveTest {
         b.start();
         shop.run(5);
         assertThat(Shop.warnings(a)).anyMatch(warning -> warning.contains("on a node that was absent"));
+    }
+
+    @Test
+    void movesAlthoughTheInsertOfAnUpdatedRowIsLost() {
+        shop.startGlobal(a, b);
+        shop.cluster.write(b, orders(1));
+        var insert = b.process().node().write(List.of(Statement.of("INSERT INTO orders (id) VALUES (2)")));
+        assertThat(world.runUntil(insert::isDone, Duration.ofSeconds(1))).isTrue();
+        shop.withheld.add(insert.join());
+        shop.cluster.write(b, "UPDATE orders SET item = 'updated' WHERE id = 2");
+        b.crash(1);
+        shop.run(20);
+
+        shop.start(a, MOVE);
+
+        assertThat(a.process().node().status().warnings()).anyMatch(warning -> warning.contains("are incomplete"));
+        assertThat(read(a, ITEMS)).containsExactly("tea");
     }
 
     @Test

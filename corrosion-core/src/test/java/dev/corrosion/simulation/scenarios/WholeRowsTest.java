@@ -11,11 +11,6 @@ import dev.corrosion.Statement;
 import dev.corrosion.SubscriptionEvent;
 import dev.corrosion.WriteResult;
 import dev.corrosion.crdt.replica.OwnActor;
-import dev.corrosion.feature.Software;
-import dev.corrosion.protocol.Wire;
-import dev.corrosion.protocol.broadcast.Changes;
-import dev.corrosion.protocol.broadcast.VersionId;
-import dev.corrosion.protocol.broadcast.VersionPart;
 import dev.corrosion.simulation.simulator.Delivery;
 import dev.corrosion.simulation.simulator.Invariant;
 import dev.corrosion.simulation.simulator.LogsDisabled;
@@ -27,9 +22,7 @@ import dev.corrosion.simulation.simulator.World;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -81,7 +74,7 @@ class WholeRowsTest {
     private final Machine reader;
 
     /** Versions that do not reach the reader. */
-    private final Set<VersionId> withheld = new HashSet<>();
+    private final WithheldVersions withheld = new WithheldVersions();
 
     /** Orders as the reader's subscriber has received them. */
     private final List<Row> events = new ArrayList<>();
@@ -118,14 +111,7 @@ class WholeRowsTest {
     private final class Network implements PlantedBug {
         @Override
         public byte[] payload(Delivery delivery) {
-            if (delivery.to().equals(reader.address)
-                    && !withheld.isEmpty()
-                    && Wire.decode(delivery.payload()) instanceof Changes changes) {
-                List<VersionPart> parts = new ArrayList<>(changes.parts());
-                parts.removeIf(part -> withheld.contains(new VersionId(part.actor(), part.version())));
-                return Wire.encode(new Changes(parts), Software.current());
-            }
-            return delivery.payload();
+            return delivery.to().equals(reader.address) ? withheld.payload(delivery) : delivery.payload();
         }
 
         @Override
@@ -522,8 +508,7 @@ class WholeRowsTest {
     }
 
     private void withhold(Machine machine, String... sql) {
-        WriteResult result = write(machine, sql);
-        withheld.add(new VersionId(result.actorId(), result.version()));
+        withheld.add(write(machine, sql));
         world.run(Duration.ofMillis(50));
     }
 

@@ -62,19 +62,26 @@ final class TableCopy {
     }
 
     static boolean hasRows(Corrosion corrosion, String table) {
-        return !hiddenColumns(corrosion, table).isEmpty()
+        return !parkedColumns(corrosion, table, "").isEmpty()
                 || (!texts(corrosion, "SELECT 1 FROM pragma_table_info(?)", table)
                                 .isEmpty()
                         && !texts(corrosion, "SELECT 1 FROM " + SqlNames.quote(table) + " LIMIT 1")
                                 .isEmpty());
     }
 
-    /** Returns the columns of which a node keeps values beside the table, since it lacks the column or refuses the row. */
+    /**
+     * Returns the columns of which a node keeps values beside the table, since it lacks the column or refuses the row. Rows that wait
+     * for a missing version do not count: no schema would show them.
+     */
     static List<String> hiddenColumns(Corrosion corrosion, String table) {
+        return parkedColumns(corrosion, table, " AND (tbl, pk) NOT IN (SELECT tbl, pk FROM __corrosion_incomplete)");
+    }
+
+    private static List<String> parkedColumns(Corrosion corrosion, String table, String condition) {
         return texts(
                 corrosion,
                 "SELECT DISTINCT iif(cid = '-1', 'the key', cid) FROM __corrosion_parked WHERE lower(tbl) = ?"
-                        + " AND iif(cid = '-1', cl % 2 = 1, val IS NOT NULL) ORDER BY 1",
+                        + " AND iif(cid = '-1', cl % 2 = 1, val IS NOT NULL)" + condition + " ORDER BY 1",
                 table);
     }
 

@@ -301,7 +301,8 @@ final class TableMove {
                 ? Optional.empty()
                 : Optional.of(database.refusal(
                         "cannot take over tables while instances run that use them: " + writers,
-                        "Stop all instances of the earlier release, then start this one."));
+                        "Stop all instances of the earlier release, then start this one. If they are instances of this release that"
+                                + " still wait for the global database, increase corrosion.readiness.timeout."));
     }
 
     /**
