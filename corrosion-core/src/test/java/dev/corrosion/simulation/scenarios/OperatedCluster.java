@@ -68,6 +68,9 @@ final class OperatedCluster {
     private final Map<Machine, Long> startedAt = new HashMap<>();
     private int backupsMade;
 
+    /** The value of {@code corrosion.readiness.timeout}. */
+    private Duration patience = Duration.ofSeconds(10);
+
     OperatedCluster(World world, Random random, Path directory) {
         this.world = world;
         this.random = random;
@@ -95,7 +98,7 @@ final class OperatedCluster {
         machine.name = "shop";
         machine.database = oracle.named ? DATABASE : null;
         machine.existingTables = existingTables;
-        machine.patience = Duration.ofSeconds(10);
+        machine.patience = patience;
         machine.seeds = machine == machines.get(0) && !firstHasSeeds ? List.of() : seeds();
         world.log.note(machine + " gets " + wanted);
         try {
@@ -158,7 +161,7 @@ final class OperatedCluster {
 
     /** Lets the nodes that start from now on move the tables to the named database. */
     void beginMove() {
-        oracle.named = true;
+        oracle.beginMove();
         existingTables = ExistingTables.MOVE;
         backups.clear();
     }
@@ -372,17 +375,21 @@ final class OperatedCluster {
     private void followAdvice() {
         for (Machine machine : machines) {
             String advice = advice(machine);
+            boolean hasFailed = oracle.named && machine.named().failure() != null;
             boolean hasWaited = wasStartedBefore(machine, Duration.ofSeconds(20));
             Matcher forget = FORGET.matcher(advice);
             if (forget.find() && ready().isEmpty()) {
                 machine.forget = List.of(forget.group(1).split(",", -1));
+            }
+            if (advice.contains("still wait for the global database")) {
+                patience = Duration.ofMinutes(2);
             }
             if (hidesRows(machine)) {
                 release = Release.LENIENT;
                 stop(machine, false);
             } else if (advice.contains("Restart the application") || (hasWaited && advice.contains("restart it"))) {
                 stop(machine, false);
-            } else if (hasWaited && advice.contains("restart the others")) {
+            } else if ((hasWaited || hasFailed) && advice.contains("restart the others")) {
                 machines.forEach(other -> stop(other, false));
             }
         }

@@ -82,6 +82,8 @@ final class OperatorOracle implements Invariant {
         NO_MAJORITY,
         /** Only damaged volumes had the write, and a node has warned of the loss. */
         DAMAGED_AND_WARNED,
+        /** A later update of the row was only in a WAL whose file was set back, so healing may have carried over an outdated value. */
+        OUTDATED_FILE,
         /** Only a volume had the write that was set back as a whole, which nothing can tell. */
         VOLUME_SET_BACK
     }
@@ -141,6 +143,9 @@ final class OperatorOracle implements Invariant {
     private final Set<Write> damaged = new LinkedHashSet<>();
 
     private final List<Write> lastDamaged = new ArrayList<>();
+
+    /** Those of the damaged writes whose database file was older than its WAL. */
+    private final Set<Write> besideOutdatedFile = new HashSet<>();
 
     /** Warnings of damage or loss, and how many were known before the last damage. */
     private final Set<String> lossWarnings = new HashSet<>();
@@ -265,15 +270,27 @@ final class OperatorOracle implements Invariant {
         contacts.volumeChanged(machine, named, backup != null);
     }
 
-    /** Ends the debt of stopped volumes whose files are damaged. What any other volume owes stays. */
-    void damaged(List<Machine> machines) {
+    /**
+     * Ends the debt of stopped volumes whose files are damaged. What any other volume owes stays.
+     *
+     * @param outdated those of the machines whose database file was set back without its WAL
+     */
+    void damaged(List<Machine> machines, Set<Machine> outdated) {
         nodes().forEach(this::observe);
         lastDamaged.clear();
         lastDamaged.addAll(allOwed().toList());
         machines.forEach(machine -> owedBy(machine).clear());
         lastDamaged.removeAll(allOwed().toList());
         damaged.addAll(lastDamaged);
+        lastDamaged.stream().filter(write -> outdated.contains(write.machine())).forEach(besideOutdatedFile::add);
         earlierLossWarnings = lossWarnings.size();
+    }
+
+    /** Judges the named database from now on. A move leaves the rows behind that are invisible for good. */
+    void beginMove() {
+        named = true;
+        Set<RowKey> invisible = excuses.getOrDefault(Excuse.INSERT_LOST, Set.of());
+        owed.values().forEach(debt -> debt.removeIf(write -> invisible.contains(write.key())));
     }
 
     /** Checks that a node has warned if the last damage has cost a write, when all nodes agree again. */
@@ -393,8 +410,9 @@ final class OperatorOracle implements Invariant {
                 .filter(write -> !isRecent(write) && !removed.contains(write.key()))
                 .filter(write -> rows.getOrDefault(write.key(), -1L) < write.value() && !isSaved(write))
                 .forEach(write -> {
-                    if (awaitsLostInsert(process, write)) {
-                        excuse(Excuse.INSERT_LOST, write.key());
+                    Excuse documented = excuseForLacking(process, write);
+                    if (documented != null) {
+                        excuse(documented, write.key());
                     } else if (contacts.isClusterOfOne(process)
                             || contacts.isInClusterWithout(process, owing(write::equals))) {
                         excuse(Excuse.BACKUP_OUT_OF_REACH, write.key());
@@ -427,6 +445,16 @@ final class OperatorOracle implements Invariant {
                         > 1;
     }
 
+    /** Returns the rule by which a node may lack the value of a write that is owed. */
+    private @Nullable Excuse excuseForLacking(NodeRun process, Write write) {
+        if (awaitsLostInsert(process, write)) {
+            return Excuse.INSERT_LOST;
+        }
+        boolean wasCarriedOver = rows(process).containsKey(write.key())
+                && besideOutdatedFile.stream().anyMatch(later -> later.value() != DELETED && later.covers(write));
+        return wasCarriedOver ? Excuse.OUTDATED_FILE : null;
+    }
+
     private boolean awaitsLostInsert(NodeRun process, Write update) {
         RowKey key = update.key();
         Write insert = writes.stream()
@@ -436,7 +464,9 @@ final class OperatorOracle implements Invariant {
         String stored = "SELECT 1 FROM __corrosion_incomplete JOIN __corrosion_parked USING (tbl, pk) WHERE tbl = '"
                 + key.table() + "' AND pk = x'" + HexFormat.of().formatHex(PackedKey.pack(List.of(key.id())))
                 + "' AND cid = 'n' AND val >= " + update.value();
-        return !damaged.contains(insert) && owing(insert::equals).isEmpty() && !process.node().query(stored).isEmpty();
+        return !damaged.contains(insert)
+                && owing(insert::equals).isEmpty()
+                && !process.node().query(stored).isEmpty();
     }
 
     /** Checks a node that has become ready in a rollout against the rows that the cluster showed before. */
@@ -465,10 +495,9 @@ final class OperatorOracle implements Invariant {
             } else if (rows.containsKey(write.key())
                     ? rows.getOrDefault(write.key(), -1L) < write.value()
                     : !removed.contains(write.key())) {
-                if (isSaved(write)) {
-                    excuse(Excuse.LEFT_OUT_AND_SAVED, write.key());
-                } else if (awaitsLostInsert(process, write)) {
-                    excuse(Excuse.INSERT_LOST, write.key());
+                Excuse documented = isSaved(write) ? Excuse.LEFT_OUT_AND_SAVED : excuseForLacking(process, write);
+                if (documented != null) {
+                    excuse(documented, write.key());
                 } else {
                     findings.add(
                             Check.NOTHING_LOST, process.machine() + " has " + rows.get(write.key()) + " for " + write);

@@ -20,10 +20,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
@@ -115,6 +117,9 @@ final class OperatorScenario {
         for (int left = 3 + random.nextInt(2); left > 0 && isSound(); left--) {
             if (kind == 2 && left == 2) {
                 move();
+                if (!isSound()) {
+                    break; // it has left no backup to restore
+                }
             }
             switch (damagesDisks && left % 2 == 1 ? -1 : random.nextInt(12)) {
                 case -1 -> damageDisks();
@@ -343,14 +348,18 @@ final class OperatorScenario {
         cluster.unblock();
         DiskFaults faults = new DiskFaults(random);
         boolean leavesTrace = true;
+        Set<Machine> outdated = new HashSet<>();
         for (Machine machine : victims) {
             Path database = cluster.oracle.named ? machine.file(OperatedCluster.DATABASE) : machine.file();
             DiskFaults.Done done =
                     faults.strike(machine, database, Objects.requireNonNull(earlier.get(machine)), anyPeerCanTell);
             tell(done.story() + " of " + machine);
             leavesTrace &= done.leavesTrace();
+            if (done.story().matches("put back .*\\.db")) {
+                outdated.add(machine);
+            }
         }
-        cluster.oracle.damaged(victims);
+        cluster.oracle.damaged(victims, outdated);
         work();
         for (Machine machine : victims) {
             start(machine);
