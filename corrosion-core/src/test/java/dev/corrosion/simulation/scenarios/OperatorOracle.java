@@ -147,6 +147,9 @@ final class OperatorOracle implements Invariant {
     /** Those of the damaged writes whose database file was older than its WAL. */
     private final Set<Write> besideOutdatedFile = new HashSet<>();
 
+    /** Rows that the last check has found waiting for a lost insert. */
+    private final Set<RowKey> invisible = new HashSet<>();
+
     /** Warnings of damage or loss, and how many were known before the last damage. */
     private final Set<String> lossWarnings = new HashSet<>();
 
@@ -289,7 +292,6 @@ final class OperatorOracle implements Invariant {
     /** Judges the named database from now on. A move leaves the rows behind that are invisible for good. */
     void beginMove() {
         named = true;
-        Set<RowKey> invisible = excuses.getOrDefault(Excuse.INSERT_LOST, Set.of());
         owed.values().forEach(debt -> debt.removeIf(write -> invisible.contains(write.key())));
     }
 
@@ -448,6 +450,7 @@ final class OperatorOracle implements Invariant {
     /** Returns the rule by which a node may lack the value of a write that is owed. */
     private @Nullable Excuse excuseForLacking(NodeRun process, Write write) {
         if (awaitsLostInsert(process, write)) {
+            invisible.add(write.key());
             return Excuse.INSERT_LOST;
         }
         boolean wasCarriedOver = rows(process).containsKey(write.key())
@@ -487,6 +490,7 @@ final class OperatorOracle implements Invariant {
     /** Checks a node whose schema fits all rows, when the nodes of all volumes run and agree. */
     void check(NodeRun process) {
         Map<RowKey, Long> rows = rows(process);
+        invisible.removeAll(rows.keySet());
         allOwed().forEach(write -> {
             if (write.value() == DELETED) {
                 if (rows.containsKey(write.key())) {

@@ -215,6 +215,28 @@ class TableMoveTest {
 
     @Test
     void movesAlthoughTheInsertOfAnUpdatedRowIsLost() {
+        loseInsert();
+
+        shop.start(a, MOVE);
+
+        assertThat(a.process().node().status().warnings()).anyMatch(warning -> warning.contains("are incomplete"));
+        assertThat(read(a, ITEMS)).containsExactly("tea");
+    }
+
+    @Test
+    void leavesNoIncompleteRowBehindWithoutAskingTheMembers() {
+        loseInsert();
+        shop.begin(a, MOVE);
+        assertThat(world.runUntil(() -> a.runningNamed() != null, Shop.RETENTION))
+                .isTrue();
+
+        shop.cluster.stop(shop.agent);
+
+        assertThat(shop.outcome(a)).contains("1 of them are incomplete");
+    }
+
+    /** Leaves the others with the update of a row whose insert only the volume of b has. */
+    private void loseInsert() {
         shop.startGlobal(a, b);
         shop.cluster.write(b, orders(1));
         var insert = b.process().node().write(List.of(Statement.of("INSERT INTO orders (id) VALUES (2)")));
@@ -223,11 +245,6 @@ class TableMoveTest {
         shop.cluster.write(b, "UPDATE orders SET item = 'updated' WHERE id = 2");
         b.crash(1);
         shop.run(20);
-
-        shop.start(a, MOVE);
-
-        assertThat(a.process().node().status().warnings()).anyMatch(warning -> warning.contains("are incomplete"));
-        assertThat(read(a, ITEMS)).containsExactly("tea");
     }
 
     @Test

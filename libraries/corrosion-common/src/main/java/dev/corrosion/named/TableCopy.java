@@ -25,6 +25,13 @@ import reactor.core.publisher.Mono;
 /** Copies a table from the global database to a named one, and compares the two in the columns that both have. */
 final class TableCopy {
 
+    /** Selects the values that a node keeps beside a table. */
+    private static final String PARKED =
+            " FROM __corrosion_parked p WHERE lower(tbl) = ? AND iif(cid = '-1', cl % 2 = 1, val IS NOT NULL)";
+
+    private static final String IS_INCOMPLETE =
+            "EXISTS (SELECT 1 FROM __corrosion_incomplete i WHERE i.tbl = p.tbl AND i.pk = p.pk)";
+
     /** Digest of a table without rows. */
     static final String EMPTY = "0";
 
@@ -62,27 +69,26 @@ final class TableCopy {
     }
 
     static boolean hasRows(Corrosion corrosion, String table) {
-        return !parkedColumns(corrosion, table, "").isEmpty()
+        return !texts(corrosion, "SELECT 1" + PARKED + " LIMIT 1", table).isEmpty()
                 || (!texts(corrosion, "SELECT 1 FROM pragma_table_info(?)", table)
                                 .isEmpty()
                         && !texts(corrosion, "SELECT 1 FROM " + SqlNames.quote(table) + " LIMIT 1")
                                 .isEmpty());
     }
 
-    /**
-     * Returns the columns of which a node keeps values beside the table, since it lacks the column or refuses the row. Rows that wait
-     * for a missing version do not count: no schema would show them.
-     */
+    /** Returns the columns of which a node keeps values beside the table, since it lacks the column or refuses the row. */
     static List<String> hiddenColumns(Corrosion corrosion, String table) {
-        return parkedColumns(corrosion, table, " AND (tbl, pk) NOT IN (SELECT tbl, pk FROM __corrosion_incomplete)");
-    }
-
-    private static List<String> parkedColumns(Corrosion corrosion, String table, String condition) {
         return texts(
                 corrosion,
-                "SELECT DISTINCT iif(cid = '-1', 'the key', cid) FROM __corrosion_parked WHERE lower(tbl) = ?"
-                        + " AND iif(cid = '-1', cl % 2 = 1, val IS NOT NULL)" + condition + " ORDER BY 1",
+                "SELECT DISTINCT iif(cid = '-1', 'the key', cid)" + PARKED + " AND NOT " + IS_INCOMPLETE
+                        + " ORDER BY 1",
                 table);
+    }
+
+    /** Returns the number of rows that a node does not show, since some of their values have not arrived. */
+    static int incompleteRows(Corrosion corrosion, String table) {
+        return Integer.parseInt(texts(corrosion, "SELECT count(DISTINCT pk)" + PARKED + " AND " + IS_INCOMPLETE, table)
+                .get(0));
     }
 
     private List<String> columns(Corrosion corrosion) {

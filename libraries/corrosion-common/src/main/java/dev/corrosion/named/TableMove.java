@@ -30,6 +30,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -243,8 +244,9 @@ final class TableMove {
         }
         List<String> existing = only(open, tables(global)::contains);
         if (existing.isEmpty()) {
-            return copy(schema);
+            return copy(schema, false);
         }
+        AtomicBoolean lacksLostVersions = new AtomicBoolean();
         holders.preparing("the database " + database.name() + " is taking over " + existing + " from the global one");
         Mono<Void> listed = existing.stream().anyMatch(done::contains) ? holders.serves(false) : Mono.empty();
         return listed.then(await(() -> writers(schema)))
@@ -260,9 +262,11 @@ final class TableMove {
                                     NamedDatabaseException.class,
                                     refusal -> obstacle.get().isPresent()
                                             ? Mono.error(refusal)
-                                            : requireOutOfReach(refusal).then(await(obstacle)));
+                                            : requireOutOfReach(refusal)
+                                                    .doOnSuccess(lost -> lacksLostVersions.set(true))
+                                                    .then(await(obstacle)));
                 }))
-                .then(Mono.defer(() -> copy(schema)));
+                .then(Mono.defer(() -> copy(schema, lacksLostVersions.get())));
     }
 
     /** Completes as soon as there is no obstacle, and fails with the one that outlasts the patience. */
@@ -347,7 +351,8 @@ final class TableMove {
                         "Start the other holders as well. If all are lost for good, set " + Holders.forget(others)));
     }
 
-    private Mono<Void> copy(List<SchemaSource> schema) {
+    /** @param lacksLostVersions whether the global node lacks versions that no running member has */
+    private Mono<Void> copy(List<SchemaSource> schema, boolean lacksLostVersions) {
         List<String> open = open(schema);
         Set<String> done = withState(DONE);
         Set<String> existing = tables(global);
@@ -356,6 +361,7 @@ final class TableMove {
         List<String> compared =
                 only(own, table -> filled.contains(table) || (existing.contains(table) && !done.contains(table)));
         requireMovable(own, filled, compared);
+        filled.forEach(table -> checkIncompleteRows(table, lacksLostVersions));
         List<Statement> beginning = new ArrayList<>();
         for (String table : filled) {
             beginning.add(record(table, COPYING, null));
@@ -388,6 +394,24 @@ final class TableMove {
 
     private TableCopy of(String table) {
         return new TableCopy(database, node, table);
+    }
+
+    /** Incomplete rows may still become visible, unless versions are lost. */
+    private void checkIncompleteRows(String table, boolean lacksLostVersions) {
+        int incomplete = TableCopy.incompleteRows(global, table);
+        if (incomplete > 0 && !lacksLostVersions) {
+            throw database.refusal(
+                    "cannot take the rows of " + table + ", since " + incomplete
+                            + " of them are incomplete on the global node",
+                    "Start the other instances as well, and start again when corrosion status shows no incomplete rows. If"
+                            + " their values are lost for good, a majority of the members must run.");
+        } else if (incomplete > 0) {
+            log.warn(
+                    "Database {} takes over {} without {} incomplete rows, which stay in the global database",
+                    database.name(),
+                    table,
+                    incomplete);
+        }
     }
 
     private void requireMovable(List<String> own, List<String> filled, List<String> compared) {
