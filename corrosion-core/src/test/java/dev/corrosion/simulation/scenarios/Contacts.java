@@ -1,5 +1,8 @@
 package dev.corrosion.simulation.scenarios;
 
+import dev.corrosion.Member;
+import dev.corrosion.protocol.Wire;
+import dev.corrosion.protocol.membership.SwimPacket;
 import dev.corrosion.simulation.simulator.Delivery;
 import dev.corrosion.simulation.simulator.Invariant;
 import dev.corrosion.simulation.simulator.Machine;
@@ -91,10 +94,21 @@ final class Contacts implements Invariant {
             port.hasHadPeers = true;
             port.isShared = true;
             Machine sender = world.machineAt(delivery.from());
-            if (sender != null && sender.running() != null && !sender.isLeaving()) {
+            if (!port.peers.contains(delivery.from())
+                    && sender != null
+                    && sender.running() != null
+                    && !sender.isLeaving()
+                    && !announcesLeaving(delivery)) {
                 port.peers.add(delivery.from());
             }
         }
+    }
+
+    /** The last message of a run may arrive when the next run has already started on that machine. */
+    private static boolean announcesLeaving(Delivery delivery) {
+        return delivery.kind() == Delivery.Kind.DATAGRAM
+                && Wire.decode(delivery.payload()) instanceof SwimPacket packet
+                && packet.from().state() == Member.State.LEFT;
     }
 
     /** Returns whether a node has never been in a cluster, or has heard of none for as long as members are remembered. */
