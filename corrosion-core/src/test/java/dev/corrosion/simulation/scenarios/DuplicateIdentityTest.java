@@ -104,10 +104,8 @@ class DuplicateIdentityTest {
         assertResolved();
     }
 
-    /** The first has written three versions. */
-    @ParameterizedTest
-    @ValueSource(ints = {1, 3, 5})
-    void copyThatRunsAfterTheOtherLosesNothing(int versions) throws IOException {
+    /** The original writes three versions and stops. The copy then starts without reaching any member. */
+    private void startCopyAloneAfterTheOriginal() throws IOException {
         cloneMember(1, 3);
         original.start();
         world.run(SETTLE);
@@ -115,6 +113,12 @@ class DuplicateIdentityTest {
         stop(original);
         world.cutOff(copy);
         startCopy();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 3, 5})
+    void copyThatRunsAfterTheOtherLosesNothing(int versions) throws IOException {
+        startCopyAloneAfterTheOriginal();
         insert(copy, versions);
         stop(copy);
         startCopy();
@@ -125,13 +129,7 @@ class DuplicateIdentityTest {
     /** Without that record, a restart would never declare the versions empty that only the copy has used. */
     @Test
     void previousIdentityStaysOnRecordAfterSnapshot() throws IOException {
-        cloneMember(1, 3);
-        original.start();
-        world.run(SETTLE);
-        insert(original, 3);
-        stop(original);
-        world.cutOff(copy);
-        startCopy();
+        startCopyAloneAfterTheOriginal();
         insert(copy, 5);
         world.links.heal();
         assertThat(world.runUntil(
