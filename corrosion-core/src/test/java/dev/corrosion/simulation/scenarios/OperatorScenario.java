@@ -388,7 +388,8 @@ final class OperatorScenario {
             return;
         }
         Machine wrong = any(machines);
-        Duration skew = Duration.ofHours(random.nextInt(4) == 0 ? -2 : 2);
+        // Each machine has its own error, since clocks with the same error can outvote a right clock.
+        Duration skew = Duration.ofHours(random.nextInt(4) == 0 ? -2 : 2).plusMinutes(world.machines.indexOf(wrong));
         tell("clock of " + wrong + " " + skew);
         cluster.workload.lease(cluster.node(wrong), 3600);
         cluster.setClock(wrong, skew);
