@@ -232,7 +232,26 @@ class TableMoveTest {
 
         shop.cluster.stop(shop.agent);
 
-        assertThat(shop.outcome(a)).contains("1 of them are incomplete");
+        assertThat(shop.outcome(a)).contains("1 of them are incomplete", "insert these rows again");
+
+        shop.startGlobal(shop.agent);
+        formerly("INSERT INTO orders (id, item) VALUES (2, 'again')");
+        shop.start(a, MOVE);
+
+        assertThat(read(a, "SELECT id FROM orders ORDER BY id")).containsExactly("1", "2");
+    }
+
+    @Test
+    void incompleteRowInAnEmptiedSourceIsNoLaterWrite() {
+        loseInsert();
+        shop.start(a, MOVE);
+        formerly("DELETE FROM orders");
+
+        shop.start(a, MOVE);
+        shop.run(1);
+
+        assertThat(read(a, ITEMS)).containsExactly("tea");
+        assertThat(warnings(a)).noneMatch(warning -> warning.contains("written after its move"));
     }
 
     /** Leaves the others with the update of a row whose insert only the volume of b has. */

@@ -69,7 +69,16 @@ final class TableCopy {
     }
 
     static boolean hasRows(Corrosion corrosion, String table) {
-        return !texts(corrosion, "SELECT 1" + PARKED + " LIMIT 1", table).isEmpty()
+        return hasRows(corrosion, table, PARKED);
+    }
+
+    /** Leaves out the incomplete rows, which SQL can neither read nor delete. */
+    static boolean hasCompleteRows(Corrosion corrosion, String table) {
+        return hasRows(corrosion, table, PARKED + " AND NOT " + IS_INCOMPLETE);
+    }
+
+    private static boolean hasRows(Corrosion corrosion, String table, String parked) {
+        return !texts(corrosion, "SELECT 1" + parked + " LIMIT 1", table).isEmpty()
                 || (!texts(corrosion, "SELECT 1 FROM pragma_table_info(?)", table)
                                 .isEmpty()
                         && !texts(corrosion, "SELECT 1 FROM " + SqlNames.quote(table) + " LIMIT 1")

@@ -404,7 +404,7 @@ final class TableMove {
                     "cannot take the rows of " + table + ", since " + incomplete
                             + " of them are incomplete on the global node",
                     "Start the other instances as well, and start again when corrosion status shows no incomplete rows. If"
-                            + " their values are lost for good, a majority of the members must run.");
+                            + " their values are lost for good, insert these rows again in the global database.");
         } else if (incomplete > 0) {
             log.warn(
                     "Database {} takes over {} without {} incomplete rows, which stay in the global database",
@@ -492,7 +492,7 @@ final class TableMove {
     /** Deleting all rows does not count. */
     private boolean hasChanged(String table, String digest) {
         TableCopy copy = of(table);
-        return hasRows(global, table)
+        return TableCopy.hasCompleteRows(global, table)
                 && !(copy.hasSameKey() && copy.digest(global).equals(digest));
     }
 
