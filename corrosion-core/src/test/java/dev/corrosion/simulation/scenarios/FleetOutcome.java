@@ -34,6 +34,7 @@ final class FleetOutcome {
 
     /** Each node has the winning writes in its own tables, and the rows of the tables of others. */
     void checkRows() {
+        awaitIncompleteRows();
         Map<FleetHistory.Key, Row> slots = null;
         for (NodeRun process : world.running()) {
             List<FleetTable> declared = fleet.tables(process.machine());
@@ -53,6 +54,17 @@ final class FleetOutcome {
                 }
                 slots = here;
             }
+        }
+    }
+
+    /** A peer that has applied versions out of order confirms rows only a minute later. Rows whose insert is lost stay incomplete. */
+    private void awaitIncompleteRows() {
+        long end = world.time.now() + PATIENCE.toNanos();
+        while (world.time.now() < end
+                && world.running().stream().anyMatch(process -> !process.node()
+                        .query("SELECT 1 FROM __corrosion_incomplete LIMIT 1")
+                        .isEmpty())) {
+            world.run(Duration.ofSeconds(5));
         }
     }
 

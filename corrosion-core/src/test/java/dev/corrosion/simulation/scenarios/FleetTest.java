@@ -30,7 +30,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class FleetTest {
 
     /** Seeds that have found a fault. */
-    private static final long[] FAILED = {34, 56, 161, 295};
+    private static final long[] FAILED = {34, 56, 161, 295, 624043210};
 
     private final Path directory;
 
