@@ -39,6 +39,7 @@ public final class Replication {
     private final LocalWriter writer;
     private final PriorityChanges priorityChanges;
     private final BooleanSupplier mayPush;
+    private final Supplier<Horizon> horizons;
     private @Nullable Consumer<SyncEvent> scheduler;
     private Runnable outdated = () -> {};
 
@@ -59,6 +60,7 @@ public final class Replication {
             BooleanSupplier mayPush,
             Supplier<Horizon> horizons) {
         this.mayPush = mayPush;
+        this.horizons = horizons;
         this.context = context;
         this.subscriptions = subscriptions;
         this.applier = new Applier(
@@ -122,10 +124,13 @@ public final class Replication {
      * @param part all changes of the version; null if peers must fetch them, for example because they are too large to be pushed
      */
     public void publish(long version, @Nullable VersionPart part) {
+        Horizon writtenUnder = horizons.get();
         context.database().whenDurable(() -> {
             context.replica().own().announced(version);
             context.ledger().ownCommitted(version);
-            broadcast(version, part);
+            // A tombstone that was collected during the flush may have overruled some changes, which a fetch leaves out
+            // (G3).
+            broadcast(version, writtenUnder.equals(horizons.get()) ? part : null);
         });
     }
 
