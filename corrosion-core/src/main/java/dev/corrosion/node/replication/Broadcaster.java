@@ -103,7 +103,7 @@ public final class Broadcaster {
     /**
      * Broadcasts a local version. Any thread, in the order of the versions.
      *
-     * @param part the changes; null if they are too large to be pushed
+     * @param part the changes; null if peers must fetch them, for example because they are too large to be pushed
      */
     public void committed(long version, @Nullable VersionPart part) {
         BroadcastEvent event =

@@ -35,6 +35,9 @@ public final class Replication {
     /** Maximum time by which the writer may delay a read. */
     private static final Duration MAX_READ_DELAY = Duration.ofMillis(10);
 
+    /** A shorter flush hardly leaves time to receive a deletion, confirm it, and learn that its tombstone is collected. */
+    private static final Duration STALLED_FLUSH = Duration.ofSeconds(1);
+
     private final Acknowledgements acknowledgements;
     private final LocalWriter writer;
     private final PriorityChanges priorityChanges;
@@ -125,12 +128,15 @@ public final class Replication {
      */
     public void publish(long version, @Nullable VersionPart part) {
         Horizon writtenUnder = horizons.get();
+        long writtenAt = context.loop().now();
         context.database().whenDurable(() -> {
             context.replica().own().announced(version);
             context.ledger().ownCommitted(version);
             // A tombstone that was collected during the flush may have overruled some changes, which a fetch leaves out
             // (G3).
-            broadcast(version, writtenUnder.equals(horizons.get()) ? part : null);
+            boolean mayBeOverruled =
+                    context.loop().now() - writtenAt > STALLED_FLUSH.toNanos() && !writtenUnder.equals(horizons.get());
+            broadcast(version, mayBeOverruled ? null : part);
         });
     }
 
