@@ -95,6 +95,7 @@ public final class SnapshotScheduler {
     private int failures;
     private boolean refusesWrites;
     private long completePeerAt;
+    private boolean separationReported;
 
     /**
      * @param retention how long tombstones are kept
@@ -204,9 +205,10 @@ public final class SnapshotScheduler {
      * get their turns in case it fails.
      */
     private void parted(SnapshotEvent.Parted parted, long now, List<SnapshotEffect> effects) {
-        boolean reported = partedFrom().isPresent();
+        separationReported &= partedFrom().isPresent();
         mismatches.note(parted.peer(), now, true);
-        if (!reported && partedFrom().isPresent()) {
+        if (!separationReported && partedFrom().isPresent()) {
+            separationReported = true;
             effects.add(new SnapshotEffect.ReportParted(parted.peer()));
         }
         int turnInPart = parted.lower().stream().allMatch(mismatches::isParted) ? 1 : 2;

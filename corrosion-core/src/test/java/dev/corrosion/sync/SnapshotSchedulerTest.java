@@ -196,6 +196,23 @@ class SnapshotSchedulerTest {
     }
 
     @Test
+    void reportsEachSeparationOnceAlsoIfThePeerBecomesANeighbourLater() {
+        List<ActorId> neighbours = new ArrayList<>();
+        scheduler = new SnapshotScheduler(Duration.ofDays(1), true, neighbours::contains, now);
+        Parted parted = new Parted(PEER, false, List.of(NEIGHBOUR));
+        on(parted);
+        assertThat(after(60, parted)).isEmpty();
+
+        neighbours.add(PEER);
+        assertThat(after(1, parted)).containsExactly(new ReportParted(PEER));
+        assertThat(after(1, parted)).isEmpty();
+
+        on(new Passed(PEER));
+        assertThat(on(parted)).isEmpty();
+        assertThat(after(60, parted)).containsExactly(new ReportParted(PEER));
+    }
+
+    @Test
     void lacksCompletePeerAfterFailureAndFiveMinutesWithoutOne() {
         after(300, new Passed(PEER));
         assertThat(scheduler.lacksCompletePeer(now)).isFalse();
