@@ -104,12 +104,16 @@ final class ConsoleData implements ApiExtension {
     }
 
     private static Fields traffic(Corrosion corrosion, UnaryOperator<String> field) {
-        String action = field.apply("action");
-        String share = action.equals("Drain") ? "0%" : field.apply("share");
+        String time = field.apply("for").isEmpty() ? null : field.apply("for");
         boolean force = field.apply("force").equals("true");
         try {
             TrafficControl control = new TrafficControl(corrosion, Target.of(field), "console", field.apply("reason"));
-            String done = action.equals("Resume") ? control.resume() : control.set(share, field.apply("for"), force);
+            String done =
+                    switch (field.apply("action")) {
+                        case "Resume" -> control.resume();
+                        case "Drain" -> control.drain(time, force);
+                        default -> control.set(field.apply("share"), time, force);
+                    };
             return new Fields().with("done", done);
         } catch (CorrosionException e) {
             throw ApiException.badRequest(String.valueOf(e.getMessage()));

@@ -355,6 +355,8 @@ class ConsoleBrowserTests {
         logIn(WRITER);
         view("instances/stock", "stock:1");
         tab.click("#view summary");
+        assertThat(tab.isTrue("document.querySelector('#rule-for').value === ''"))
+                .isTrue();
         tab.evaluate("document.querySelector('#rule-instance').value = 'stock:2'");
         tab.click("#rule-Drain");
         await().until(() -> tab.text("#view .result").contains("There are: (service stock, instance stock:1)"));

@@ -10,6 +10,7 @@ import dev.corrosion.Row;
 import dev.corrosion.Statement;
 import dev.corrosion.client.diagnosis.CallReason;
 import dev.corrosion.delivery.DeliveryTables;
+import dev.corrosion.discovery.CatalogTables;
 import dev.corrosion.http.ApiException;
 import dev.corrosion.http.ApiExtension;
 import dev.corrosion.http.ApiResponse;
@@ -93,6 +94,26 @@ class ConsoleDataTests {
 
             assertThat(page.get("attention")).asString().contains("application billing has the key (id TEXT)");
             assertThat(page).containsEntry("views", List.of("listeners"));
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"Weight, '', '',", "Weight, 2, 2h, 2", "Drain, 2, '',", "Drain, 2, 2h, 2", "Drain, '', '', 24"})
+    void onlyDrainWithoutVersionExpiresByDefault(String action, String version, String time, Long hours) {
+        try (Corrosion agent = Corrosion.open(CorrosionOptions.builder()
+                .database(directory.resolve("agent.db"))
+                .schema(CatalogTables.SCHEMA.sql())
+                .host("127.0.0.1")
+                .port(0)
+                .build())) {
+            data = new ConsoleData(agent, "global", List.of());
+            String form = "action=%s,version=%s,for=%s,service=orders,namespace=default,share=5%%,force=true";
+
+            ask("PUT", "traffic", "", form.formatted(action, version, time).split("[,=]"));
+
+            assertThat(agent.query(Statement.of("SELECT (expires_at - updated_at) / 3600000 FROM traffic_rules")))
+                    .map(row -> row.get(0))
+                    .containsExactly(hours);
         }
     }
 

@@ -5,6 +5,7 @@ import dev.corrosion.cli.support.Terminal;
 import dev.corrosion.client.CorrosionClient;
 import dev.corrosion.client.traffic.Target;
 import dev.corrosion.client.traffic.TrafficControl;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -59,15 +60,18 @@ abstract class TrafficCommand implements Runnable {
     @Command(name = "drain", description = "Stops all calls to an instance, a machine or a version of a service.")
     static class Drain extends TrafficCommand {
 
-        @Option(names = "--for", description = "Time until the rule expires, in s, m, h or d. Default: 24h")
-        String time = "24h";
+        @Option(
+                names = "--for",
+                description =
+                        "Time until the rule expires, in s, m, h or d. Default: 24h for a drain without --version; other rules last until they are resumed.")
+        @Nullable String time;
 
         @Option(names = "--force", description = "Also if no instance remains, or none matches yet.")
         boolean force;
 
         @Override
         String apply(TrafficControl control) {
-            return control.set("0%", time, force);
+            return control.drain(time, force);
         }
     }
 

@@ -21,6 +21,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.NullUnmarked;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -102,6 +103,28 @@ class TrafficTests {
 
         assertThat(run("services resume orders").out()).contains("instance o1", "version 2");
         assertThat(called()).containsExactly("o1=1", "o3=1");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            weight orders --version 2 5%                 |
+            weight orders --instance o1 5%               |
+            weight orders --instance o1 0%               |
+            drain orders --version 2                     |
+            drain orders --version 1 --machine 127.0.0.2 |
+            drain orders --instance o1                   | 86400000
+            drain --machine 127.0.0.2                    | 86400000
+            """)
+    void onlyDrainWithoutVersionExpiresByDefault(String command, @Nullable Long lifetime) {
+        String lifetimes = "SELECT (expires_at - updated_at + 999) / 1000 * 1000 FROM traffic_rules";
+        assertThat(run("services " + command + " --for 2h").status()).isZero();
+        assertThat(agent.values(lifetimes)).containsExactly(7_200_000L);
+
+        String out = run("services " + command).out();
+
+        assertThat(agent.values(lifetimes)).containsExactly(lifetime);
+        assertThat(List.of(out, run("status").out()))
+                .allMatch(text -> text.contains("until it is resumed") == (lifetime == null));
     }
 
     @Test

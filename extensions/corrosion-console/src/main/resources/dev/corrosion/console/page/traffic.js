@@ -1,7 +1,7 @@
 import { put } from './api.js';
 import { h } from './dom.js';
 
-const FIELDS = { service: '', instance: '', machine: '', version: '', share: '5%', for: '24h', reason: '', namespace: 'default' };
+const FIELDS = { service: '', instance: '', machine: '', version: '', share: '5%', for: '', reason: '', namespace: 'default' };
 
 /** Form that writes traffic rules, as `corrosion services drain|weight|resume` do. Calls changed() after each. */
 export function trafficForm(service, changed) {
@@ -16,6 +16,7 @@ export function trafficForm(service, changed) {
   };
   return h('details', {}, h('summary', {}, 'Drain, weight or resume'),
     h('div', { className: 'bar' }, inputs.map(input => h('label', {}, input.name + ' ', input)), h('label', { className: 'check' }, force, ' force')),
+    h('p', {}, 'Without a time in “for”, such as 2h, a rule lasts until you resume it. Only a drain that names no version then ends after 24 hours.'),
     h('div', { className: 'bar' }, ['Drain', 'Weight', 'Resume'].map(action =>
       h('button', { type: 'button', id: 'rule-' + action, onclick: () => send(action) }, action))), result);
 }

@@ -39,10 +39,26 @@ public record TrafficControl(Corrosion corrosion, Target target, String by, Stri
                 "this node knows no traffic rules; ask an agent of this version");
     }
 
-    /** Gives the target a share such as {@code 5%}, where 0% drains it, for a time such as {@code 2h}. Returns the rule. */
-    public String set(String share, String time, boolean force) {
+    /**
+     * Drains the target. Returns the rule.
+     *
+     * @param time if null, a version stays drained, since nobody has decided that it works. Other drains are for maintenance, and end
+     *     after a day, so that a forgotten one does not take capacity for good.
+     */
+    public String drain(@Nullable String time, boolean force) {
+        return set("0%", time == null && target.version().isEmpty() ? "24h" : time, force);
+    }
+
+    /**
+     * Gives the target a share such as {@code 5%}, where 0% drains it. Returns the rule.
+     *
+     * @param time such as {@code 2h}; if null, the rule lasts until it is resumed
+     */
+    public String set(String share, @Nullable String time, boolean force) {
         require(share.matches("(100|\\d\\d?(\\.\\d\\d?)?)%"), "the share must be from 0% to 100%, such as 5% or 0.5%");
-        require(time.matches("[1-9]\\d{0,3}[smhd]"), "the time must be a number with s, m, h or d, such as 2h");
+        require(
+                time == null || time.matches("[1-9]\\d{0,3}[smhd]"),
+                "the time must be a number with s, m, h or d, such as 2h");
         double percent = Double.parseDouble(share.replace("%", ""));
         List<TrafficRule> rules = TrafficRule.read(corrosion);
         List<TrafficRule> others =
@@ -67,7 +83,7 @@ public record TrafficControl(Corrosion corrosion, Target target, String by, Stri
             });
         }
         long seen = rules.stream().mapToLong(TrafficRule::updatedAt).max().orElse(0);
-        Duration duration = Duration.parse((time.endsWith("d") ? "P" : "PT") + time);
+        Duration duration = time == null ? null : Duration.parse((time.endsWith("d") ? "P" : "PT") + time);
         var same = rules.stream().filter(rule -> rule.target().equals(target)).map(TrafficRule::key);
         write(Stream.concat(Stream.of(target.names()), same), percent, force ? null : seen, duration);
         var written =
@@ -94,8 +110,9 @@ public record TrafficControl(Corrosion corrosion, Target target, String by, Stri
         return awaitEffect(ended.stream().map(rule -> "Resumed " + rule.target()));
     }
 
-    private void write(Stream<List<?>> keys, @Nullable Double share, @Nullable Long seen, Duration time) {
-        List<?> values = Arrays.<@Nullable Object>asList(share, by, reason, seen, time.toSeconds());
+    private void write(Stream<List<?>> keys, @Nullable Double share, @Nullable Long seen, @Nullable Duration time) {
+        List<?> values =
+                Arrays.<@Nullable Object>asList(share, by, reason, seen, time == null ? null : time.toSeconds());
         Untraced.write(
                 corrosion,
                 keys.distinct()
