@@ -70,7 +70,8 @@ public final class NodeProvider implements CorrosionProvider {
 
     @Override
     public void preload() {
-        preload(CorrosionOptions.builder().build());
+        // Options must name a database, which is not opened here.
+        preload(CorrosionOptions.builder().database(Path.of("unused")).build());
     }
 
     @Override
