@@ -9,6 +9,7 @@ import dev.corrosion.internal.OpeningException.Reason;
 import dev.corrosion.node.members.SeedHosts;
 import dev.corrosion.node.members.UncachedLookup;
 import dev.corrosion.node.runtime.ClusterBinding;
+import dev.corrosion.node.security.DevelopmentSecret;
 import dev.corrosion.node.security.RevocationList;
 import dev.corrosion.transport.identity.CertificateIdentity;
 import dev.corrosion.transport.identity.ClusterAuthority;
@@ -24,6 +25,7 @@ import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -78,7 +80,8 @@ final class ClusterTransport {
 
     /** Opens a transport on loopback and closes it, which loads native libraries and ciphers. */
     static void preload(CorrosionOptions options, ActorId actorId, Clock clock) {
-        NodeIdentity identity = issue(authorities(options), actorId, clock);
+        // Leaves no file with a secret, since this may be the build of an image.
+        NodeIdentity identity = issue(authorities(options, DevelopmentSecret::unshared), actorId, clock);
         InetSocketAddress loopback = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
         QuicTransport.open(QuicOptions.of(loopback, AdvertisedHost.of(null), identity, Revocations.NONE, ""))
                 .close();
@@ -92,7 +95,9 @@ final class ClusterTransport {
     private static NodeIdentity identity(CorrosionOptions options, ActorId actorId, Clock clock) {
         CertificateSource certificates = options.certificates();
         if (certificates == null) {
-            return issue(authorities(options), actorId, clock);
+            Supplier<ClusterAuthority> ofUser =
+                    () -> DevelopmentSecret.ofThisUser().read().authority();
+            return issue(authorities(options, ofUser), actorId, clock);
         }
         try {
             return CertificateIdentity.of(certificates.load(), actorId, clock);
@@ -109,10 +114,11 @@ final class ClusterTransport {
     }
 
     /** Returns the authority of this cluster, and then others whose certificates are accepted. Slow if secrets are new. */
-    private static List<ClusterAuthority> authorities(CorrosionOptions options) {
+    private static List<ClusterAuthority> authorities(
+            CorrosionOptions options, Supplier<ClusterAuthority> withoutSecret) {
         String secret = options.secret();
         ClusterAuthority own =
-                secret == null ? ClusterAuthority.development() : ClusterAuthority.fromSecret(secret, keyFile(options));
+                secret == null ? withoutSecret.get() : ClusterAuthority.fromSecret(secret, keyFile(options));
         return Stream.concat(Stream.of(own), options.acceptedSecrets().stream().map(ClusterAuthority::fromSecret))
                 .toList();
     }

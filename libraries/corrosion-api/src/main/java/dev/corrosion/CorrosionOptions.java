@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param region region of this node, at most {@link Member#MAX_REGION_BYTES} in UTF-8; empty to determine it by
  *     round-trip times
  * @param cluster addresses of this node and of the seed nodes
- * @param secret secret of the cluster, or null for the development identity, which works on loopback only
+ * @param secret secret of the cluster, or null to admit only the nodes of this user on this machine, on loopback
  * @param syncInterval interval of anti-entropy with one peer
  * @param keepIdentity whether a database that was copied, moved or restored keeps its actor ID
  * @param synchronous durability of the last writes after a power failure

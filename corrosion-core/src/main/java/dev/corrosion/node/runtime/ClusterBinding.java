@@ -14,8 +14,8 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /**
- * Address on which a node listens. Without a secret or certificates only loopback is allowed, since anybody who can
- * reach the port could join.
+ * Address on which a node listens. Without a secret or certificates only loopback is allowed, since other machines
+ * do not have the random secret that the node then uses.
  *
  * @param address the address to bind
  * @param anyPortIfTaken whether to fall back to any free port
@@ -62,7 +62,7 @@ public record ClusterBinding(InetSocketAddress address, boolean anyPortIfTaken) 
     private static InsecureClusterException insecure(String what) {
         return new InsecureClusterException(
                 "this node " + what + ", which other machines can reach, but neither a cluster"
-                        + " secret nor certificates are set, so anybody could join. Set corrosion.security.secret to the"
+                        + " secret nor certificates are set. Set corrosion.security.secret to the"
                         + " same value on all nodes (" + Secrets.howToMakeKey() + "), or corrosion.security.bundle,"
                         + " or bind to 127.0.0.1");
     }

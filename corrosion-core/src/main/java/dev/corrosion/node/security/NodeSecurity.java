@@ -33,7 +33,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the certificates and the revocation list of a running node up to date: checks them periodically, and hands
+ * Keeps the certificates, the {@link DevelopmentSecret} and the revocation list of a running node up to date: checks them periodically, and hands
  * changes to the transport and to membership. Invalid files change nothing. Thread-safe.
  */
 public final class NodeSecurity implements AutoCloseable {
@@ -54,6 +54,7 @@ public final class NodeSecurity implements AutoCloseable {
     private final Transport transport;
     private final ActorId self;
     private final Consumer<Set<ActorId>> ban;
+    private final @Nullable DevelopmentSecret development;
 
     private volatile Runnable stopLooking = () -> {};
     private volatile Runnable stopListening = () -> {};
@@ -79,6 +80,10 @@ public final class NodeSecurity implements AutoCloseable {
         this.transport = context.transport();
         this.self = context.self();
         this.ban = ban;
+        this.development =
+                transport.identity().filter(NodeIdentity::development).isPresent()
+                        ? DevelopmentSecret.ofThisUser()
+                        : null;
     }
 
     /** Starts the periodic checks. */
@@ -92,6 +97,7 @@ public final class NodeSecurity implements AutoCloseable {
             stopListening = source.onChange(this::look);
         }
         if (source != null
+                || development != null
                 || options.revokedFile() != null
                 || !options.revoked().isEmpty()) {
             look();
@@ -115,6 +121,9 @@ public final class NodeSecurity implements AutoCloseable {
         if (source != null) {
             renew(source);
             remind(clock.instant());
+        }
+        if (development != null) {
+            follow(development.read());
         }
         try {
             configured = RevocationList.read(options, self);
@@ -156,6 +165,17 @@ public final class NodeSecurity implements AutoCloseable {
                         Optional.of("the new certificate is invalid and the previous one is in use: " + reason);
             }
         }
+    }
+
+    private void follow(DevelopmentSecret.Reading secret) {
+        if (certificatesFailure.isEmpty()) {
+            secret.failure().ifPresent(failure -> log.warn("Failed to share the secret of this user: {}", failure));
+        }
+        if (!transport.identity().map(secret.authority()::isTrustedBy).orElse(true)) {
+            transport.renew(secret.authority().issue(self, clock.instant(), List.of()));
+            log.info("The random secret of this user has changed. Links are reopened with the new one");
+        }
+        certificatesFailure = secret.failure();
     }
 
     private void remind(Instant now) {

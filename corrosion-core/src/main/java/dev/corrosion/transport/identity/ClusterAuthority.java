@@ -84,9 +84,15 @@ public final class ClusterAuthority {
                 SecretKeys.fromSecret(secret, file == null ? null : new DerivedKeyFile(file)), false);
     }
 
-    /** Returns the authority for development. Its secret is public. See {@link NodeIdentity#development()}. */
-    public static ClusterAuthority development() {
-        return new ClusterAuthority(SecretKeys.development(), true);
+    /** Returns the authority of nodes without a configured secret, which stay on loopback. */
+    public static ClusterAuthority development(String randomKey) {
+        return new ClusterAuthority(SecretKeys.fromRandomKey(randomKey), true);
+    }
+
+    /** Returns whether an identity accepts the certificates of this authority. */
+    public boolean isTrustedBy(NodeIdentity identity) {
+        return identity.trustAnchors().stream()
+                .anyMatch(anchor -> anchor.getPublicKey().equals(certificate.getPublicKey()));
     }
 
     /**

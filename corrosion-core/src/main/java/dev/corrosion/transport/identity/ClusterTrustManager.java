@@ -207,9 +207,9 @@ public final class ClusterTrustManager extends X509ExtendedTrustManager {
                         + ") was not issued by a trusted authority: each node must trust the authorities of all nodes"
                         + " and send its intermediate certificates";
             case DEVELOPMENT ->
-                "its certificate does not belong to the development identity: this node has no"
-                        + " corrosion.security.secret, but the other node seems to have one. Set the same one on all"
-                        + " nodes";
+                "its certificate was not issued from the random secret of this user: this node has no"
+                        + " corrosion.security.secret, so it admits only nodes that have none either, and that run as"
+                        + " the same user with the same java.io.tmpdir. Set the same secret on all nodes";
             case SECRET ->
                 "its certificate was not issued from this cluster's secret (corrosion.security.secret): set the same"
                         + " one on all nodes";

@@ -25,7 +25,7 @@ public record NodeIdentity(
 
     /** Origin of an identity. */
     public enum Kind {
-        /** Derived from a public secret, so the identity proves nothing. Only for loopback addresses. */
+        /** Derived from the random secret that the nodes of one user share on a machine. Only for loopback addresses. */
         DEVELOPMENT,
         /** Derived from the secret of the cluster. */
         SECRET,

@@ -34,12 +34,6 @@ final class SecretKeys {
 
     private static final String RANDOM_KEY_SALT = "corrosion/1 cluster authority of a random key";
 
-    /** The development secret is public, so a slow derivation would only delay the start. */
-    private static final String DEVELOPMENT_SALT = "corrosion/1 development authority";
-
-    private static final String DEVELOPMENT_SECRET = "corrosion development: no secret, loopback only";
-    private static final int DEVELOPMENT_ITERATIONS = 1;
-
     private static final int MAX_RECENT = 4;
 
     /** Results of the last derivations by secret, since several nodes in one process usually share their secret. */
@@ -67,7 +61,7 @@ final class SecretKeys {
 
     private static KeyPair readOrDerive(String secret, @Nullable DerivedKeyFile file) {
         if (Secrets.isRandomKey(secret)) {
-            return derive(secret, RANDOM_KEY_SALT, 1);
+            return fromRandomKey(secret);
         }
         if (file == null) {
             return derive(secret, SALT, ITERATIONS);
@@ -79,8 +73,8 @@ final class SecretKeys {
         });
     }
 
-    static KeyPair development() {
-        return derive(DEVELOPMENT_SECRET, DEVELOPMENT_SALT, DEVELOPMENT_ITERATIONS);
+    static KeyPair fromRandomKey(String key) {
+        return derive(key, RANDOM_KEY_SALT, 1);
     }
 
     private static KeyPair derive(String secret, String salt, int iterations) {

@@ -15,7 +15,7 @@ final class Addresses {
     private Addresses() {}
 
     /**
-     * Rejects options with which other machines could connect without authentication.
+     * Rejects options with which other machines could reach a node that has no configured credentials.
      *
      * @throws InsecureClusterException if a development identity is used with an address beyond loopback
      */

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 class CertificatesTest {
 
     private static final X500Principal ISSUER = new X500Principal("CN=Corrosion cluster");
-    private static final KeyPair KEY = SecretKeys.development();
+    private static final KeyPair KEY = SecretKeys.fromRandomKey("any key");
 
     /** URI with more than 255 bytes, so that encoded lengths take one, two and three bytes. */
     private static final String LONG_URI = "urn:corrosion:actor:" + "x".repeat(300);

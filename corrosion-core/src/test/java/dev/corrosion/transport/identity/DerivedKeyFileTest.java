@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 class DerivedKeyFileTest {
 
     private static final String SECRET = "a secret of the test";
-    private static final KeyPair KEYS = SecretKeys.development();
+    private static final KeyPair KEYS = SecretKeys.fromRandomKey("any key");
 
     private final Path path;
     private final DerivedKeyFile file;

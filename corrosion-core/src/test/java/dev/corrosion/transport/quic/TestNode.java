@@ -15,7 +15,7 @@ import java.util.function.UnaryOperator;
 /** A started transport on a loopback port, with a listener that records its messages. */
 record TestNode(ActorId actorId, QuicTransport transport, RecordingListener listener) implements AutoCloseable {
 
-    static final ClusterAuthority DEVELOPMENT = ClusterAuthority.development();
+    static final ClusterAuthority DEVELOPMENT = ClusterAuthority.development("any key");
 
     /** Longer than any test waits, so that a link which closes has another reason. */
     static final Duration NEVER_IDLE = Duration.ofHours(1);

@@ -2,6 +2,7 @@ package dev.corrosion.spring.autoconfigure;
 
 import dev.corrosion.CorrosionException;
 import dev.corrosion.internal.DataDirectory;
+import dev.corrosion.internal.Directories;
 import dev.corrosion.internal.LockFile;
 import dev.corrosion.node.NodeProvider;
 import java.io.IOException;
@@ -9,7 +10,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 
 /**
@@ -25,7 +25,6 @@ final class DataDirectories {
     private static final String SHARED = "corrosion.db-development";
 
     private static final int MAX_INSTANCES = 64;
-    private static final int MAX_NAME_LENGTH = 60;
 
     private final Path first;
     private final Map<String, Path> chosen = new HashMap<>();
@@ -45,7 +44,7 @@ final class DataDirectories {
 
     /** Returns the directory of an application, the same at each call. The first call reserves it. */
     synchronized Path choose(String application, String mainClass) {
-        return chosen.computeIfAbsent(fileName(application), name -> {
+        return chosen.computeIfAbsent(Directories.fileName(application), name -> {
             try {
                 return find(name, mainClass);
             } catch (IOException e) {
@@ -152,12 +151,5 @@ final class DataDirectories {
         } catch (IOException e) {
             throw new CorrosionException("Failed to write to the directory of " + database + ": " + e, e);
         }
-    }
-
-    /** Returns a name that all file systems accept, and keep apart from those for other texts. */
-    static String fileName(String text) {
-        String plain = text.toLowerCase(Locale.ROOT).replaceAll("[^a-z0-9_-]", "_");
-        plain = plain.substring(0, Math.min(plain.length(), MAX_NAME_LENGTH));
-        return plain.equalsIgnoreCase(text) ? plain : plain + "-" + Integer.toHexString(text.hashCode());
     }
 }

@@ -2,6 +2,7 @@ package dev.corrosion.spring.autoconfigure;
 
 import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionOptions;
+import dev.corrosion.internal.OwnDirectory;
 import dev.corrosion.node.NodeProvider;
 import java.nio.file.Path;
 import java.util.List;
@@ -140,8 +141,6 @@ final class DevelopmentMode {
         } else if (staysInWorkingDirectory()) {
             group += " in " + DEFAULT_DIRECTORY.toAbsolutePath();
         }
-        String user = DataDirectories.fileName(System.getProperty("user.name"));
-        return new LocalNodes(
-                Path.of(System.getProperty("java.io.tmpdir"), "corrosion-development-" + user), group, file);
+        return new LocalNodes(OwnDirectory.forDevelopment(), group, file);
     }
 }

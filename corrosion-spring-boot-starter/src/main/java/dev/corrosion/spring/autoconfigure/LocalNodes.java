@@ -1,6 +1,7 @@
 package dev.corrosion.spring.autoconfigure;
 
 import dev.corrosion.CorrosionException;
+import dev.corrosion.internal.OwnDirectory;
 import dev.corrosion.internal.SeedRegistry;
 import java.io.IOException;
 import java.net.InetAddress;

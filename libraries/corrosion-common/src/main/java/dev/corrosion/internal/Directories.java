@@ -7,15 +7,25 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.util.Locale;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Makes changes of names durable. A flushed file alone can lose its new name in a power failure. */
+/** Makes names of files, and makes changes of names durable. A flushed file alone can lose its new name in a power failure. */
 public final class Directories {
 
     private static final Logger log = LoggerFactory.getLogger(Directories.class);
 
+    private static final int MAX_NAME_LENGTH = 60;
+
     private Directories() {}
+
+    /** Returns a name that all file systems accept, and keep apart from those for other texts. */
+    public static String fileName(String text) {
+        String plain = text.toLowerCase(Locale.ROOT).replaceAll("[^a-z0-9_-]", "_");
+        plain = plain.substring(0, Math.min(plain.length(), MAX_NAME_LENGTH));
+        return plain.equalsIgnoreCase(text) ? plain : plain + "-" + Integer.toHexString(text.hashCode());
+    }
 
     /** Renames a file that was flushed, and flushes the directory of its new name. */
     public static void move(Path file, Path target, CopyOption... options) throws IOException {

@@ -18,7 +18,7 @@ class IdentityKeyManagerTest {
 
     private static final Principal[] OTHERS = {new X500Principal("CN=another authority")};
 
-    private final NodeIdentity identity = ClusterAuthority.development()
+    private final NodeIdentity identity = ClusterAuthority.development("any key")
             .issue(new ActorId(new UUID(7, 1)), Instant.parse("2026-01-01T00:00:00Z"), List.of());
     private final IdentityKeyManager keys = new IdentityKeyManager(identity);
 

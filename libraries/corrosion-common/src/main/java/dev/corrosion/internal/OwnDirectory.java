@@ -1,6 +1,5 @@
-package dev.corrosion.spring.autoconfigure;
+package dev.corrosion.internal;
 
-import dev.corrosion.internal.FileMode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -15,10 +14,10 @@ import org.jspecify.annotations.Nullable;
  * Directory with a known name in a place where all users may create one, so that another user may have been first. File systems
  * without POSIX owners apply their own rules; Windows gives each user a temporary directory. Thread-safe.
  */
-final class OwnDirectory {
+public final class OwnDirectory {
 
     /** The directory, or the link that leads to it, belongs to another user. */
-    static final class TakenException extends IOException {
+    public static final class TakenException extends IOException {
 
         TakenException(Path directory, UserPrincipal owner) {
             super(directory + " belongs to the user " + owner.getName());
@@ -30,8 +29,14 @@ final class OwnDirectory {
     private final Path path;
     private volatile @Nullable UserPrincipal user;
 
-    OwnDirectory(Path path) {
+    public OwnDirectory(Path path) {
         this.path = path.toAbsolutePath();
+    }
+
+    /** Returns the folder in which the nodes of this user that have no settings keep their secret and find each other. */
+    public static Path forDevelopment() {
+        String user = Directories.fileName(System.getProperty("user.name"));
+        return Path.of(System.getProperty("java.io.tmpdir"), "corrosion-development-" + user);
     }
 
     /**
@@ -40,7 +45,7 @@ final class OwnDirectory {
      *
      * @throws TakenException if it belongs to another user
      */
-    Path claim() throws IOException {
+    public Path claim() throws IOException {
         if (!Files.exists(path, LinkOption.NOFOLLOW_LINKS)) {
             FileMode.createPrivateDirectory(path);
         }
@@ -63,7 +68,7 @@ final class OwnDirectory {
     }
 
     /** Requires that a file, or a link and not its target, belongs to this user. Others may have had access to the directory. */
-    void requireOwn(Path file) throws IOException {
+    public void requireOwn(Path file) throws IOException {
         if (FileMode.isSupported(file)) {
             UserPrincipal owner = Files.getOwner(file, LinkOption.NOFOLLOW_LINKS);
             if (!owner.equals(user())) {
