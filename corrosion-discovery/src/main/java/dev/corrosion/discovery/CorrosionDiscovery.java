@@ -8,6 +8,7 @@ import dev.corrosion.discovery.catalog.Catalog;
 import dev.corrosion.discovery.catalog.Columns;
 import dev.corrosion.discovery.catalog.LiveCatalog;
 import dev.corrosion.discovery.catalog.ManagementServers;
+import dev.corrosion.discovery.catalog.Port;
 import dev.corrosion.discovery.catalog.SnapshotMap;
 import dev.corrosion.internal.Pool;
 import dev.corrosion.spring.LiveStreams;
@@ -297,6 +298,22 @@ public final class CorrosionDiscovery implements AutoCloseable {
                 options.includeUnhealthy());
     }
 
+    /** Notes that the port of an instance has refused a connection. Does not block. */
+    @Internal
+    public void reportRefusal(ServiceInstance instance) {
+        if (instance instanceof CorrosionServiceInstance own) {
+            source.reportRefusal(port(own));
+        }
+    }
+
+    boolean hasRefused(CorrosionServiceInstance instance) {
+        return source.hasRefused(port(instance));
+    }
+
+    private static Port port(CorrosionServiceInstance instance) {
+        return new Port(instance.getNodeId(), instance.getHost(), instance.getPort());
+    }
+
     DiscoveryOptions options() {
         return options;
     }
@@ -355,11 +372,22 @@ public final class CorrosionDiscovery implements AutoCloseable {
                 .filter(CatalogChange::differs);
     }
 
-    /** The views have the stored members, which are out of date while the node cannot write. */
+    /** The views have the stored members, which are out of date while the node cannot write. They know no refusals. */
     private List<Row> withoutStopped(List<Row> rows) {
         Map<String, Catalog.Node> nodes =
                 Objects.requireNonNullElse(source.latest(), Catalog.EMPTY).nodes();
-        return rows.stream().filter(row -> !hasStopped(row.asMap(), nodes)).toList();
+        return rows.stream()
+                .filter(row -> !hasStopped(row.asMap(), nodes) && !hasRefused(row.asMap()))
+                .toList();
+    }
+
+    private boolean hasRefused(Map<String, @Nullable Object> row) {
+        return !"OUT".equals(row.get("standing"))
+                && !CatalogTables.EUREKA.equals(row.get("source"))
+                && row.get("node_id") instanceof String node
+                && row.get("host") instanceof String host
+                && row.get("port") instanceof Long port
+                && source.hasRefused(new Port(node, host, port.intValue()));
     }
 
     /** Instances that other processes have registered with a node may outlive it. */

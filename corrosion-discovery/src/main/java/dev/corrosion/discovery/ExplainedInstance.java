@@ -69,6 +69,8 @@ public record ExplainedInstance(
             return "It reports " + text(row, "status") + (detail.isBlank() ? "" : ": " + detail);
         } else if (row.getLong("critical") > 0) {
             return "One of its checks is critical";
+        } else if (instance.refused()) {
+            return "Its node does not answer, and its port has refused a connection since";
         } else if (instance.standing() == OUT) {
             return "Its node is down, has left, or has restarted since the instance registered";
         } else if (!hasTags) {

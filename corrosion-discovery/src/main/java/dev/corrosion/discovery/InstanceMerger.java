@@ -72,7 +72,7 @@ final class InstanceMerger {
             CorrosionServiceInstance row = byProcess.get(process);
             if (row != null) {
                 own.replace(address(row), row, confirmed(row, other));
-                if (isLost(row) && isUp(row)) {
+                if (isLost(row) && isUp(row) && !discovery.hasRefused(row)) {
                     lost.add(other);
                 }
             } else if (!known.contains(process)) {

@@ -26,7 +26,8 @@ public enum Standing {
 
     /**
      * Its status is not UP for another reason, a check is critical, or its node has left, is down, or has restarted since. Or its node is not
-     * alive, and a later node has the address of that node or of the instance.
+     * alive, and a later node has the address of that node or of the instance, or the port of the instance has refused a connection
+     * from this process. The views in SQL do not know of such a refusal.
      */
     OUT
 }

@@ -14,6 +14,9 @@ public final class TestDefaults implements LauncherSessionListener {
     /** Has each thread write its log lines itself, so that a test finds them at once. See {@code LogQueue}. */
     static final String DIRECT_LOG = "dev.corrosion.test.direct-log";
 
+    /** Most instances of tests have invented addresses, to which nothing may connect. See {@code Refusals}. */
+    static final String NO_PORT_CHECKS = "dev.corrosion.test.no-port-checks";
+
     /** One for all sessions of the JVM. */
     private static final TestProgress PROGRESS = new TestProgress();
 
@@ -27,6 +30,7 @@ public final class TestDefaults implements LauncherSessionListener {
         // Otherwise each application with WebFlux takes two seconds to stop.
         System.setProperty("reactor.netty.ioShutdownQuietPeriod", "0");
         System.setProperty(DIRECT_LOG, "true");
+        System.setProperty(NO_PORT_CHECKS, "true");
         if (Boolean.parseBoolean(System.getProperty("test.quiet", "true"))) {
             session.getLauncher().registerTestExecutionListeners(PROGRESS);
         }

@@ -25,6 +25,7 @@ public final class TestJvm {
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(OPTIONS);
         command.add("-D" + TestDefaults.DIRECT_LOG + "=true");
+        command.add("-D" + TestDefaults.NO_PORT_CHECKS + "=true");
         if (System.getProperty("os.name").equals("Linux")) {
             command.addAll(List.of("-XX:+UseTransparentHugePages", "-Xlog:pagesize=off"));
         }

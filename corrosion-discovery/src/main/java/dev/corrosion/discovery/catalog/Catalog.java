@@ -11,17 +11,19 @@ import java.util.Map;
  * revision of the snapshot that changed it last, by which something derived from it is known to be current.
  *
  * @param nodes members by ID
+ * @param lost the instances {@linkplain CatalogRow#isOfLostNode of lost nodes}
  * @param revision increases with each snapshot
  * @param fromPeer whether the rows are those of another member, which must not justify a write to the database
  */
 public record Catalog(
         SnapshotMap<Namespace> namespaces,
         Map<String, Node> nodes,
+        List<CatalogRow> lost,
         long nodesRevision,
         long revision,
         boolean fromPeer) {
 
-    public static final Catalog EMPTY = new Catalog(SnapshotMap.empty(), Map.of(), 0, 0, false);
+    public static final Catalog EMPTY = new Catalog(SnapshotMap.empty(), Map.of(), List.of(), 0, 0, false);
 
     /**
      * The services of a namespace.
@@ -53,7 +55,7 @@ public record Catalog(
     public record Node(Row row, Standing standing) {}
 
     Catalog markedAsFromPeer() {
-        return new Catalog(namespaces, nodes, nodesRevision, revision, true);
+        return new Catalog(namespaces, nodes, lost, nodesRevision, revision, true);
     }
 
     /** Returns a namespace; without services if there is none. */

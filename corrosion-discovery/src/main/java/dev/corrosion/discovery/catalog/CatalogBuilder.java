@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -39,6 +40,7 @@ final class CatalogBuilder {
 
     private final Function<Row, @Nullable Object> namespaceOf;
     private final LongSupplier revisions;
+    private final Supplier<Set<Port>> refusals;
     private final Map<ServiceKey, Service> services = new HashMap<>();
     private final Map<String, Service> servicesByInstance = new HashMap<>();
     private final Map<String, Set<String>> instancesByNode = new HashMap<>();
@@ -47,9 +49,15 @@ final class CatalogBuilder {
     private Set<String> changedInstances = new HashSet<>();
 
     /** See {@link CatalogRow#mayBeReplaced}. Empty while no node is lost. */
-    private final Set<String> ofLostNodes = new HashSet<>();
+    private final Set<String> replaceable = new HashSet<>();
 
     private Set<String> replaced = Set.of();
+
+    /** See {@link CatalogRow#isOfLostNode}. */
+    private final Map<String, CatalogRow> lost = new HashMap<>();
+
+    private boolean lostChanged;
+    private Set<Port> refused = Set.of();
 
     private Set<Service> changedServices = new HashSet<>();
     private @Nullable NodeAvailability availability;
@@ -57,8 +65,12 @@ final class CatalogBuilder {
     private boolean servicesRead;
     private Catalog catalog = Catalog.EMPTY;
 
-    /** @param revisions returns a higher number each time */
-    CatalogBuilder(Function<Row, @Nullable Object> namespaceOf, LongSupplier revisions) {
+    /**
+     * @param revisions returns a higher number each time
+     * @param refusals returns {@link Refusals#ports}
+     */
+    CatalogBuilder(Function<Row, @Nullable Object> namespaceOf, LongSupplier revisions, Supplier<Set<Port>> refusals) {
+        this.refusals = refusals;
         this.namespaceOf = namespaceOf;
         this.revisions = revisions;
     }
@@ -93,7 +105,8 @@ final class CatalogBuilder {
             CatalogRow row = Objects.requireNonNull(service.rows.remove(id));
             instancesByNode.computeIfPresent(row.nodeId(), (node, ids) -> ids.remove(id) && ids.isEmpty() ? null : ids);
             changedInstances.remove(id);
-            ofLostNodes.remove(id);
+            replaceable.remove(id);
+            lostChanged |= lost.remove(id) != null;
             changedServices.add(service);
         }
     }
@@ -119,16 +132,25 @@ final class CatalogBuilder {
     }
 
     /** Returns a new snapshot, or null until both instances and members have been read. */
-    @SuppressWarnings("ReferenceEquality") // applyMembers creates a new map
+    @SuppressWarnings("ReferenceEquality") // members and refusals are new objects after a change
     @Nullable Catalog build() {
         NodeAvailability known = availability;
         if (known == null || !servicesRead) {
             return null;
         }
+        Set<Port> ports = refusals.get();
+        if (ports != refused) {
+            refused = ports;
+            lost.values().stream()
+                    .filter(row -> row.refused() != ports.contains(Port.of(row.row())))
+                    .forEach(row -> changedInstances.add(row.id()));
+        }
         updateReplaced(known);
         for (String id : changedInstances) {
             Service service = serviceOf(id);
-            service.rows.computeIfPresent(id, (same, row) -> row.on(known, replaced.contains(id)));
+            CatalogRow row = row(id).on(known, replaced.contains(id), ports);
+            service.rows.put(id, row);
+            lostChanged |= row.isOfLostNode(known) ? lost.put(id, row) != row : lost.remove(id) != null;
             changedServices.add(service);
         }
         long revision = revisions.getAsLong();
@@ -145,17 +167,23 @@ final class CatalogBuilder {
         changedInstances = new HashSet<>();
         changedServices = new HashSet<>();
         catalog = new Catalog(
-                namespaces, nodes, nodes == catalog.nodes() ? catalog.nodesRevision() : revision, revision, false);
+                namespaces,
+                nodes,
+                lostChanged ? List.copyOf(lost.values()) : catalog.lost(),
+                nodes == catalog.nodes() ? catalog.nodesRevision() : revision,
+                revision,
+                false);
+        lostChanged = false;
         return catalog;
     }
 
     /** Finds the instances of lost nodes whose host and port belong to another instance now. */
     private void updateReplaced(NodeAvailability known) {
-        changedInstances.forEach(ofLostNodes::remove);
-        changedInstances.stream().filter(id -> row(id).mayBeReplaced(known)).forEach(ofLostNodes::add);
+        changedInstances.forEach(replaceable::remove);
+        changedInstances.stream().filter(id -> row(id).mayBeReplaced(known)).forEach(replaceable::add);
         Set<String> now = new HashSet<>();
-        if (!ofLostNodes.isEmpty()) {
-            Map<List<?>, List<String>> byAddress = ofLostNodes.stream().collect(Collectors.groupingBy(this::address));
+        if (!replaceable.isEmpty()) {
+            Map<List<?>, List<String>> byAddress = replaceable.stream().collect(Collectors.groupingBy(this::address));
             for (String other : servicesByInstance.keySet()) {
                 for (String lost : byAddress.getOrDefault(address(other), List.of())) {
                     if (row(lost).isReplacedBy(row(other), known)) {
@@ -163,7 +191,7 @@ final class CatalogBuilder {
                     }
                 }
             }
-            ofLostNodes.stream()
+            replaceable.stream()
                     .filter(id -> now.contains(id) != replaced.contains(id))
                     .forEach(changedInstances::add);
         }

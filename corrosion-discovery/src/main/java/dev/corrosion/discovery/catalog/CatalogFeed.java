@@ -61,6 +61,8 @@ final class CatalogFeed {
             null,
             "[]");
 
+    final Refusals refusals;
+
     private final Corrosion corrosion;
     private final @Nullable String namespace;
     private final Statement services;
@@ -73,6 +75,7 @@ final class CatalogFeed {
     CatalogFeed(Corrosion corrosion, @Nullable String namespace) {
         this.corrosion = corrosion;
         this.namespace = namespace;
+        this.refusals = new Refusals(new RefusalFile(corrosion, namespace));
         this.services = namespace == null ? Statement.of(COMPLETE) : OF_NAMESPACE.statement(namespace);
     }
 
@@ -106,11 +109,14 @@ final class CatalogFeed {
 
     CatalogBuilder builder() {
         return new CatalogBuilder(
-                row -> namespace == null ? row.get("namespace") : namespace, revisions::incrementAndGet);
+                row -> namespace == null ? row.get("namespace") : namespace,
+                revisions::incrementAndGet,
+                refusals::ports);
     }
 
     Catalog withNextRevision(Catalog of) {
-        return new Catalog(of.namespaces(), of.nodes(), of.nodesRevision(), revisions.incrementAndGet(), of.fromPeer());
+        return new Catalog(
+                of.namespaces(), of.nodes(), of.lost(), of.nodesRevision(), revisions.incrementAndGet(), of.fromPeer());
     }
 
     /** Reads the current catalogue. Blocks while SQLite runs the queries. */
@@ -173,7 +179,8 @@ final class CatalogFeed {
             Flux<Runnable> rows = instances
                     .onErrorComplete(SubscriptionLostException.class)
                     .concatWith(Flux.error(RowChanges.NodeStoppedException::new));
-            return Flux.merge(rows, nodes).handle((change, out) -> {
+            Flux<Runnable> ports = refusals.additions().map(added -> () -> {}); // the builder asks for them
+            return Flux.merge(ports, rows, nodes).handle((change, out) -> {
                 change.run();
                 Catalog now = builder.build();
                 if (now != null) {

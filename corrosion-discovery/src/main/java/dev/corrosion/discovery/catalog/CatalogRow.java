@@ -7,6 +7,7 @@ import dev.corrosion.discovery.CatalogTables;
 import dev.corrosion.discovery.ServiceStatus;
 import dev.corrosion.discovery.Standing;
 import java.util.Objects;
+import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
@@ -17,9 +18,17 @@ import java.util.regex.Pattern;
  * @param service name of its service as it was written
  * @param tags its tags as JSON
  * @param callable whether host and port are valid
+ * @param refused whether its node is lost, and its port has {@linkplain Refusals refused} a connection since
  */
 public record CatalogRow(
-        Row row, String id, String service, String tags, String nodeId, boolean callable, Standing standing) {
+        Row row,
+        String id,
+        String service,
+        String tags,
+        String nodeId,
+        boolean callable,
+        Standing standing,
+        boolean refused) {
 
     private static final Pattern HOST = Pattern.compile("[]\\[A-Za-z0-9._:%-]+");
     private static final Pattern IP_ADDRESS = Pattern.compile("[0-9.]*|.*:.*");
@@ -34,7 +43,8 @@ public record CatalogRow(
                 text(row, "tags"),
                 text(row, "node_id"),
                 isCallable(row),
-                Standing.OUT);
+                Standing.OUT,
+                false);
     }
 
     public static boolean hasValidHost(Row row) {
@@ -43,6 +53,14 @@ public record CatalogRow(
 
     public static boolean isCallable(Row row) {
         return hasValidHost(row) && row.get("port") instanceof Long port && port > 0 && port <= MAX_PORT;
+    }
+
+    /** Returns whether no node that answers vouches for the address of this instance. With Eureka's API, the lease does. */
+    boolean isOfLostNode(NodeAvailability nodes) {
+        NodeAvailability.Node node = nodes.byId().get(nodeId);
+        return callable
+                && (node == null || node.standing() != Standing.UP)
+                && !CatalogTables.EUREKA.equals(row.get("source"));
     }
 
     /**
@@ -68,9 +86,12 @@ public record CatalogRow(
     }
 
     /** Returns this row with the standing that follows from its status, its checks and its node. */
-    CatalogRow on(NodeAvailability nodes, boolean replaced) {
-        Standing now = replaced ? Standing.OUT : standing(nodes);
-        return now == standing ? this : new CatalogRow(row, id, service, tags, nodeId, callable, now);
+    CatalogRow on(NodeAvailability nodes, boolean replaced, Set<Port> refusals) {
+        boolean refuses = !refusals.isEmpty() && isOfLostNode(nodes) && refusals.contains(Port.of(row));
+        Standing now = replaced || refuses ? Standing.OUT : standing(nodes);
+        return now == standing && refuses == refused
+                ? this
+                : new CatalogRow(row, id, service, tags, nodeId, callable, now, refuses);
     }
 
     private Standing standing(NodeAvailability nodes) {

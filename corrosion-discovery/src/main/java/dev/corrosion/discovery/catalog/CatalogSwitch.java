@@ -73,7 +73,9 @@ final class CatalogSwitch implements PeerRowsReader {
     Disposable followPeers() {
         followMembers();
         return Disposables.composite(
-                NodeInternals.of(corrosion).followPeers(this).subscribe(), this::stopMembers);
+                NodeInternals.of(corrosion).followPeers(this).subscribe(),
+                feed.refusals.additions().subscribe(added -> showRefusals()),
+                this::stopMembers);
     }
 
     private synchronized void showOwn(long count, CatalogFeed.Update update) {
@@ -143,6 +145,12 @@ final class CatalogSwitch implements PeerRowsReader {
     private synchronized void showMembers(List<Row> rows) {
         if (peer != null) {
             publish(new CatalogFeed.Update(peer.applyMembers(rows), Map.of()));
+        }
+    }
+
+    private synchronized void showRefusals() {
+        if (peer != null) {
+            publish(new CatalogFeed.Update(peer.build(), Map.of()));
         }
     }
 

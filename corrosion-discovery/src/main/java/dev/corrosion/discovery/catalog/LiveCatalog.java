@@ -85,6 +85,7 @@ public final class LiveCatalog implements AutoCloseable {
         if (!closed) {
             return;
         }
+        feed.refusals.start();
         boolean available = corrosion.unavailable().isEmpty();
         if (available) {
             read();
@@ -223,6 +224,16 @@ public final class LiveCatalog implements AutoCloseable {
                 cause);
     }
 
+    /** Returns whether the node of a port is lost, and the port has refused a connection since. */
+    public boolean hasRefused(Port port) {
+        return feed.refusals.ports().contains(port);
+    }
+
+    /** Notes that a port has refused a connection. If its node is lost, its instances are out until the node is back. */
+    public void reportRefusal(Port port) {
+        feed.refusals.report(port);
+    }
+
     /** Returns whether the snapshots have the services of a namespace. */
     public boolean covers(String namespace) {
         return feed.covers(namespace);
@@ -254,6 +265,7 @@ public final class LiveCatalog implements AutoCloseable {
     public void close() {
         closed = true;
         subscription.dispose();
+        feed.refusals.stop();
     }
 
     private void onFailure(Throwable cause) {
@@ -272,6 +284,7 @@ public final class LiveCatalog implements AutoCloseable {
     private void update(CatalogFeed.Update update) {
         failures.succeeded("The service catalogue is being updated again");
         unconnected.update(update.catalog());
+        feed.refusals.follow(update.catalog());
         synchronized (this) {
             catalog = update.catalog();
             failure = null;

@@ -68,7 +68,7 @@ final class PeerCatalog {
         return feed.hasAllNamespaces() ? NodeRows.join(members, machines) : members;
     }
 
-    private Catalog build() {
+    Catalog build() {
         return Objects.requireNonNull(builder.build()).markedAsFromPeer();
     }
 }

@@ -4,6 +4,7 @@ import dev.corrosion.discovery.loadbalancer.Chooser.Outcome;
 import dev.corrosion.internal.Pool;
 import dev.corrosion.internal.QueuedLog;
 import java.io.IOException;
+import java.net.ConnectException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.time.Duration;
@@ -12,6 +13,7 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -56,6 +58,7 @@ final class AdaptiveLoadBalancer
     private final ClientSettings settings;
     private final Supplier<List<ServiceInstance>> registered;
     private final Predicate<ServiceInstance> hasStopped;
+    private final Consumer<ServiceInstance> onRefusal;
     private final Duration moveWithin;
     private final long origin = System.nanoTime();
 
@@ -68,13 +71,16 @@ final class AdaptiveLoadBalancer
     /**
      * @param registered returns the instances in the catalogue without blocking
      * @param hasStopped tells whether an instance has withdrawn from the catalogue, as opposed to having crashed
+     * @param onRefusal is told of an instance whose port has refused a connection
      */
     AdaptiveLoadBalancer(
             String service,
             ClientSettings settings,
             Supplier<List<ServiceInstance>> registered,
             Predicate<ServiceInstance> hasStopped,
+            Consumer<ServiceInstance> onRefusal,
             Duration moveWithin) {
+        this.onRefusal = onRefusal;
         this.service = service;
         this.settings = settings;
         this.registered = registered;
@@ -234,6 +240,9 @@ final class AdaptiveLoadBalancer
                 socket.connect(new InetSocketAddress(instance.getHost(), instance.getPort()), timeout);
             } catch (IOException | IllegalArgumentException e) {
                 outcome = new Causes(e).outcome();
+                if (e instanceof ConnectException) { // a missing route may be a partition
+                    onRefusal.accept(instance);
+                }
             }
             synchronized (this) {
                 chooser.portChecked(state, outcome, now());

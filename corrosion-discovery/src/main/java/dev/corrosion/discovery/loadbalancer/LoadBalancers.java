@@ -44,7 +44,12 @@ public final class LoadBalancers {
 
     synchronized AdaptiveLoadBalancer create(String service, ClientSettings settings) {
         AdaptiveLoadBalancer balancer = new AdaptiveLoadBalancer(
-                service, settings, () -> registered(service), instance -> hasStopped(service, instance), moveWithin);
+                service,
+                settings,
+                () -> registered(service),
+                instance -> hasStopped(service, instance),
+                discovery::reportRefusal,
+                moveWithin);
         byService.put(balancer.service, balancer);
         listeners.forEach(listener -> listener.accept(balancer));
         return balancer;

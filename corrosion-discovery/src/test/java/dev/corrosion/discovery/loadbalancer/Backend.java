@@ -28,9 +28,8 @@ final class Backend implements AutoCloseable {
     /** If it is not empty, all answers redirect to it. */
     volatile String location = "";
 
-    private final DisposableServer server = HttpServer.create()
+    private final HttpServer unbound = HttpServer.create()
             .host("127.0.0.1")
-            .port(0)
             .handle((request, response) -> request.receive()
                     .aggregate()
                     .asString()
@@ -58,8 +57,17 @@ final class Backend implements AutoCloseable {
                                 yield Mono.never();
                             }
                         };
-                    }))
-            .bindNow();
+                    }));
+
+    private final DisposableServer server;
+
+    Backend() {
+        this(0);
+    }
+
+    Backend(int port) {
+        server = unbound.port(port).bindNow();
+    }
 
     /** Returns a socket whose port refuses connections, and that nobody else can take while it is open. */
     static Socket refusing() throws IOException {

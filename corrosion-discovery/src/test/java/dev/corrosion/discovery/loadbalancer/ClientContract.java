@@ -3,14 +3,21 @@ package dev.corrosion.discovery.loadbalancer;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.corrosion.Corrosion;
+import dev.corrosion.Member;
+import dev.corrosion.Statement;
 import dev.corrosion.build.Capability;
 import dev.corrosion.build.Needs;
+import dev.corrosion.discovery.FakeCluster;
+import dev.corrosion.discovery.PortChecks;
+import dev.corrosion.discovery.ServiceRows;
 import dev.corrosion.discovery.loadbalancer.Backend.Fault;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -20,6 +27,7 @@ import org.jspecify.annotations.NullUnmarked;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.http.HttpMethod;
@@ -106,6 +114,34 @@ abstract class ClientContract {
         assertThat(caller().view(service))
                 .extracting(InstanceView::callsInFlight)
                 .containsOnly(0);
+    }
+
+    @Test
+    @ExtendWith(PortChecks.class)
+    void callsKeptInstanceUntilItRefusesAndAgainWhenItsNodeIsBack() {
+        FakeCluster cluster = caller().cluster;
+        Corrosion lost = cluster.join(2, Instant.EPOCH);
+        int port = bad.port();
+        cluster.write(
+                ServiceRows.instance(lost, service, service, port), ServiceRows.set(service, "host = '127.0.0.1'"));
+        cluster.state(lost, Member.State.DOWN);
+        assertThat(calls(HttpMethod.POST, 2)).containsOnly("got tea");
+
+        bad.close();
+        await().until(() -> calls(HttpMethod.GET, 1).contains(FAILED)
+                && caller().view(service)
+                        .get(0)
+                        .reason()
+                        .contains("Its node does not answer, and its port has refused"));
+
+        try (Backend stranger = new Backend(port)) {
+            assertThat(calls(HttpMethod.GET, 2)).containsOnly(FAILED);
+            assertThat(stranger.requests).isEmpty();
+
+            cluster.state(lost, Member.State.ALIVE);
+            await().until(() -> calls(HttpMethod.GET, 1).contains("got "));
+            cluster.write(Statement.of("DELETE FROM services WHERE instance_id = ?", service));
+        }
     }
 
     @Test

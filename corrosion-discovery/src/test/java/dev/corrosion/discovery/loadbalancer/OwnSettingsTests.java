@@ -4,12 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
+import dev.corrosion.Corrosion;
+import dev.corrosion.Member;
+import dev.corrosion.Statement;
 import dev.corrosion.discovery.FewerAutoConfigurations;
+import dev.corrosion.discovery.PortChecks;
 import dev.corrosion.discovery.ServiceRows;
 import dev.corrosion.discovery.loadbalancer.Backend.Fault;
 import java.io.IOException;
 import java.net.Socket;
 import java.sql.SQLException;
+import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.IntStream;
@@ -17,6 +22,7 @@ import org.jspecify.annotations.NullUnmarked;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.beans.factory.ObjectProvider;
@@ -180,9 +186,11 @@ class OwnSettingsTests {
     }
 
     @Test
+    @ExtendWith(PortChecks.class)
     void httpServiceClientsAreCovered() throws SQLException, IOException {
         caller = new Caller(WebApplicationType.NONE, false, WithHttpService.class, FewerAutoConfigurations.ALL);
-        try (Socket refusing = Backend.refusing()) {
+        Socket refusing = Backend.refusing();
+        try (refusing) {
             caller.register("orders", refusing.getLocalPort(), first.port());
             Orders orders = caller.context.getBean(Orders.class);
 
@@ -190,6 +198,18 @@ class OwnSettingsTests {
                     .filteredOn(Objects::nonNull)
                     .hasSize(1);
             assertThat(first.requests).hasSize(5);
+
+            Corrosion lost = caller.cluster.join(2, Instant.EPOCH);
+            caller.cluster.write(Statement.of(
+                    "UPDATE services SET node_id = ?", lost.actorId().toString()));
+            caller.cluster.state(lost, Member.State.DOWN);
+            await().until(() -> caller.view("orders").stream()
+                    .anyMatch(view -> view.reason().contains("has refused")));
+        }
+        try (Backend stranger = new Backend(refusing.getLocalPort())) {
+            Orders orders = caller.context.getBean(Orders.class);
+            assertThat(IntStream.range(0, 6).mapToObj(i -> orders.add("tea"))).containsOnly("got tea");
+            assertThat(stranger.requests).isEmpty();
         }
     }
 
