@@ -319,9 +319,9 @@ class ConsoleBrowserTests {
         await().untilAsserted(() -> assertThat(tab.text("#sql-result")).contains("9007199254740993", "x'00ff'"));
         assertThat(tab.isTrue("document.querySelector('#view img')")).isFalse();
         assertThat(tab.evaluate(
-                                "import('./csv.js').then(csv => csv.csvLine(['=1+2', '-7', '+1e3', '@x', '-2+3', 'a;b', null]))")
+                                "import('./csv.js').then(csv => csv.csvLine(['=1+2', '-7', '+1e3', '@x', '-2+3', 'a;b', null, '', `'=1`, `'a`, `'-7`, ' =1', [0, 255]]))")
                         .asString())
-                .isEqualTo("'=1+2,-7,+1e3,'@x,'-2+3,\"a;b\",\r\n");
+                .isEqualTo("'=1+2,-7,+1e3,'@x,'-2+3,\"a;b\",,\"\",''=1,'a,'-7,' =1,\\x00ff\r\n");
     }
 
     @Test

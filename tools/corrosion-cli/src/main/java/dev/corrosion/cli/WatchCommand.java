@@ -8,6 +8,7 @@ import dev.corrosion.SubscriptionOptions;
 import dev.corrosion.cli.support.AgentCommand;
 import dev.corrosion.cli.support.Cells;
 import dev.corrosion.cli.support.CsvRecords.Field;
+import dev.corrosion.cli.support.Formulas;
 import dev.corrosion.cli.support.JsonRows;
 import dev.corrosion.cli.support.Terminal;
 import dev.corrosion.client.CorrosionClient;
@@ -64,7 +65,8 @@ final class WatchCommand extends AgentCommand {
             output.out()
                     .println(type.name().toLowerCase(Locale.ROOT) + ","
                             + row.values().stream()
-                                    .map(value -> new Field(Cells.csv(value), value != null).written())
+                                    .map(value -> Formulas.guard(new Field(Cells.csv(value), value != null))
+                                            .written())
                                     .collect(Collectors.joining(",")));
         }
         output.out().flush();

@@ -1,15 +1,16 @@
-const FORMULA = /^[=+\-@\t\r\n]/;
-const NUMBER = /^[+-]?(\d+(\.\d*)?|\.\d+)(e[+-]?\d+)?$/i;
+// biome-ignore lint/suspicious/noControlCharactersInRegex: spreadsheets may skip them before a formula
+const FORMULA = /^'*(?![-+]?(\d+(\.\d*)?|\.\d+)(e[-+]?\d+)?$)([\t\r\n]|[\x00- ]*[-+=@－＋＝＠])/i;
 
 /**
  * Text of a cell in a CSV file. Spreadsheets run text that begins with = + - @ or a control character as a formula, so it gets
- * an apostrophe in front, which they show as text. Numbers stay numbers.
+ * an apostrophe in front. So does such a text that begins with apostrophes already, since `corrosion import` removes one.
+ * Numbers stay numbers. The command line's Formulas has the same rule. A BLOB has the form that the import reads.
  */
 export function csvCell(value) {
   if (value === null) return '';
-  const raw = String(value);
-  const text = FORMULA.test(raw) && !NUMBER.test(raw) ? "'" + raw : raw;
-  return /[",;\r\n\t]/.test(text) ? `"${text.replaceAll('"', '""')}"` : text;
+  const raw = Array.isArray(value) ? '\\x' + value.map(byte => byte.toString(16).padStart(2, '0')).join('') : String(value);
+  const text = FORMULA.test(raw) ? "'" + raw : raw;
+  return /^$|[",;\r\n\t]/.test(text) ? `"${text.replaceAll('"', '""')}"` : text;
 }
 
 export const csvLine = values => values.map(csvCell).join(',') + '\r\n';

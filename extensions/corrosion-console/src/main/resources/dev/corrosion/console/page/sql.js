@@ -3,7 +3,6 @@ import { csvLine, save } from './csv.js';
 import { h } from './dom.js';
 import { count, plural } from './format.js';
 import { LiveResult, MAX_LIVE } from './live.js';
-import { text } from './rows.js';
 import { confirmWrite } from './confirm.js';
 
 const WRITE = /^(?:\s|--.*|\/\*[\s\S]*?\*\/)*(insert|replace|update|delete)\b/i;
@@ -138,7 +137,7 @@ class SqlView {
       await stream('query', this.input.value, mine.signal, message => {
         if (message.columns) parts.push(csvLine(message.columns));
         if (message.row) {
-          parts.push(csvLine(message.row[1].map(text)));
+          parts.push(csvLine(message.row[1]));
           rows++;
         }
         failure = message.error ?? failure;

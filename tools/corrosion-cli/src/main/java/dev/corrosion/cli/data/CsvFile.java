@@ -4,6 +4,7 @@ import dev.corrosion.CorrosionException;
 import dev.corrosion.cli.data.TableShape.Column;
 import dev.corrosion.cli.support.CsvRecords;
 import dev.corrosion.cli.support.CsvRecords.Field;
+import dev.corrosion.cli.support.Formulas;
 import java.io.IOException;
 import java.io.Reader;
 import java.util.ArrayList;
@@ -38,11 +39,11 @@ final class CsvFile {
         for (Field field : header.fields()) {
             boolean unnamed =
                     field.text().isBlank() && file.table.find(field.text()).isEmpty();
-            columns.add(unnamed ? null : file.column(header.line(), field.text(), columns));
+            columns.add(unnamed ? null : file.column(header.line(), CsvHeader.name(field, file.table), columns));
         }
         file.requireKey(header.line(), columns);
-        this.likeEarlierExport =
-                columns.equals(file.table.columns()) && beginning.startsWith(CsvRecords.format(header.fields()));
+        this.likeEarlierExport = columns.equals(file.table.columns())
+                && beginning.startsWith(CsvRecords.formatVerbatim(header.fields()));
     }
 
     void read(Reader text, Consumer<DataFile.Line> receiver) throws IOException {
@@ -141,7 +142,12 @@ final class CsvFile {
                 + " fields, but the header has " + columns.size() + ": " + advice);
     }
 
-    private @Nullable Object value(long line, Field field, Column column) {
+    private @Nullable Object value(long line, Field written, Column column) {
+        Field field = Formulas.unguard(written);
+        if (!field.equals(written)) {
+            file.note(
+                    line, "an apostrophe that keeps a spreadsheet from running a text is removed; two are read as one");
+        }
         ColumnKind kind = column.kind();
         boolean holdsText = kind == ColumnKind.TEXT || kind == ColumnKind.ANY || kind == ColumnKind.OTHER;
         if (holdsText

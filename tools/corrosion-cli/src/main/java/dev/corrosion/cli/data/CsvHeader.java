@@ -3,6 +3,7 @@ package dev.corrosion.cli.data;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.cli.support.CsvRecords;
 import dev.corrosion.cli.support.CsvRecords.Field;
+import dev.corrosion.cli.support.Formulas;
 import java.io.IOException;
 import java.io.StringReader;
 import java.util.ArrayList;
@@ -34,7 +35,7 @@ record CsvHeader(char separator, boolean padded, long line, List<Field> fields, 
                     for (int i = 0; i < MAX_TITLE_LINES; i++) {
                         List<Field> fields = records.next();
                         long known = fields.stream()
-                                .flatMap(field -> file.table.find(field.text()).stream())
+                                .flatMap(field -> file.table.find(name(field, file.table)).stream())
                                 .distinct()
                                 .count();
                         if (known > 0 && !isPadded(fields, file.table)) {
@@ -55,6 +56,12 @@ record CsvHeader(char separator, boolean padded, long line, List<Field> fields, 
         return candidates.get(0);
     }
 
+    /** Returns the name of the column that a field stands for. Its apostrophe is a guard only if the table has such a column. */
+    static String name(Field field, TableShape table) {
+        String unguarded = Formulas.unguard(field).text();
+        return table.find(unguarded).isPresent() ? unguarded : field.text();
+    }
+
     private static boolean isPadded(List<Field> fields, TableShape table) {
         return fields.size() > 1
                 && fields.stream()
@@ -68,6 +75,7 @@ record CsvHeader(char separator, boolean padded, long line, List<Field> fields, 
     /** Whether the file comes from a program that sets quotes without need. */
     boolean hasNeedlessQuotes() {
         return fields.stream()
-                .anyMatch(field -> field.isQuoted() && !Field.of(field.text()).isQuoted());
+                .anyMatch(field -> field.isQuoted()
+                        && !Field.of(Formulas.unguard(field).text()).isQuoted());
     }
 }

@@ -22,13 +22,13 @@ public final class CsvRecords {
 
         public static final Field EMPTY = new Field("", false);
 
-        /** Returns a field that has quotes if its text could otherwise be misread. */
+        /** Returns a field that has quotes if its text could otherwise be misread, also by a spreadsheet that splits at semicolons and tabs. */
         public static Field of(String text) {
             boolean quoted = text.isEmpty()
                     || "#{[".indexOf(text.charAt(0)) >= 0
                     || TextFile.strip(text).length() < text.length();
             for (int i = 0; i < text.length() && !quoted; i++) {
-                quoted = ",\"\r\n".indexOf(text.charAt(i)) >= 0;
+                quoted = ",;\t\"\r\n".indexOf(text.charAt(i)) >= 0;
             }
             return new Field(text, quoted);
         }
@@ -57,8 +57,13 @@ public final class CsvRecords {
         this.padded = padded;
     }
 
-    /** Returns the text of a record, with commas and its line end. */
+    /** Returns the text of a record, with commas and its line end, and without live {@link Formulas}. */
     public static String format(List<Field> fields) {
+        return formatVerbatim(fields.stream().map(Formulas::guard).toList());
+    }
+
+    /** Is like {@link #format}, for fields that are guarded already. */
+    public static String formatVerbatim(List<Field> fields) {
         return fields.stream().map(Field::written).collect(Collectors.joining(",", "", "\r\n"));
     }
 

@@ -62,14 +62,14 @@ public final class Output {
 
     /** Prints the rows of a query as the source hands them over. */
     public void printResult(Consumer<Consumer<Row>> source) {
-        Printer printer = new Printer(Field.of(""));
+        Printer printer = new Printer(false);
         source.accept(printer::add);
         printer.finish();
     }
 
-    /** Prints a list, in whose CSV an empty text needs no quotes. */
+    /** Prints a list, whose CSV is not imported. So an empty text needs no quotes, and a sign alone, which marks a row, no guard. */
     public void print(List<String> columns, Iterable<Row> rows) {
-        Printer printer = new Printer(Field.EMPTY);
+        Printer printer = new Printer(true);
         printer.begin(columns);
         rows.forEach(printer::add);
         printer.finish();
@@ -85,13 +85,13 @@ public final class Output {
     /** Prints rows with the same columns. */
     private final class Printer {
 
-        private final Field emptyText;
+        private final boolean isList;
         private final List<List<String>> measured = new ArrayList<>();
         private int[] widths = {};
         private long count;
 
-        Printer(Field emptyText) {
-            this.emptyText = emptyText;
+        Printer(boolean isList) {
+            this.isList = isList;
         }
 
         void begin(List<String> columns) {
@@ -111,7 +111,7 @@ public final class Output {
             if (isJson()) {
                 out().print(JsonRows.object(row) + "\n");
             } else if (!isForPeople()) {
-                out().print(CsvRecords.format(
+                out().print(CsvRecords.formatVerbatim(
                         row.values().stream().map(this::field).toList()));
             } else if (count <= MEASURED_ROWS) {
                 measure(cells(row));
@@ -130,7 +130,11 @@ public final class Output {
         }
 
         private Field field(@Nullable Object value) {
-            return value == null ? Field.EMPTY : value.equals("") ? emptyText : Field.of(Cells.csv(value));
+            if (value == null || (isList && value.equals(""))) {
+                return Field.EMPTY;
+            }
+            Field field = Field.of(Cells.csv(value));
+            return isList && field.text().length() == 1 ? field : Formulas.guard(field);
         }
 
         private void measure(List<String> cells) {

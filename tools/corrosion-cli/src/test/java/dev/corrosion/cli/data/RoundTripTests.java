@@ -31,7 +31,8 @@ class RoundTripTests {
     private static final List<String> TYPES =
             List.of("INTEGER", "TEXT", "REAL", "BLOB", "NUMERIC", "BOOLEAN", "DATE", "UUID", "ANY", "");
     private static final List<String> NAMES = List.of(
-            "a", " a", "a ", "order", "a,b", "a;b", "a\tb", "a|b", "\"q\"", "{j", "#", "Ä", "ä", "l\nm", "1", "?", "名");
+            "a", " a", "a ", "order", "a,b", "a;b", "a\tb", "a|b", "\"q\"", "{j", "#", "Ä", "ä", "l\nm", "1", "?", "名",
+            "=a", "'=a", "'a");
     private static final List<String> TEXTS = List.of(
             "",
             " ",
@@ -53,6 +54,9 @@ class RoundTripTests {
             "1",
             "007",
             "-",
+            "'",
+            "=",
+            "'@",
             "1.5",
             "12.000",
             "1,5",
