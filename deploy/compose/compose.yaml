@@ -8,6 +8,8 @@ x-node: &node                                   # what all services share
     CORROSION_SECURITY_SECRET: ${CLUSTER_SECRET:?put it into the file .env}
     CORROSION_READINESS_WAITFOR: synced         # no calls before the node has the data
     CORROSION_READINESS_FAILONTIMEOUT: "true"   # exit if other nodes run, but none answers
+    MANAGEMENT_SERVER_PORT: 8090                # the actuator, on a port that no gateway routes
+    SPRING_CLOUD_SERVICEREGISTRY_AUTOREGISTRATION_REGISTERMANAGEMENT: "false"   # nor is that port a service
   networks:
     default:
       aliases: [corrosion]
@@ -16,7 +18,7 @@ x-node: &node                                   # what all services share
       - CMD
       - bash
       - -c
-      - exec 3<>/dev/tcp/127.0.0.1/8080 && printf 'GET /actuator/health/readiness HTTP/1.0\r\n\r\n' >&3 && grep -q '^HTTP/1.. 200' <&3
+      - exec 3<>/dev/tcp/127.0.0.1/8090 && printf 'GET /actuator/health/readiness HTTP/1.0\r\n\r\n' >&3 && grep -q '^HTTP/1.. 200' <&3
     interval: 5s
     start_period: 120s
   stop_grace_period: 45s                        # more than the 30 s that Spring Boot waits for requests
@@ -28,7 +30,7 @@ services:
   gateway:
     <<: *node
     build: {context: gateway, dockerfile: ../../docker/application.Dockerfile}
-    ports: ["127.0.0.1:8080:8080"]
+    ports: ["127.0.0.1:8080:8080", "127.0.0.1:8090:8090"]
     volumes: ["gateway-data:/data"]             # keeps the tables of all services
   orders:
     <<: *node

@@ -1,6 +1,6 @@
 # Image of a Spring Boot application with a node. In the application's directory, after its jar has been built:
 #   docker build -f application.Dockerfile --build-arg JAR=target/orders.jar -t registry.example.com/orders:1 .
-#   docker run --read-only -v orders:/data -p 8080:8080 registry.example.com/orders:1
+#   docker run --read-only -m 768m -v orders:/data -p 8080:8080 registry.example.com/orders:1
 # To select another Java, add an argument such as --build-arg JAVA=21.
 ARG JAVA=25
 FROM eclipse-temurin:${JAVA}-jre AS layers

@@ -36,6 +36,10 @@ spec:
           env:
             - name: SPRING_APPLICATION_NAME
               value: invoices         # the name by which others call the service
+            - name: MANAGEMENT_SERVER_PORT
+              value: "8090"           # the actuator, on a port that no gateway or Ingress routes
+            - name: SPRING_CLOUD_SERVICEREGISTRY_AUTOREGISTRATION_REGISTERMANAGEMENT
+              value: "false"          # nor is that port a service
             - name: CORROSION_AGENT
               value: http://corrosion-agent:8788
             - name: CORROSION_AGENTTOKEN
@@ -46,21 +50,23 @@ spec:
           ports:
             - name: http
               containerPort: 8080
+            - name: management
+              containerPort: 8090
           startupProbe:
             httpGet:
               path: /actuator/health/liveness
-              port: http
+              port: management
             periodSeconds: 1
             failureThreshold: 120
           livenessProbe:
             httpGet:
               path: /actuator/health/liveness
-              port: http
+              port: management
             periodSeconds: 10
           readinessProbe:
             httpGet:
               path: /actuator/health/readiness
-              port: http
+              port: management
             periodSeconds: 2
           resources:
             requests:

@@ -26,6 +26,7 @@ spec:
         - {protocol: UDP, port: 8787}
 ---
 # Calls between applications (8080), sessions with agents (8788), and DNS, for all pods with the label "corrosion".
+# The actuators (8090) stay closed, also to a gateway. Probes need no rule, but Prometheus needs one of yours for that port.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:

@@ -41,6 +41,10 @@ spec:
           env:
             - name: SPRING_APPLICATION_NAME
               value: stock            # the name by which others call the service
+            - name: MANAGEMENT_SERVER_PORT
+              value: "8090"           # the actuator, on a port that no gateway or Ingress routes
+            - name: SPRING_CLOUD_SERVICEREGISTRY_AUTOREGISTRATION_REGISTERMANAGEMENT
+              value: "false"          # nor is that port a service
             - name: CORROSION_CLUSTER_BOOTSTRAP
               value: corrosion
             - name: CORROSION_CLUSTER_ID
@@ -63,24 +67,26 @@ spec:
           ports:
             - name: http
               containerPort: 8080
+            - name: management
+              containerPort: 8090
             - name: cluster
               containerPort: 8787
               protocol: UDP
           startupProbe:
             httpGet:
               path: /actuator/health/liveness
-              port: http
+              port: management
             periodSeconds: 1
             failureThreshold: 120     # seconds; with corrosion.database.name, more than its first copy takes
           livenessProbe:
             httpGet:
               path: /actuator/health/liveness
-              port: http
+              port: management
             periodSeconds: 10
           readinessProbe:
             httpGet:
               path: /actuator/health/readiness
-              port: http
+              port: management
             periodSeconds: 2
           resources:
             requests:

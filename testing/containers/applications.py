@@ -31,8 +31,8 @@ class Page:
 
     def curl(self, path, gateway):
         """Runs the page's call of the path on the gateway's host. Returns its output, and whether that has the text of the comment."""
-        command, comment = re.search(rf"^(curl .*:8080{path}) +# (.*)", self.text, re.M).groups()
-        command = re.sub(r"\S+:8080", "--max-time 60 localhost:8080", command)
+        command, comment = re.search(rf"^(curl .*:80[89]0{path}) +# (.*)", self.text, re.M).groups()
+        command = re.sub(r"\S+:(80[89]0)", r"--max-time 60 localhost:\1", command)
         output = subprocess.run([*gateway.host.enter, "sh", "-c", command], capture_output=True, text=True, env={"PATH": os.environ["PATH"]}).stdout
         return output, comment in output
 
@@ -115,6 +115,9 @@ def works(page, what, store=False):
     for application in Application.running:
         address = application.host.address
         assert re.search(rf"Registered .*{address}\b.* as UP", application.text()), f"{address} is not registered; see {application.log}"
+        assert "-management" not in application.text(), f"the port of the actuator is registered; see {application.log}"
+        routed = ["curl", "-so", "/dev/null", "-w", "%{http_code}", "--noproxy", "*", "--max-time", "60", "localhost:8080/actuator/health"]
+        assert run(*application.host.enter, *routed) == "404", f"{application.service} has its actuator on the port that a gateway routes"
     print(f"{what}: calls work {seconds:.0f} s after the last health check has passed")
 
 

@@ -1,17 +1,21 @@
 """The cases of .ci/containers. The argument names one, which runs as the first process of its own namespaces."""
 
+import atexit
 import itertools
 import json
+import os
 import random
 import re
 import shlex
 import shutil
 import subprocess
 import sys
+import tempfile
 import time
+from pathlib import Path
 
 from applications import Application, Page, await_health, callers, running, stop, works
-from images import APPLICATIONS, CHEAP_JAVA, FOLDER, PROJECT
+from images import APPLICATIONS, CHEAP_JAVA, FOLDER, PROJECT, ROOT
 from network import PREFIX, Host, cached, create_network, run, serve_dns
 
 NUMBERS = itertools.count(1)
@@ -24,6 +28,10 @@ def remove(containers):
     stop(containers)
     for container in containers:
         container.host.remove()
+
+
+def variables(text):
+    return dict(line.split("=", 1) for line in text.splitlines() if "=" in line and not line.startswith("#"))
 
 
 def compose(folder):
@@ -97,7 +105,7 @@ def ecs(folder):
         host = Host(f"task-{next(NUMBERS)}", next(ADDRESSES), link_local=True)
         if firewall:
             run(*host.enter, "nft", "-f", "-", input=FIREWALL)
-        return Application.container(folder, name, host, environment, health_check, container["stopTimeout"], host.name, definition["memory"] + "m")
+        return Application.container(folder, name, host, environment, health_check, container["stopTimeout"], host.name, f"{container['memory']}m")
 
     serve_dns(cached(lookup, ttl, negative_ttl), ttl)
     await_health([start(name) for name in APPLICATIONS])
@@ -139,9 +147,6 @@ def vms(folder):
     machines = {name: Host(name.split(".")[0], next(ADDRESSES)) for name in names}
     serve_dns(lambda name: [machines[name].address] if name in machines else [], ttl=300)
 
-    def variables(text):
-        return dict(line.split("=", 1) for line in text.splitlines() if "=" in line and not line.startswith("#"))
-
     def start(name, machine, settings=""):
         text = unit.replace("%i", name).replace("/var/lib/", f"{folder}/volumes/{machine.name}/")
         text = text.replace(f"/opt/shop/{name}.jar", f"{FOLDER}/images/{name}/application.jar").replace("/usr/bin/java", "java")
@@ -150,7 +155,7 @@ def vms(folder):
         state.mkdir(parents=True, exist_ok=True)
         environment = {**variables("\n".join(re.findall("^Environment=(.*)", text, re.M))), **variables(shared + settings)}
         environment["JAVA_TOOL_OPTIONS"] = f"{CHEAP_JAVA} -Djava.io.tmpdir={state} -XX:SharedArchiveFile={FOLDER}/images/{name}/application.jsa"
-        health_check = ["curl", "-fs", f"localhost:{environment.get('SERVER_PORT', 8080)}/actuator/health/readiness"]
+        health_check = ["curl", "-fs", f"localhost:{environment['MANAGEMENT_SERVER_PORT']}/actuator/health/readiness"]
         return Application(folder, name, machine, shlex.split(service["ExecStart"]), environment, health_check, int(service["TimeoutStopSec"]), state)
 
     places = [(name, machines[page.find(rf"enable --now shop@{name} +# on (\S+)")]) for name in APPLICATIONS]
@@ -169,12 +174,56 @@ def vms(folder):
     works(page, "all restart")
 
 
+def agent(folder):
+    """Follows the page's setup for systemd, with the unit's command. The agent and its clients are different users."""
+    page = Page("agent")
+    archive = next(ROOT.glob("tools/corrosion-distribution/target/corrosion-*.tar.gz"))
+    machine = Path(tempfile.mkdtemp())  # other users may not get into the checkout
+    atexit.register(shutil.rmtree, machine, ignore_errors=True)
+    machine.chmod(0o755)
+
+    def here(text):
+        return re.sub(r"(/(?:opt|etc|var/lib|var/cache)/corrosion\b(?![.]))", rf"{machine}\1", text).replace("sudo ", "")
+
+    def user(number):
+        return ["setpriv", f"--reuid={number}", f"--regid={number}", "--clear-groups"]
+
+    secret = Page("vms").secret()
+    run("bash", "-ec", here(page.block("/dev/stdin")), cwd=archive.parent, env={**os.environ, "CLUSTER_SECRET": secret})
+    configuration = machine / "etc/corrosion/corrosion.yaml"
+    configuration.write_text(page.block("bootstrap:") + page.block("http:\n    tokens:").removeprefix("corrosion:\n"))
+    configuration.chmod(0o644)
+    unit = here((machine / "opt/corrosion/systemd/corrosion.service").read_text())
+    service, secrets = variables(unit), variables((machine / "etc/corrosion/environment").read_text())
+    for directory in ("var/lib/corrosion", "var/cache/corrosion"):
+        run("install", "-d", "-o", "61234", "-g", "61234", "-m", "700", machine / directory)
+    host = Host("host-1", next(ADDRESSES))
+    serve_dns(lambda name: [host.address] if name == "host-1.example.com" else [], ttl=300)
+    environment = {**variables(service["Environment"]), **secrets, "CORROSION_READINESS_TIMEOUT": "1s"}
+    await_health([Application(folder, "agent", host, [*user(61234), *shlex.split(service["ExecStart"])], environment,
+                              ["curl", "-fs", "localhost:8788/v1/ready"], int(service["TimeoutStopSec"]), service["WorkingDirectory"])])
+
+    def command_line(token, *arguments):
+        command = [*host.enter, *user(61235), machine / "opt/corrosion/bin/corrosion", *arguments]
+        environment = {"PATH": os.environ["PATH"], **({"CORROSION_AGENT_TOKEN": token} if token else {})}
+        return subprocess.run(command, cwd=machine, env=environment, capture_output=True, text=True)
+
+    operator = run("bash", "-ec", here(page.find(r"(export CORROSION_AGENT_TOKEN=.*)")) + '; printf %s "$CORROSION_AGENT_TOKEN"')
+    stored = command_line(operator, "config", "set", "greeting", "hello")
+    assert stored.returncode == 0, stored.stderr
+    assert "hello" in command_line(secrets["AGENT_TOKEN"], "config", "get", "greeting").stdout, "the token of applications cannot read"
+    assert command_line(secrets["AGENT_TOKEN"], "config", "set", "greeting", "bye").returncode != 0, "an application has changed config"
+    assert command_line(None, "config", "get", "greeting").returncode != 0, "another user needs no token"
+    assert subprocess.run([*user(61235), "test", "-r", machine / "etc/corrosion/environment"]).returncode != 0, "the tokens are readable"
+    stop(Application.running)
+
+
 def main(name):
     folder = FOLDER / "runs" / name
     shutil.rmtree(folder, ignore_errors=True)
     folder.mkdir(parents=True)
     create_network(folder)
-    {"compose": compose, "ecs": ecs, "vms": vms}[name](folder)
+    {"compose": compose, "ecs": ecs, "vms": vms, "agent": agent}[name](folder)
     print(f"passed in {time.monotonic() - BEGAN:.0f} s")
 
 

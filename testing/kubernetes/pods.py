@@ -41,8 +41,9 @@ class Pod:
 
     def request(self, path, form=None):
         """Returns the status and the body, or the first data line of a stream. The status is 0 without an answer."""
+        port = 8090 if path.startswith("/actuator") else 8080
         try:
-            with HTTP.open(f"http://{self.address}:8080{path}", form and form.encode(), 40) as answer:
+            with HTTP.open(f"http://{self.address}:{port}{path}", form and form.encode(), 40) as answer:
                 is_stream = answer.headers.get_content_type() == "text/event-stream"
                 data = (line for line in answer if line.startswith(b"data:"))
                 return answer.status, (next(data, b"") if is_stream else answer.read()).decode()

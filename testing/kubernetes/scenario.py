@@ -23,9 +23,11 @@ def follow(text):
         if not block.startswith("curl"):
             sh(block)
             continue
-        with subprocess.Popen(re.search("`(kubectl port-forward.*?)`", text)[1].split(), stdout=subprocess.PIPE) as forward:
+        forwarding = re.search("`(kubectl port-forward.*?)`", text)[1].split()
+        with subprocess.Popen(forwarding, stdout=subprocess.PIPE, text=True) as forward:
             try:
-                forward.stdout.readline()
+                last_port = forwarding[-1].split(":")[0]
+                assert any(f":{last_port} " in line for line in forward.stdout), "kubectl has not forwarded the ports"
                 for line in block.splitlines():
                     command, expected = re.split(" +# ", line)
                     output = subprocess.run(command, shell=True, capture_output=True, text=True).stdout

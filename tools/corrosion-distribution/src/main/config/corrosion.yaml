@@ -9,9 +9,9 @@ corrosion:
 
   # Tables are declared in schema/*.sql. 'corrosion reload' applies changes.
 
-  # To let other hosts use this agent:
+  # To let other users or other hosts use this agent. Under systemd, all clients are other users.
   #http:
-  #  host: 0.0.0.0
+  #  host: 0.0.0.0                    # only for other hosts
   #  tokens:
   #    - name: applications
   #      token: ${AGENT_TOKEN}

@@ -18,4 +18,4 @@ spring:
 management:
   endpoint:
     health:
-      show-details: always # reveals addresses, so keep /actuator private
+      show-details: always # reveals addresses, so the deployment gives the actuator a private port

@@ -30,8 +30,12 @@ class DeploymentFilesTest {
     private static final Pattern SECRET_KEY = Pattern.compile("--from-literal=([a-z-]+)=");
 
     /** Read by the start script of the agent, by Kubernetes, and by Spring Boot. */
-    private static final Set<String> OTHER_VARIABLES =
-            Set.of("CORROSION_JAVA_OPTIONS", "POD_NAMESPACE", "SPRING_APPLICATION_NAME");
+    private static final Set<String> OTHER_VARIABLES = Set.of(
+            "CORROSION_JAVA_OPTIONS",
+            "POD_NAMESPACE",
+            "SPRING_APPLICATION_NAME",
+            "MANAGEMENT_SERVER_PORT",
+            "SPRING_CLOUD_SERVICEREGISTRY_AUTOREGISTRATION_REGISTERMANAGEMENT");
 
     static Stream<Path> manifests() throws IOException {
         return files("kubernetes");

@@ -10,9 +10,8 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.SpringApplication;
 import org.springframework.context.ConfigurableApplicationContext;
 import tools.jackson.databind.json.JsonMapper;
@@ -28,10 +27,9 @@ class MonitoringTest {
     @TempDir
     Path directory;
 
-    @ParameterizedTest(name = "actuator on its own port: {0}")
-    @ValueSource(booleans = {false, true})
-    void prometheusFindsAndScrapesTheInstanceAndReadsNothingElse(boolean ownPort) throws Exception {
-        try (var application = start(ownPort)) {
+    @Test
+    void prometheusFindsAndScrapesTheInstanceAndReadsNothingElse() throws Exception {
+        try (var application = start()) {
             String api = "http://127.0.0.1:" + application.getBean(HttpServerLifecycle.class).port();
             String list = await().atMost(Duration.ofMinutes(1))
                     .until(() -> send(get(api + "/v1/prometheus/targets"), PROMETHEUS).body(), body -> body.contains("orders"));
@@ -46,16 +44,16 @@ class MonitoringTest {
         }
     }
 
-    private ConfigurableApplicationContext start(boolean ownPort) {
+    private ConfigurableApplicationContext start() {
         return SpringApplication.run(
                 Application.class,
-                "--spring.profiles.active=production,prometheus" + (ownPort ? ",private" : ""),
+                "--spring.profiles.active=production,prometheus",
                 "--CLUSTER_SECRET=random-key:AAECAwQFBgcICQoLDA0ODxAREhMUFRYXGBkaGxwdHh8=",
                 "--PROMETHEUS_TOKEN=" + PROMETHEUS,
                 "--OPERATOR_TOKEN=" + OPERATOR,
                 "--server.address=127.0.0.1",
                 "--server.port=0",
-                "--management.server.port=" + (ownPort ? "0" : ""),
+                "--management.server.port=0",
                 "--corrosion.http.host=127.0.0.1",
                 "--corrosion.http.port=0",
                 "--corrosion.cluster.host=127.0.0.1",

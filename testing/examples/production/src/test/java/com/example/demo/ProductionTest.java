@@ -17,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
 import org.springframework.boot.http.client.HttpClientSettings;
+import org.springframework.boot.test.util.TestPropertyValues;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.web.client.HttpClientErrorException.NotFound;
 import org.springframework.web.client.RestClient;
@@ -79,15 +80,15 @@ class ProductionTest {
 
     @Test
     void actuatorWithItsOwnPortIsPrivateAndNotRegistered() {
-        try (var node = start("production,private", "first", silentSeed, FIRST, SHORT_WAIT, "--management.server.port=0")) {
-            assertThatThrownBy(() -> get(node, "/actuator/health")).isInstanceOf(NotFound.class);
+        try (var node = start("production", "first", silentSeed, FIRST, SHORT_WAIT)) {
+            assertThatThrownBy(() -> get(node, "local.server.port", "/actuator/health")).isInstanceOf(NotFound.class);
             // Lookups follow the table a moment later, so they could miss a second service.
             assertThat(node.getBean(Corrosion.class).query(Statement.of("SELECT service FROM services")))
                     .extracting(row -> row.getString("service"))
                     .containsExactly("orders");
-            assertThat(get(node, "local.management.port", "/actuator/health/readiness"))
+            assertThat(get(node, "/actuator/health/readiness"))
                     .contains("UP");
-            assertThat(get(node, "local.management.port", "/actuator/corrosion/warnings"))
+            assertThat(get(node, "/actuator/corrosion/warnings"))
                     .startsWith("[");
         }
     }
@@ -104,8 +105,15 @@ class ProductionTest {
                 "--corrosion.discovery.hostname=127.0.0.1",
                 "--corrosion.node.data-directory=" + directory.resolve(name),
                 "--corrosion.backup.directory=" + directory.resolve("backups"));
-        return SpringApplication.run(
-                Application.class, Stream.concat(arguments, Stream.of(more)).toArray(String[]::new));
+        SpringApplication application = new SpringApplication(Application.class);
+        // An argument would give the actuator a port of its own even if the page did not.
+        application.addInitializers(context -> {
+            if (context.getEnvironment().containsProperty("management.server.port")) {
+                TestPropertyValues.of("management.server.port=0", "management.server.address=127.0.0.1")
+                        .applyTo(context);
+            }
+        });
+        return application.run(Stream.concat(arguments, Stream.of(more)).toArray(String[]::new));
     }
 
     private static String address(ConfigurableApplicationContext application) {
@@ -119,7 +127,7 @@ class ProductionTest {
     }
 
     private static String get(ConfigurableApplicationContext application, String path) {
-        return get(application, "local.server.port", path);
+        return get(application, "local.management.port", path);
     }
 
     private static String get(ConfigurableApplicationContext application, String portProperty, String path) {
