@@ -3,6 +3,7 @@ package dev.corrosion.spring;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
@@ -153,8 +154,13 @@ final class Handover implements TransactionSynchronization {
         /** What Spring sees in place of the synchronizations whose task is not handed over yet. */
         private final IdentityHashMap<TransactionSynchronization, OfTask> placeholders = new IdentityHashMap<>();
 
+        /** The synchronizations in groups. One that is registered again must run once, as in Spring's set. */
+        private final Set<TransactionSynchronization> grouped = new HashSet<>();
+
+        private final Map<Class<?>, Integer> countsByClass = new HashMap<>();
+
         /** The groups after which nothing else has been registered, by their order. */
-        final Map<Integer, EventGroup> lastGroups = new HashMap<>();
+        final Map<Integer, SynchronizationGroup> lastGroups = new HashMap<>();
 
         @Override
         Handover handover() {
@@ -168,7 +174,7 @@ final class Handover implements TransactionSynchronization {
         }
 
         private boolean append(TransactionSynchronization synchronization) {
-            boolean added = registered.add(synchronization);
+            boolean added = !grouped.contains(synchronization) && registered.add(synchronization);
             if (added) {
                 lastGroups.clear();
             }
@@ -176,16 +182,20 @@ final class Handover implements TransactionSynchronization {
         }
 
         private boolean put(OfTask ofTask) {
-            if (EventGroup.accepts(ofTask.owner)) {
-                EventGroup group = lastGroups.computeIfAbsent(ofTask.getOrder(), EventGroup::new);
+            if (registered.contains(ofTask.owner) || grouped.contains(ofTask.owner)) {
+                return false;
+            }
+            int earlier = countsByClass.merge(ofTask.owner.getClass(), 1, Integer::sum) - 1;
+            if (SynchronizationGroup.accepts(ofTask.owner, earlier)) {
+                grouped.add(ofTask.owner);
+                SynchronizationGroup group = lastGroups.computeIfAbsent(ofTask.getOrder(), SynchronizationGroup::new);
                 group.add(ofTask);
                 return registered.add(group);
             }
-            boolean added = append(ofTask.owner);
-            if (added && !ofTask.task.handedOver) {
+            if (!ofTask.task.handedOver) {
                 placeholders.put(ofTask.owner, ofTask);
             }
-            return added;
+            return append(ofTask.owner);
         }
 
         /** Spring calls this for each savepoint, so it usually copies nothing. */
@@ -322,6 +332,13 @@ final class Handover implements TransactionSynchronization {
         @Override
         public int getOrder() {
             return owner.getOrder();
+        }
+
+        @Override
+        public void flush() {
+            if (task.handedOver) {
+                owner.flush();
+            }
         }
 
         @Override

@@ -1,14 +1,20 @@
 package dev.corrosion.spring.jdbc;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 import static org.springframework.transaction.TransactionDefinition.PROPAGATION_NESTED;
 import static org.springframework.transaction.TransactionDefinition.PROPAGATION_REQUIRES_NEW;
 
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullUnmarked;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -19,6 +25,7 @@ import org.springframework.transaction.event.TransactionalEventListener;
 import org.springframework.transaction.event.TransactionalEventListenerFactory;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.transaction.support.TransactionSynchronizationUtils;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
 
@@ -26,6 +33,7 @@ import reactor.core.scheduler.Schedulers;
 @NullUnmarked
 class ChainEventTests extends TransactionFixture {
 
+    private static final int ROWS = 40;
     private static final String REFUSED = "refused";
     private static final Mono<?> REMOTE = Mono.empty().hide().subscribeOn(Schedulers.parallel());
 
@@ -181,6 +189,103 @@ class ChainEventTests extends TransactionFixture {
         assertThat(listed).containsOnly(listed.get(0));
         assertThat(heard.beforeCommit).isEqualTo(rows);
         assertThat(heard.afterCommit).isEqualTo(rows);
+    }
+
+    /** Runs a batch whose chain registers a synchronization for each row. Returns how many Spring has after each row. */
+    private List<Integer> batch(IntFunction<TransactionSynchronization> ofRow, Runnable atEnd) {
+        List<Integer> listed = new ArrayList<>();
+        committed(() -> {
+            for (int row = 0; row < ROWS; row++) {
+                Runnable register = register(ofRow.apply(row));
+                within(PROPAGATION_NESTED, REMOTE.then(published("row")).doOnNext(result -> register.run())::block);
+                listed.add(
+                        TransactionSynchronizationManager.getSynchronizations().size());
+            }
+            atEnd.run();
+        });
+        return listed;
+    }
+
+    /** Like an eviction from a transaction-aware cache, it has no callback for savepoints. */
+    private record Callback(int row, List<String> phases) implements TransactionSynchronization {
+
+        @Override
+        public void flush() {
+            phases.add("flush " + row);
+        }
+
+        @Override
+        public void beforeCompletion() {
+            phases.add("beforeCompletion " + row);
+            if (row == ROWS - 2) {
+                throw new IllegalStateException("refused by a test");
+            }
+        }
+
+        @Override
+        public void afterCommit() {
+            phases.add("afterCommit " + row);
+        }
+
+        @Override
+        public boolean equals(Object other) {
+            return other instanceof Callback callback && callback.row == row;
+        }
+
+        @Override
+        public int hashCode() {
+            return row;
+        }
+    }
+
+    @Test
+    void theCallbacksOfABatchAddNoWorkToItsSavepointsAndRunOnceInTheirOrder() {
+        List<String> phases = new ArrayList<>();
+
+        List<Integer> listed = batch(row -> new Callback(row, phases), () -> {
+            register(new Callback(ROWS - 1, phases)).run();
+            within(PROPAGATION_REQUIRES_NEW, () -> {});
+            await().pollInSameThread()
+                    .until(
+                            () -> { // the last task may end after its block has returned
+                                phases.clear();
+                                TransactionSynchronizationUtils.triggerFlush();
+                                return phases.size() >= ROWS;
+                            });
+            assertThat(TransactionSynchronizationManager.getSynchronizations())
+                    .hasAtLeastOneElementOfType(Callback.class);
+        });
+
+        assertThat(listed.subList(ROWS / 2, ROWS)).containsOnly(listed.get(ROWS / 2));
+        assertThat(phases)
+                .isEqualTo(Stream.of("flush ", "beforeCompletion ", "afterCommit ")
+                        .flatMap(phase -> IntStream.range(0, ROWS).mapToObj(row -> phase + row))
+                        .toList());
+    }
+
+    @Test
+    void theCallbacksOfABatchThatFollowSavepointsOrSuspensionsHearOfThem() {
+        Set<Integer> told = new HashSet<>();
+
+        batch(
+                row -> row % 2 == 0
+                        ? new TransactionSynchronization() {
+                            @Override
+                            public void savepoint(Object savepoint) {
+                                told.add(row);
+                            }
+                        }
+                        : new TransactionSynchronization() {
+                            @Override
+                            public void suspend() {
+                                told.add(row);
+                            }
+                        },
+                () -> await().pollInSameThread().until(() -> {
+                    within(PROPAGATION_NESTED, () -> {});
+                    within(PROPAGATION_REQUIRES_NEW, () -> {});
+                    return told.size() == ROWS;
+                }));
     }
 
     @Test
