@@ -6,14 +6,19 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
+import dev.corrosion.internal.FailureLog;
 import dev.corrosion.internal.LogQueue;
 import dev.corrosion.internal.QueuedLog;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 import org.slf4j.MDC;
+import org.slf4j.helpers.SubstituteLogger;
 
 class QueuedLogTest {
 
@@ -25,6 +30,7 @@ class QueuedLogTest {
         @Override
         protected void append(ILoggingEvent event) {
             event.prepareForDeferredProcessing();
+            event.getCallerData();
             super.append(event);
         }
     };
@@ -75,6 +81,41 @@ class QueuedLogTest {
         assertThat(lines.list.get(0).getThrowableProxy().getMessage()).isEqualTo("cause");
         assertThat(lines.list.get(0).getMDCPropertyMap()).containsEntry("trace", "a");
         assertThat(lines.list.get(1).getMDCPropertyMap()).isEmpty();
+    }
+
+    /** Error trackers group by the pattern and the caller. */
+    @Test
+    void keepsThePatternTheArgumentsAndTheCaller() {
+        List<String> names = new ArrayList<>(List.of("a"));
+        AtomicInteger count = new AtomicInteger(1);
+        int[] ports = {1, 2};
+        Object[] arguments = {"seed", 7L, null, names, count, ports};
+        new FailureLog(logger).failed("{} {} {} {} {} {}", arguments);
+        names.add("b");
+        count.set(2);
+        ports[0] = 3;
+        arguments[0] = "later";
+
+        recover();
+
+        ILoggingEvent line = lines.list.get(0);
+        assertThat(line.getMessage()).isEqualTo("{} {} {} {} {} {}");
+        assertThat(line.getArgumentArray()).containsExactly("seed", 7L, null, "[a]", "1", "[1, 2]");
+        assertThat(line.getFormattedMessage()).isEqualTo("seed 7 null [a] 1 [1, 2]");
+        assertThat(line.getCallerData()[0].getMethodName()).isEqualTo("keepsThePatternTheArgumentsAndTheCaller");
+    }
+
+    @Test
+    void keepsThePatternAndTheArgumentsWithAnotherLogger() {
+        SubstituteLogger other = new SubstituteLogger("other", null, true);
+        other.setDelegate(logger);
+        new QueuedLog(other).warn("Failed at {}", "{}", new IllegalStateException("cause"));
+
+        recover();
+
+        assertThat(lines.list.get(0).getMessage()).isEqualTo("Failed at {}");
+        assertThat(lines.list.get(0).getArgumentArray()).containsExactly("{}");
+        assertThat(lines.list.get(0).getThrowableProxy().getMessage()).isEqualTo("cause");
     }
 
     @Test
