@@ -75,7 +75,8 @@ final class ExchangeStreams {
             return;
         }
         outgoing.add(exchange);
-        channel.createStream(QuicStreamType.BIDIRECTIONAL, new FrameReader(exchange, Transport.MAX_FRAME_BYTES))
+        ChannelOperations.openStream(
+                        channel, QuicStreamType.BIDIRECTIONAL, new FrameReader(exchange, Transport.MAX_FRAME_BYTES))
                 .addListener((Future<QuicStreamChannel> opened) -> begin(exchange, request, opened));
     }
 

@@ -67,7 +67,8 @@ final class LinkMonitor {
      * @return tells whether the link is open and the answer is missing
      */
     BooleanSupplier ping() {
-        Future<QuicStreamChannel> opened = channel.createStream(QuicStreamType.BIDIRECTIONAL, new CloseOnReset());
+        Future<QuicStreamChannel> opened =
+                ChannelOperations.openStream(channel, QuicStreamType.BIDIRECTIONAL, new CloseOnReset());
         opened.addListener(done -> {
             if (done.isSuccess()) {
                 ChannelOperations.logFailure("sending a ping", opened.getNow().shutdownOutput());

@@ -222,6 +222,7 @@ final class LinkTable implements QuicLink.Owner {
                 .handler(connections(to))
                 .streamHandler(streams())
                 .option(ChannelOption.ALLOCATOR, NettyLoops.ALLOCATOR)
+                .streamOption(ChannelOption.ALLOCATOR, NettyLoops.ALLOCATOR)
                 .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, timeout)
                 .remoteAddress(to)
                 .connect()

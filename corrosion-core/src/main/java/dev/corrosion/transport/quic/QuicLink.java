@@ -265,7 +265,7 @@ final class QuicLink implements FrameSink {
             refuse(String.valueOf(e.getMessage()));
             return;
         }
-        channel.createStream(QuicStreamType.UNIDIRECTIONAL, new StreamErrors())
+        ChannelOperations.openStream(channel, QuicStreamType.UNIDIRECTIONAL, new StreamErrors())
                 .addListener((Future<QuicStreamChannel> opened) -> {
                     if (opened.isSuccess()) {
                         greet(opened.getNow());

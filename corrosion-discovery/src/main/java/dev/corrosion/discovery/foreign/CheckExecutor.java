@@ -105,6 +105,7 @@ class CheckExecutor {
                     .group(loop)
                     .channel(NioSocketChannel.class)
                     .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, 0)
+                    .option(ChannelOption.ALLOCATOR, NettyLoops.ALLOCATOR)
                     .option(ChannelOption.AUTO_READ, false)
                     .handler(new ChannelInboundHandlerAdapter())
                     .connect(InetAddress.getByName(check.host()), check.port());

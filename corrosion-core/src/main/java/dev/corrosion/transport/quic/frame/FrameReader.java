@@ -1,7 +1,6 @@
 package dev.corrosion.transport.quic.frame;
 
 import dev.corrosion.internal.Errors;
-import dev.corrosion.internal.NettyLoops;
 import dev.corrosion.internal.QueuedLog;
 import dev.corrosion.transport.quic.socket.EventLoops;
 import io.netty.buffer.ByteBuf;
@@ -56,11 +55,7 @@ public final class FrameReader extends ChannelInboundHandlerAdapter {
 
     @Override
     public void handlerAdded(ChannelHandlerContext context) {
-        context.channel()
-                .config()
-                .setAutoRead(false)
-                .setAllocator(NettyLoops.ALLOCATOR)
-                .setRecvByteBufAllocator(READS);
+        context.channel().config().setAutoRead(false).setRecvByteBufAllocator(READS);
     }
 
     @Override

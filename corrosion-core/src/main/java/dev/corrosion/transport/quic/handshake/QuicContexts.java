@@ -121,6 +121,7 @@ public final class QuicContexts {
         return configured(new QuicServerCodecBuilder())
                 .sslEngineProvider(channel -> engine(channel, Generation::server))
                 .option(ChannelOption.ALLOCATOR, NettyLoops.ALLOCATOR)
+                .streamOption(ChannelOption.ALLOCATOR, NettyLoops.ALLOCATOR)
                 .handler(connections)
                 .streamHandler(streams)
                 .tokenHandler(tokens)

@@ -1,12 +1,17 @@
 package dev.corrosion.transport.quic.socket;
 
+import dev.corrosion.internal.NettyLoops;
+import io.netty.channel.ChannelHandler;
+import io.netty.channel.ChannelOption;
+import io.netty.handler.codec.quic.QuicChannel;
 import io.netty.handler.codec.quic.QuicStreamChannel;
+import io.netty.handler.codec.quic.QuicStreamType;
 import io.netty.util.AttributeKey;
 import io.netty.util.concurrent.Future;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Asynchronous operations on channels whose result is only logged. */
+/** Asynchronous operations on channels. */
 public final class ChannelOperations {
 
     private static final Logger log = LoggerFactory.getLogger(ChannelOperations.class);
@@ -21,6 +26,16 @@ public final class ChannelOperations {
                 log.debug("Error while {}: {}", what, String.valueOf(done.cause()));
             }
         });
+    }
+
+    /** Opens a stream. It would not inherit the allocator of its connection. */
+    public static Future<QuicStreamChannel> openStream(
+            QuicChannel channel, QuicStreamType type, ChannelHandler handler) {
+        return channel.newStreamBootstrap()
+                .type(type)
+                .option(ChannelOption.ALLOCATOR, NettyLoops.ALLOCATOR)
+                .handler(handler)
+                .create();
     }
 
     /** Aborts a stream in both directions. */
