@@ -145,8 +145,6 @@
               <sources>
                 <source>${maven.multiModuleProjectDirectory}/testing/helpers/browser/java</source>
                 <source>${maven.multiModuleProjectDirectory}/testing/helpers/docs/java</source>
-                <!-- Only for lint and IDEs: .ci/compatibility compiles it with the JUnit of the previous release. -->
-                <source>${maven.multiModuleProjectDirectory}/testing/compatibility/java</source>
               </sources>
             </configuration>
           </execution>
