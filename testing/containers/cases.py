@@ -183,7 +183,7 @@ def agent(folder):
     machine.chmod(0o755)
 
     def here(text):
-        return re.sub(r"(/(?:opt|etc|var/lib|var/cache)/corrosion\b(?![.]))", rf"{machine}\1", text).replace("sudo ", "")
+        return re.sub(r"(/(?:opt|etc|var/lib)/corrosion\b(?![.]))", rf"{machine}\1", text).replace("sudo ", "")
 
     def user(number):
         return ["setpriv", f"--reuid={number}", f"--regid={number}", "--clear-groups"]
@@ -195,17 +195,18 @@ def agent(folder):
     configuration.chmod(0o644)
     unit = here((machine / "opt/corrosion/systemd/corrosion.service").read_text())
     service, secrets = variables(unit), variables((machine / "etc/corrosion/environment").read_text())
-    for directory in ("var/lib/corrosion", "var/cache/corrosion"):
-        run("install", "-d", "-o", "61234", "-g", "61234", "-m", "700", machine / directory)
+    run("install", "-d", "-o", "61234", "-g", "61234", "-m", "700", machine / "var/lib/corrosion")
+    # Class archives would take longer to create than they save.
+    common = {"PATH": os.environ["PATH"], "XDG_CACHE_HOME": "/dev/null"}
     host = Host("host-1", next(ADDRESSES))
     serve_dns(lambda name: [host.address] if name == "host-1.example.com" else [], ttl=300)
-    environment = {**variables(service["Environment"]), **secrets, "CORROSION_READINESS_TIMEOUT": "1s"}
+    environment = {**common, **secrets, "CORROSION_READINESS_TIMEOUT": "1s"}
     await_health([Application(folder, "agent", host, [*user(61234), *shlex.split(service["ExecStart"])], environment,
                               ["curl", "-fs", "localhost:8788/v1/ready"], int(service["TimeoutStopSec"]), service["WorkingDirectory"])])
 
     def command_line(token, *arguments):
         command = [*host.enter, *user(61235), machine / "opt/corrosion/bin/corrosion", *arguments]
-        environment = {"PATH": os.environ["PATH"], **({"CORROSION_AGENT_TOKEN": token} if token else {})}
+        environment = {**common, **({"CORROSION_AGENT_TOKEN": token} if token else {})}
         return subprocess.run(command, cwd=machine, env=environment, capture_output=True, text=True)
 
     operator = run("bash", "-ec", here(page.find(r"(export CORROSION_AGENT_TOKEN=.*)")) + '; printf %s "$CORROSION_AGENT_TOKEN"')
