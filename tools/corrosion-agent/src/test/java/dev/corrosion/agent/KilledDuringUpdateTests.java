@@ -113,7 +113,7 @@ class KilledDuringUpdateTests {
         void start(String seed) throws IOException {
             Path log = directory.resolve("log");
             Process started = new ProcessBuilder(TestJvm.command(
-                            "-Djava.io.tmpdir=" + directory,
+                            "-Djava.io.tmpdir=" + directory.getParent(), // has the secret that the agents share
                             AgentApplication.class.getName(),
                             "--logging.level.dev.corrosion=info",
                             "--corrosion.http.port=0",
