@@ -32,6 +32,12 @@ public enum Capability {
         return true;
     }),
 
+    /** This user may start a process as {@link OtherUser}, as root may on Linux. */
+    OTHER_USERS(file -> has("/proc/self/net/tcp") && OtherUser.canRun()),
+
+    /** {@code /proc} lists the TCP sockets of the machine with their users. */
+    SOCKET_TABLES(file -> has("/proc/self/net/tcp")),
+
     /** All of 127.0.0.0/8 belongs to this machine. macOS has only 127.0.0.1. */
     LOOPBACK_NETWORK(file -> {
         new ServerSocket(0, 1, InetAddress.getByAddress(new byte[] {127, 9, 9, 9})).close();

@@ -130,6 +130,12 @@ public final class ConsulAgentApi implements ApiExtension, NodeFollower {
         return Optional.ofNullable(catalog.problem()).map(Throwable::getMessage);
     }
 
+    @Internal
+    @Override
+    public boolean isForAllLocalUsers() {
+        return true;
+    }
+
     @Override
     public List<String> roots() {
         return ROOTS;

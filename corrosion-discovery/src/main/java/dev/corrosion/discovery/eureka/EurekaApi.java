@@ -2,6 +2,7 @@ package dev.corrosion.discovery.eureka;
 
 import com.sun.net.httpserver.Headers;
 import dev.corrosion.Corrosion;
+import dev.corrosion.Internal;
 import dev.corrosion.OverloadedException;
 import dev.corrosion.WriteResult;
 import dev.corrosion.discovery.catalog.Catalog;
@@ -114,6 +115,12 @@ public final class EurekaApi implements ApiExtension, NodeFollower {
     @Override
     public Optional<String> problem() {
         return Optional.ofNullable(catalog.problem()).map(Throwable::getMessage);
+    }
+
+    @Internal
+    @Override
+    public boolean isForAllLocalUsers() {
+        return true;
     }
 
     @Override

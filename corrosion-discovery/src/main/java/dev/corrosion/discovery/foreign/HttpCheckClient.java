@@ -1,6 +1,7 @@
 package dev.corrosion.discovery.foreign;
 
 import dev.corrosion.internal.NettyLoops;
+import dev.corrosion.internal.access.Caller;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
@@ -175,6 +176,7 @@ final class HttpCheckClient {
                             "Basic " + Base64.getEncoder().encodeToString(credentials));
         }
         checkRequest.headers().forEach((name, value) -> request.headers().set(name, value));
+        request.headers().set(Caller.CHECK_HEADER, "true");
         if (body.length > 0) {
             HttpUtil.setContentLength(request, body.length);
         }

@@ -69,6 +69,12 @@ public final class PrometheusTargets implements ApiExtension {
         return problem.get();
     }
 
+    @Internal
+    @Override
+    public boolean isForAllLocalUsers() {
+        return true;
+    }
+
     @Override
     public List<String> roots() {
         return List.of(PATH);

@@ -4,6 +4,7 @@ import dev.corrosion.CorrosionException;
 import dev.corrosion.CorrosionOptions;
 import dev.corrosion.Row;
 import dev.corrosion.internal.DataDirectory;
+import dev.corrosion.internal.access.Caller;
 import dev.corrosion.spring.autoconfigure.EarlyAgent;
 import dev.corrosion.spring.autoconfigure.EarlyDatabase;
 import dev.corrosion.spring.autoconfigure.EarlyOptions;
@@ -75,7 +76,8 @@ record LocalCopy(
         try {
             return EarlyAgent.query(binder, resource.resources, ConfigTable.query(resource.namespace));
         } catch (CorrosionException e) {
-            if (!resource.optional) {
+            // An agent that refuses this user would not send the rows later either.
+            if (!resource.optional || Caller.refusesOtherUser(String.valueOf(e.getMessage()))) {
                 throw e;
             }
             log.warn("Starting without the configuration of the agent and applying it later: " + e.getMessage());

@@ -21,7 +21,7 @@ import reactor.core.publisher.Mono;
 
 /**
  * Handles the requests of the console, whose paths are relative to its own: the files of the page, which everybody may read, and
- * below {@code /api/} the data, which needs a token or an authenticated user. Queries and subscriptions are those of the HTTP API,
+ * below {@code /api/} the data, which needs a token or a user with the authority. Queries and subscriptions are those of the HTTP API,
  * with limits of their own.
  */
 public final class Console implements ApiHandler, AutoCloseable {
@@ -68,12 +68,12 @@ public final class Console implements ApiHandler, AutoCloseable {
         this.files = new PageFiles(path);
     }
 
-    /** Returns the console for the port of the HTTP API, where the rules of the API for tokens apply. */
+    /** Returns the console for the port of the HTTP API, where a certificate can take the place of a token. */
     public ApiMount onPortOfApi() {
         return new ApiMount(options.path(), request -> {
-            boolean trusted = request.isTrusted() && options.tokens().isEmpty();
+            boolean trusted = request.hasCertificate() && options.admitsCertificates();
             String path = request.path().substring(options.path().length());
-            return handle(new ConsoleRequest(request, path, trusted, null));
+            return handle(new ConsoleRequest(request, path, trusted ? options.withoutToken() : null));
         });
     }
 
@@ -91,7 +91,7 @@ public final class Console implements ApiHandler, AutoCloseable {
             if (other == null) {
                 throw ApiException.notFound("this node does not hold a named database of that name");
             }
-            return other.route(new ConsoleRequest(request, selected.group(2), request.isTrusted(), request.granted()));
+            return other.route(new ConsoleRequest(request, selected.group(2), request.granted()));
         }
         return request.path().startsWith(DATA) ? data(request) : Mono.just(files.answer(request));
     }

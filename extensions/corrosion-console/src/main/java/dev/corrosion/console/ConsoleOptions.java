@@ -1,18 +1,20 @@
 package dev.corrosion.console;
 
 import dev.corrosion.http.AccessToken;
+import dev.corrosion.http.AccessToken.Scope;
 import java.util.List;
+import java.util.Set;
 
 /**
  * Options of the console. Immutable.
  *
  * @param path path of the page, with a leading slash and without a trailing one
  * @param tokens access tokens, each with its scopes
- * @param localOnly whether only clients on the same machine can connect. They need no token if there are none
- * @param writable whether clients without a token may write, if they need none: users whom the application has authenticated, and
- *     local clients
+ * @param withoutToken what a client may do that needs no token: a user with the authority, or one with a certificate
+ * @param admitsCertificates whether a client with a certificate needs no token
  */
-public record ConsoleOptions(String path, List<AccessToken> tokens, boolean localOnly, boolean writable) {
+public record ConsoleOptions(
+        String path, List<AccessToken> tokens, Set<Scope> withoutToken, boolean admitsCertificates) {
 
     public ConsoleOptions {
         tokens = List.copyOf(tokens);

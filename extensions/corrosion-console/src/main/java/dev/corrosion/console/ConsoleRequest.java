@@ -8,20 +8,21 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 
-/** Request with another path and other permissions. The page sends its token in a header that the application does not use. */
+/**
+ * Request with another path and other permissions, in which the address and the user of the client play no part. The page sends its
+ * token in a header that the application does not use.
+ */
 record ConsoleRequest(
         ApiRequest request,
         String path,
-        boolean isTrusted,
         @Nullable Set<Scope> granted,
-        @Nullable Mono<byte[]> keptBody)
-        implements ApiRequest {
+        @Nullable Mono<byte[]> keptBody) implements ApiRequest {
 
     /** The application may authenticate its users by the header Authorization. */
     static final String TOKEN = "x-corrosion-token";
 
-    ConsoleRequest(ApiRequest request, String path, boolean isTrusted, @Nullable Set<Scope> granted) {
-        this(request, path, isTrusted, granted, null);
+    ConsoleRequest(ApiRequest request, String path, @Nullable Set<Scope> granted) {
+        this(request, path, granted, null);
     }
 
     @Override
@@ -51,12 +52,11 @@ record ConsoleRequest(
     }
 
     ConsoleRequest at(String other) {
-        return new ConsoleRequest(request, other, isTrusted, granted, keptBody);
+        return new ConsoleRequest(request, other, granted, keptBody);
     }
 
     /** Returns this request with a body that two handlers can read. */
     ConsoleRequest keepingBody(long maxBytes) {
-        return new ConsoleRequest(
-                request, path, isTrusted, granted, body(maxBytes).cache());
+        return new ConsoleRequest(request, path, granted, body(maxBytes).cache());
     }
 }

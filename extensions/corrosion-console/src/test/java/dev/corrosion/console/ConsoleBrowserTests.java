@@ -144,10 +144,14 @@ class ConsoleBrowserTests {
         assertThat(errors).isEmpty();
     }
 
-    private void logIn(String token) {
+    private void enter(String token) {
         await().until(() -> tab.isTrue("document.querySelector('#login:not([hidden])')"));
         tab.evaluate("document.querySelector('#token').value = " + Tab.quoted(token));
         tab.click("#login .primary");
+    }
+
+    private void logIn(String token) {
+        enter(token);
         await().until(() -> tab.text("#view").contains("payments"));
     }
 
@@ -417,7 +421,7 @@ class ConsoleBrowserTests {
                 .size();
     }
 
-    /** Without a token, since only local clients can connect. */
+    /** With the token that the console has made. */
     @Test
     void worksInWebFlux(@TempDir Path own) {
         try (TestApplication webFlux = TestApplication.start(
@@ -428,6 +432,7 @@ class ConsoleBrowserTests {
                 "spring.webflux.base-path=/inner",
                 "corrosion.console.path=/tools/corrosion")) {
             tab.navigate(webFlux.address() + "/inner/tools/corrosion");
+            enter(webFlux.ownToken().orElseThrow());
             await().until(() -> !tab.text("#view h1").isEmpty());
             view("overview", "All is well");
             run("SELECT count(*) AS orders FROM orders", "Live: 1 row");
@@ -497,6 +502,7 @@ class ConsoleBrowserTests {
                 "server.address=127.0.0.1",
                 "corrosion.discovery.enabled=false")) {
             tab.navigate(plain.address() + "/corrosion");
+            enter(plain.ownToken().orElseThrow());
             await().until(() -> !tab.text("#view h1").isEmpty());
             assertThat(tab.text("#verdict")).isNotEmpty();
             leavePage();

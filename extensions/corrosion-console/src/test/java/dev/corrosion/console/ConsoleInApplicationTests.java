@@ -73,7 +73,7 @@ class ConsoleInApplicationTests {
     @EnumSource(
             value = WebApplicationType.class,
             names = {"SERVLET", "REACTIVE"})
-    void servesPageAndDataToLocalClients(WebApplicationType type) throws Exception {
+    void servesPageAndData(WebApplicationType type) throws Exception {
         start(type, LOCAL, "server.servlet.context-path=/tools", "spring.webflux.base-path=/tools");
         application.write("INSERT INTO orders VALUES (1, '<b>tea</b>', 3)");
 
@@ -241,12 +241,31 @@ class ConsoleInApplicationTests {
     @EnumSource(
             value = WebApplicationType.class,
             names = {"SERVLET", "REACTIVE"})
-    void refusesToStartOpenToOtherHosts(WebApplicationType type) {
-        assertThatThrownBy(() -> start(type))
+    void ownTokenOutlastsARestartAndOnlyReads(WebApplicationType type) throws Exception {
+        start(type, LOCAL);
+        String token = application.ownToken().orElseThrow();
+        assertThat(application
+                        .send(application.anonymous("/corrosion/api/node"))
+                        .statusCode())
+                .isEqualTo(401);
+        assertThat(write("").statusCode()).isEqualTo(403);
+
+        application.close();
+        start(type, LOCAL);
+
+        assertThat(application.ownToken()).contains(token);
+        assertThat(application.get("/corrosion/api/node").statusCode()).isEqualTo(200);
+    }
+
+    @ParameterizedTest
+    @EnumSource(
+            value = WebApplicationType.class,
+            names = {"SERVLET", "REACTIVE"})
+    void refusesSettingsThatAdmitNobody(WebApplicationType type) {
+        assertThatThrownBy(() -> start(type, "corrosion.http.authority=ROLE_OPERATOR"))
                 .rootCause()
                 .isInstanceOf(CorrosionException.class)
-                .hasMessageContaining("corrosion.http.tokens[0].token")
-                .hasMessageContaining("server.address=127.0.0.1");
+                .hasMessageContaining("corrosion.http.authority needs Spring Security");
         assertThatThrownBy(() -> start(
                         type, "corrosion.http.tokens[0].name=page", "corrosion.http.tokens[0].token=<CONSOLE_TOKEN>"))
                 .rootCause()

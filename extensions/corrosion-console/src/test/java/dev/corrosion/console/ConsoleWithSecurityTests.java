@@ -31,13 +31,15 @@ class ConsoleWithSecurityTests {
     @EnumSource(
             value = WebApplicationType.class,
             names = {"SERVLET", "REACTIVE"})
-    void usersOfTheApplicationNeedNoToken(WebApplicationType type) throws Exception {
+    void usersWithTheAuthorityNeedNoToken(WebApplicationType type) throws Exception {
         try (TestApplication application = TestApplication.start(
                 type,
                 TestApplication.Secured.class,
                 directory,
                 "spring.security.user.name=ada",
                 "spring.security.user.password=open sesame",
+                "spring.security.user.roles=OPERATOR",
+                "corrosion.http.authority=ROLE_OPERATOR",
                 "corrosion.http.tokens[0].name=other",
                 "corrosion.http.tokens[0].token=" + TestApplication.TOKEN)) {
             assertThat(application.get("/corrosion/api/node").statusCode()).isIn(302, 401);

@@ -8,14 +8,17 @@ import dev.corrosion.spring.CorrosionSchema;
 import dev.corrosion.spring.listener.CorrosionListener;
 import dev.corrosion.spring.listener.Delivery;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.NullMarked;
@@ -144,7 +147,24 @@ final class TestApplication implements AutoCloseable {
         return "http://127.0.0.1:" + context.getEnvironment().getProperty("local.server.port");
     }
 
+    /** Returns the token that the console has made; empty if it has none. */
+    Optional<String> ownToken() {
+        Path file = Path.of(node().status().database() + ".token-console");
+        try {
+            return Files.exists(file) ? Optional.of(Files.readString(file).strip()) : Optional.empty();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Returns a request with the token that the console has made, if any. */
     HttpRequest.Builder request(String path) {
+        HttpRequest.Builder request = anonymous(path);
+        ownToken().ifPresent(token -> request.header("X-Corrosion-Token", token));
+        return request;
+    }
+
+    HttpRequest.Builder anonymous(String path) {
         return HttpRequest.newBuilder(URI.create(address() + path)).timeout(Duration.ofMinutes(2));
     }
 

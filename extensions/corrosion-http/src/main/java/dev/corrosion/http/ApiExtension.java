@@ -73,6 +73,15 @@ public interface ApiExtension {
         return Optional.empty();
     }
 
+    /**
+     * Returns whether all local users may use this extension on a port without tokens. Its calls then have only the rights to look
+     * up and register services, even those of the node's user.
+     */
+    @Internal
+    default boolean isForAllLocalUsers() {
+        return false;
+    }
+
     /** Headers of a request. */
     @Internal
     interface Headers {

@@ -1,6 +1,7 @@
 package dev.corrosion.http;
 
 import dev.corrosion.Internal;
+import dev.corrosion.internal.access.TokenFile;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -41,11 +42,23 @@ public interface ApiRequest {
      */
     @Nullable String header(String name);
 
+    /** Whether the client has presented a certificate that the port trusts. */
+    default boolean hasCertificate() {
+        return false;
+    }
+
     /**
-     * Whether the client was authenticated before the request reached the API: by its TLS certificate, or by the security of the
-     * application.
+     * Returns the connection of the request, if its rights depend on the user of the client. That is so only on a loopback port of
+     * the node: any client may be behind a connection to the application's web server.
      */
-    boolean isTrusted();
+    default @Nullable LocalConnection localConnection() {
+        return null;
+    }
+
+    /** Returns the token that gives all rights on the application's web server while no tokens are configured; null if there is none. */
+    default @Nullable TokenFile tokenFile() {
+        return null;
+    }
 
     /**
      * Returns what the client may do without an access token, if whoever passes the request has decided that; null if the access

@@ -2,16 +2,20 @@ package dev.corrosion.http;
 
 import dev.corrosion.internal.Sha256;
 import dev.corrosion.internal.access.Caller;
+import dev.corrosion.internal.access.TokenFile;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import reactor.core.publisher.Mono;
 
 /**
- * Authenticates requests by their access token. To prevent timing attacks, digests of secrets are compared in constant time, and
- * always with those of all tokens.
+ * Authenticates requests by their access token or, if there are no tokens, by their certificate or local user. To prevent timing
+ * attacks, digests of secrets are compared in constant time, and always with those of all tokens.
  */
 final class Authorization {
 
@@ -20,6 +24,18 @@ final class Authorization {
 
     /** Header in which clients of Consul send their token. */
     private static final String CONSUL_TOKEN = "x-consul-token";
+
+    /** Headers by which proxies mark the requests of their clients. */
+    private static final List<String> FORWARDED = List.of(
+            "forwarded",
+            "via",
+            "x-forwarded-for",
+            "x-forwarded-host",
+            "x-forwarded-port",
+            "x-forwarded-prefix",
+            "x-forwarded-proto",
+            "x-forwarded-server",
+            "x-real-ip");
 
     @SuppressWarnings("ArrayRecordComponent") // only ever compared by MessageDigest.isEqual
     private record Known(byte[] digest, Caller caller) {}
@@ -37,7 +53,8 @@ final class Authorization {
     }
 
     /**
-     * Returns the client that sent a request.
+     * Returns the client that sent a request, as far as the request itself shows that. A local client is {@link Caller#OTHER_USER}
+     * until {@link #withUser} has looked at its connection.
      *
      * @throws ApiException with status 401 if a token is required and missing or unknown; with status 421 if no tokens are
      *     configured and the request may come from a web page of another site
@@ -48,12 +65,59 @@ final class Authorization {
             return new Caller("", AccessToken.internal(granted), Set.of());
         }
         if (tokens.isEmpty()) {
-            if (!request.isTrusted()) {
-                LocalHost.require(request.header("host"));
+            return request.hasCertificate() ? Caller.TRUSTED : local(request);
+        }
+        return holder(request, tokens);
+    }
+
+    private static Caller local(ApiRequest request) {
+        LocalConnection connection = request.localConnection();
+        if (connection == null) {
+            TokenFile file = request.tokenFile();
+            if (file == null) {
+                throw ApiException.unauthorized("log in to the application as a user with the authority that"
+                        + " corrosion.http.authority names, or set corrosion.http.tokens and send one of those tokens");
             }
+            return holder(request, List.of(new Known(digest(file.secret()), Caller.TRUSTED)));
+        }
+        TokenFile file = connection.token();
+        String given = file == null ? null : token(request);
+        if (file != null && given != null && MessageDigest.isEqual(digest(file.secret()), digest(given))) {
             return Caller.TRUSTED;
         }
-        byte[] given = digest(token(request));
+        LocalHost.require(request.header("host"));
+        for (String name : FORWARDED) {
+            if (request.header(name) != null) {
+                throw ApiException.unauthorized(
+                        "a proxy has forwarded this request (header " + name
+                                + "), so it needs a token: set corrosion.http.tokens on the node, and send one of those tokens");
+            }
+        }
+        return connection.isKnownToHaveAllRights() && !isCheck(request) ? Caller.TRUSTED : Caller.OTHER_USER;
+    }
+
+    /** A node sends health checks for whoever has registered them, so the user of their connection proves nothing. */
+    private static boolean isCheck(ApiRequest request) {
+        return request.header(Caller.CHECK_HEADER) != null;
+    }
+
+    /** Returns the client of a request that may need more than discovery, for which {@link #caller} has returned OTHER_USER. */
+    static Mono<Caller> withUser(ApiRequest request, Mono<Caller> otherUser) {
+        return isCheck(request)
+                ? otherUser
+                : Objects.requireNonNull(request.localConnection())
+                        .hasAllRights()
+                        .flatMap(all -> all ? Mono.just(Caller.TRUSTED) : otherUser);
+    }
+
+    private static Caller holder(ApiRequest request, List<Known> tokens) {
+        String token = token(request);
+        if (token == null) {
+            throw ApiException.unauthorized(
+                    "access token required: send the header Authorization: Bearer <token>, or the"
+                            + " token as the password of HTTP Basic");
+        }
+        byte[] given = digest(token);
         Caller found = null;
         for (Known known : tokens) {
             if (MessageDigest.isEqual(known.digest(), given)) {
@@ -66,7 +130,7 @@ final class Authorization {
         return found;
     }
 
-    private static String token(ApiRequest request) {
+    private static @Nullable String token(ApiRequest request) {
         String header = request.header("authorization");
         if (header != null && header.toLowerCase(Locale.ROOT).startsWith(BEARER)) {
             return header.substring(BEARER.length()).trim();
@@ -78,8 +142,7 @@ final class Authorization {
         if (header != null && header.toLowerCase(Locale.ROOT).startsWith(BASIC)) {
             return password(header.substring(BASIC.length()).trim());
         }
-        throw ApiException.unauthorized("access token required: send the header Authorization: Bearer <token>, or the"
-                + " token as the password of HTTP Basic");
+        return null;
     }
 
     /** Clients of Eureka can only send a user and a password. The user has no meaning. */

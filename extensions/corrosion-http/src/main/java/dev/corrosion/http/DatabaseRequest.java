@@ -1,6 +1,7 @@
 package dev.corrosion.http;
 
 import dev.corrosion.internal.DatabaseNames;
+import dev.corrosion.internal.access.TokenFile;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -45,8 +46,18 @@ record DatabaseRequest(ApiRequest request, String database, String path) impleme
     }
 
     @Override
-    public boolean isTrusted() {
-        return request.isTrusted();
+    public boolean hasCertificate() {
+        return request.hasCertificate();
+    }
+
+    @Override
+    public @Nullable LocalConnection localConnection() {
+        return request.localConnection();
+    }
+
+    @Override
+    public @Nullable TokenFile tokenFile() {
+        return request.tokenFile();
     }
 
     @Override

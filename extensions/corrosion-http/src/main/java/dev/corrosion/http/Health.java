@@ -81,7 +81,8 @@ final class Health {
 
     private ApiResponse answer(NodeStatus status, Thresholds allowed, Caller caller) {
         List<Finding> findings = caller.isLimited()
-                ? List.of(Finding.incomplete("token " + caller.name() + " is restricted to some tables"))
+                ? List.of(Finding.incomplete(String.valueOf(
+                        caller.refusal(" is restricted to some tables").getMessage())))
                 : diagnosis.findings(status);
         List<String> ofNode = Diagnosis.problems(status);
         String problems = ofNode.isEmpty() ? extensionProblem.get().orElse("") : String.join("; ", ofNode);

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -48,11 +49,16 @@ public final class HttpApi implements ApiHandler, AutoCloseable {
     /** For requests that acquire their permit themselves. */
     private static final Gate UNBOUNDED = new Gate(Integer.MAX_VALUE, "");
 
+    /** @param isForAllLocalUsers whether the user of a local client plays no part */
     private record Route(
-            String method, Gate gate, BiFunction<ApiRequest, Caller, Mono<ApiResponse>> endpoint, boolean needsData) {
+            String method,
+            Gate gate,
+            BiFunction<ApiRequest, Caller, Mono<ApiResponse>> endpoint,
+            boolean needsData,
+            boolean isForAllLocalUsers) {
 
         Route(String method, Gate gate, BiFunction<ApiRequest, Caller, Mono<ApiResponse>> endpoint) {
-            this(method, gate, endpoint, true);
+            this(method, gate, endpoint, true, false);
         }
     }
 
@@ -142,7 +148,11 @@ public final class HttpApi implements ApiHandler, AutoCloseable {
                 new Route("POST", requests, subscriptions::subscribe),
                 ROOT + "health",
                 new Route(
-                        "GET", probes, new Health(corrosion, this::extensionProblem, extensionWorkers)::handle, false),
+                        "GET",
+                        probes,
+                        new Health(corrosion, this::extensionProblem, extensionWorkers)::handle,
+                        false,
+                        false),
                 ROOT + "table_stats",
                 new Route("POST", expensive, new TableStats(corrosion, workers, limits)::handle));
     }
@@ -179,28 +189,47 @@ public final class HttpApi implements ApiHandler, AutoCloseable {
                     if (route.needsData()) {
                         requireAvailable();
                     }
-                    Gate.Place permit = route.gate().enter();
-                    return route.endpoint().apply(request, caller).doFinally(signal -> permit.close());
+                    return caller.isOtherUser() && !route.isForAllLocalUsers()
+                            ? withUser(request).flatMap(user -> enter(route, request, user))
+                            : enter(route, request, caller);
                 })
                 .onErrorResume(e -> Mono.just(Responses.error(answer(request, e))));
     }
 
+    private static Mono<ApiResponse> enter(Route route, ApiRequest request, Caller caller) {
+        Gate.Place permit = route.gate().enter();
+        return Mono.defer(() -> route.endpoint().apply(request, caller)).doFinally(signal -> permit.close());
+    }
+
+    private Mono<Caller> withUser(ApiRequest request) {
+        return Authorization.withUser(request, extensionWorkers.call(() -> Caller.otherUserOf(corrosion)));
+    }
+
     /**
-     * Begins the session of a client that uses this node as its agent. The server has accepted its request to upgrade the
-     * connection.
-     *
-     * @throws ApiException if the client lacks a valid token, or the node is unavailable and the client wants more than its status
+     * Admits a client that wants to use this node as its agent. The mono emits what begins the session on the upgraded connection.
+     * It fails with an {@link ApiException} if the client lacks a valid token, or if the node is unavailable and the client wants
+     * more than its status.
      */
-    public ClientSession openSession(ApiRequest request, ClientSession.Output output) {
-        DatabaseRequest selecting = DatabaseRequest.of(request);
-        if (selecting != null) {
-            return selected(selecting).openSession(selecting, output);
-        }
-        Caller caller = authenticator.caller(request);
-        if (!Boolean.parseBoolean(request.header("corrosion-diagnostics"))) {
-            requireAvailable();
-        }
-        return sessions.open(caller, output);
+    public Mono<Function<ClientSession.Output, ClientSession>> admit(ApiRequest request) {
+        return Mono.defer(() -> {
+                    DatabaseRequest selecting = DatabaseRequest.of(request);
+                    if (selecting != null) {
+                        return selected(selecting).admit(selecting);
+                    }
+                    Caller caller = authenticator.caller(request);
+                    if (!Boolean.parseBoolean(request.header("corrosion-diagnostics"))) {
+                        requireAvailable();
+                    }
+                    return (caller.isOtherUser() ? withUser(request) : Mono.just(caller))
+                            .<Function<ClientSession.Output, ClientSession>>map(
+                                    user -> output -> sessions.open(user, output));
+                })
+                .onErrorMap(e -> answer(request, e));
+    }
+
+    /** Returns the node of the global database. */
+    public Corrosion node() {
+        return corrosion;
     }
 
     private HttpApi selected(DatabaseRequest request) {
@@ -268,7 +297,8 @@ public final class HttpApi implements ApiHandler, AutoCloseable {
                             method,
                             UNBOUNDED,
                             (request, caller) -> extended(extension, request, caller),
-                            extension.needsData(method, path));
+                            extension.needsData(method, path),
+                            extension.isForAllLocalUsers());
                 }
             }
         }
@@ -285,6 +315,9 @@ public final class HttpApi implements ApiHandler, AutoCloseable {
 
     /** Releases the permit before the response, which may have to wait for a long time. */
     private Mono<ApiResponse> extended(ApiExtension extension, ApiRequest request, Caller caller) {
+        if (caller.isOtherUser() && !extension.isForAllLocalUsers()) {
+            caller.requireOperator(); // the extension may check nothing itself
+        }
         CallerPermissions permissions = new CallerPermissions(caller);
         Gate.Place permit = extensionRequests.enter();
         return request.body(limits.bodyBytes())

@@ -8,7 +8,7 @@ import java.util.Set;
 /**
  * Options of the HTTP API. Immutable.
  *
- * @param tokens access tokens. If there are any, every request needs one; otherwise every client has all permissions
+ * @param tokens access tokens. If there are any, every request needs one; otherwise the certificate or the local user of a client decides
  * @param durable whether subscriptions are kept on disk, so that clients can resume them after a restart or a crash of the node
  * @param limits limits of requests and results
  */

@@ -3,6 +3,7 @@ package dev.corrosion.http;
 import dev.corrosion.AcknowledgedWrite;
 import dev.corrosion.ActorId;
 import dev.corrosion.Corrosion;
+import dev.corrosion.NodeStatus;
 import dev.corrosion.Operations;
 import dev.corrosion.Row;
 import dev.corrosion.Statement;
@@ -16,6 +17,7 @@ import dev.corrosion.internal.access.WriteAccess;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
@@ -153,8 +155,8 @@ final class SessionOperations {
     /** Refuses clients that are restricted to some tables, since the answer mentions others. */
     private static void requireAllTables(Caller caller) {
         if (caller.isLimited()) {
-            throw ApiException.forbidden("token " + caller.name() + " is restricted to some tables,"
-                    + " which does not permit it to read the status of the node");
+            throw caller.refusal(
+                    " is restricted to some tables, which does not permit it to read the status of the node");
         }
     }
 
@@ -177,19 +179,47 @@ final class SessionOperations {
     private Object single(Caller caller, Operation operation) {
         caller.require(Scope.READ);
         if (operation instanceof Operation.Status) {
+            if (caller.isOtherUser()) { // registration needs the node's identity and members
+                return withoutSubscriptions(corrosion.status());
+            }
             requireAllTables(caller);
             return corrosion.status();
         } else if (operation instanceof Operation.Explain explain) {
             reading.require(caller, explain.statement());
             return corrosion.explain(explain.statement());
         } else if (operation instanceof Operation.FindSubscription find) {
-            return new Operation.FoundSubscription(corrosion.subscription(find.subscription()));
+            Optional<Statement> query = corrosion.subscription(find.subscription());
+            query.ifPresent(found -> reading.require(caller, found)); // it can have values of rows
+            return new Operation.FoundSubscription(query);
         } else if (operation instanceof Operation.Command command) {
             caller.requireOperator();
             requireAllTables(caller);
             return run(corrosion.operations(), command);
         }
         throw new IllegalArgumentException("unknown operation " + operation);
+    }
+
+    /** The SQL of a subscription can have values of rows. */
+    private static NodeStatus withoutSubscriptions(NodeStatus all) {
+        return new NodeStatus(
+                all.actorId(),
+                all.name(),
+                all.address(),
+                all.startedAt(),
+                all.database(),
+                all.databaseBytes(),
+                all.security(),
+                all.members(),
+                all.tables(),
+                all.versions(),
+                List.of(),
+                all.counters(),
+                all.problems(),
+                all.warnings(),
+                all.verifications(),
+                all.activity(),
+                all.certificates(),
+                all.software());
     }
 
     private static Operations.Started run(Operations operations, Operation.Command command) {

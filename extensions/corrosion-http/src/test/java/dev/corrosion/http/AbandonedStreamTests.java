@@ -38,8 +38,8 @@ class AbandonedStreamTests {
         }
 
         @Override
-        public boolean isTrusted() {
-            return false;
+        public boolean hasCertificate() {
+            return true;
         }
 
         @Override

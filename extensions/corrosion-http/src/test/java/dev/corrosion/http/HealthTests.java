@@ -104,7 +104,7 @@ class HealthTests {
         }
 
         @Override
-        public boolean isTrusted() {
+        public boolean hasCertificate() {
             return true;
         }
 

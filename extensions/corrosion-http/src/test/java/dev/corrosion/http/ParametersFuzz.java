@@ -83,7 +83,7 @@ public final class ParametersFuzz {
         }
 
         @Override
-        public boolean isTrusted() {
+        public boolean hasCertificate() {
             return true;
         }
 

@@ -104,19 +104,28 @@ final class AgentConnection implements AutoCloseable {
      * @throws IOException if the agent cannot be reached or is not ready
      */
     static AgentConnection open(URI agent, ClientOptions options, UUID client, boolean diagnostics) throws IOException {
+        return open(agent, options, client, diagnostics, true);
+    }
+
+    private static AgentConnection open(
+            URI agent, ClientOptions options, UUID client, boolean diagnostics, boolean first) throws IOException {
         Socket socket = new Socket();
         try {
             socket.setTcpNoDelay(true);
             socket.setSoTimeout(CONNECT_MILLIS);
             socket.connect(new InetSocketAddress(host(agent), agent.getPort()), CONNECT_MILLIS);
             Socket used = agent.getScheme().equals("https") ? secure(socket, agent, options) : socket;
-            Handshake.perform(
+            String stored = Handshake.perform(
                     agent,
                     options.database(),
                     options.token(),
                     diagnostics,
                     used.getInputStream(),
                     used.getOutputStream());
+            if (stored != null && first) {
+                socket.close();
+                return open(agent, options.withToken(stored), client, diagnostics, false);
+            }
             return new AgentConnection(agent, socket, used, client, options.name());
         } catch (IOException | RuntimeException | Error e) {
             socket.close();

@@ -3,6 +3,7 @@ package dev.corrosion.client;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.client.protocol.SessionCodec;
 import dev.corrosion.internal.DatabaseNames;
+import dev.corrosion.internal.access.TokenFile;
 import java.io.ByteArrayOutputStream;
 import java.io.EOFException;
 import java.io.IOException;
@@ -11,6 +12,7 @@ import java.io.OutputStream;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** HTTP request that turns a connection into a session. */
@@ -37,10 +39,11 @@ final class Handshake {
     /**
      * Sends the request and reads the response.
      *
+     * @return the token that the agent has made itself, if this user can read it. Without it, a session permits only discovery
      * @throws RefusedException if trying again is pointless
      * @throws IOException if the connection fails or the agent is not ready
      */
-    static void perform(
+    static @Nullable String perform(
             URI agent,
             @Nullable String database,
             @Nullable String token,
@@ -58,7 +61,7 @@ final class Handshake {
         String head = head(in);
         int status = status(agent, head);
         if (status == SWITCHING_PROTOCOLS) {
-            return;
+            return TokenFile.read(agent, header(head, TokenFile.HEADER).orElse(null));
         }
         String reason = "agent " + agent + " refused the session with status " + status + ": " + error(head, in);
         if (status >= BAD_REQUEST && status < SERVER_ERROR) {
@@ -106,15 +109,19 @@ final class Handshake {
         return Integer.parseInt(parts[1]);
     }
 
+    /** @param name in lower case */
+    private static Optional<String> header(String head, String name) {
+        return head.lines()
+                .filter(line -> line.toLowerCase(Locale.ROOT).startsWith(name + ":"))
+                .map(line -> line.substring(name.length() + 1).strip())
+                .findFirst();
+    }
+
     /** Returns the text of the error, which the API sends as {@code {"error": "..."}}. */
     private static String error(String head, InputStream in) throws IOException {
-        int length = head.lines()
-                .map(line -> line.toLowerCase(Locale.ROOT))
-                .filter(line -> line.startsWith("content-length:"))
-                .map(line -> line.substring(line.indexOf(':') + 1).strip())
+        int length = header(head, "content-length")
                 .filter(value -> value.matches("\\d{1,6}"))
-                .mapToInt(Integer::parseInt)
-                .findFirst()
+                .map(Integer::parseInt)
                 .orElse(0);
         String body = new String(in.readNBytes(Math.min(length, MAX_ERROR_BYTES)), StandardCharsets.UTF_8);
         return body.replaceAll("^\\{\"error\":\"(.*)\"}$", "$1");

@@ -48,6 +48,7 @@ class GreeterApplicationTest {
         assertThat(clients.build()
                         .post()
                         .uri("http://greeter/corrosion/v1/queries")
+                        .header("Authorization", "Bearer token-of-the-test")
                         .contentType(MediaType.APPLICATION_JSON)
                         .bodyValue("\"SELECT text FROM greetings\"")
                         .retrieve()

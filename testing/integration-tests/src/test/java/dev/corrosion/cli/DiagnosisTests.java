@@ -87,7 +87,7 @@ class DiagnosisTests {
         List<AccessToken> tokens = List.of(
                 new AccessToken("operator", OPERATOR, Set.of(AccessToken.Scope.READ), Set.of()),
                 new AccessToken("limited", LIMITED, Set.of(AccessToken.Scope.READ), Set.of("machines")));
-        console = new Console(node, new ConsoleOptions("/console", tokens, true, false));
+        console = new Console(node, new ConsoleOptions("/console", tokens, Set.of(), false));
         api = new HttpApi(
                 node,
                 new HttpApiOptions(tokens, false, HttpApiLimits.DEFAULT),

@@ -40,6 +40,11 @@ final class MetricsEndpoint implements ApiExtension, AutoCloseable {
     }
 
     @Override
+    public boolean isForAllLocalUsers() {
+        return true;
+    }
+
+    @Override
     public List<String> roots() {
         return List.of(PATH);
     }

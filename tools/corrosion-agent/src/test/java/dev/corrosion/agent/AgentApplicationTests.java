@@ -65,6 +65,10 @@ class AgentApplicationTests {
                 .send(
                         HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path))
                                 .header("Content-Type", "application/json")
+                                .header(
+                                        "X-Corrosion-Token",
+                                        Files.readString(directory.resolve("data/corrosion.db.token-console"))
+                                                .strip())
                                 .method(method, HttpRequest.BodyPublishers.ofString(body))
                                 .build(),
                         HttpResponse.BodyHandlers.ofString());

@@ -161,6 +161,13 @@ class HeldDatabaseTests {
         HttpResponse<String> response = http.send(
                 HttpRequest.newBuilder(URI.create(url(agent) + path))
                         .header("Content-Type", "application/json")
+                        .header(
+                                "X-Corrosion-Token",
+                                Files.readString(Path.of(
+                                                agent.getEnvironment()
+                                                        .getRequiredProperty("corrosion.node.data-directory"),
+                                                "corrosion.db.token-console"))
+                                        .strip())
                         .method(method, HttpRequest.BodyPublishers.ofString(body))
                         .build(),
                 HttpResponse.BodyHandlers.ofString());

@@ -7,6 +7,7 @@ import dev.corrosion.cli.support.AgentOptions;
 import dev.corrosion.cli.support.Output;
 import dev.corrosion.cli.support.Terminal;
 import dev.corrosion.internal.DatabaseNames;
+import dev.corrosion.internal.access.TokenFile;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.HttpURLConnection;
@@ -17,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import tools.jackson.core.JacksonException;
@@ -45,12 +47,22 @@ final class ReloadCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        HttpURLConnection connection = connect();
+        return reload(agent.token(), true);
+    }
+
+    private int reload(@Nullable String token, boolean first) throws IOException {
+        HttpURLConnection connection = connect(token);
         int status;
         try {
             status = connection.getResponseCode();
         } catch (IOException e) {
             throw noAgent(e);
+        }
+        String stored =
+                TokenFile.read(URI.create(connection.getURL().toString()), connection.getHeaderField(TokenFile.HEADER));
+        if (stored != null && first) {
+            connection.disconnect();
+            return reload(stored, false);
         }
         InputStream body = status == OK ? connection.getInputStream() : connection.getErrorStream();
         String text = body == null ? "" : new String(body.readAllBytes(), StandardCharsets.UTF_8);
@@ -72,7 +84,7 @@ final class ReloadCommand implements Callable<Integer> {
     }
 
     /** Connects to the first agent that accepts the connection. */
-    private HttpURLConnection connect() throws IOException {
+    private HttpURLConnection connect(@Nullable String token) throws IOException {
         String only = DatabaseNames.GLOBAL.equals(agent.database()) ? "?named=false" : "";
         IOException failure = null;
         for (URI address : agent.addresses("/v1/schema/reload" + only)) {
@@ -80,8 +92,8 @@ final class ReloadCommand implements Callable<Integer> {
             connection.setRequestMethod("PUT");
             connection.setConnectTimeout((int) AgentOptions.CONNECT.toMillis());
             connection.setReadTimeout(TIMEOUT);
-            if (agent.token() != null) {
-                connection.setRequestProperty("Authorization", "Bearer " + agent.token());
+            if (token != null) {
+                connection.setRequestProperty("Authorization", "Bearer " + token);
             }
             try {
                 connection.connect();

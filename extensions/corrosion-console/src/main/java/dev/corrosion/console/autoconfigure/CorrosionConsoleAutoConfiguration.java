@@ -18,6 +18,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnNotWebApplication;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.ImportRuntimeHints;
@@ -35,17 +36,28 @@ import org.springframework.context.annotation.ImportRuntimeHints;
 @ImportRuntimeHints(PageHints.class)
 public final class CorrosionConsoleAutoConfiguration {
 
-    /** On the port of the HTTP API, whose server refuses to start if other machines could use it without authentication. */
     @Bean
     @ConditionalOnNotWebApplication
-    ApiMount corrosionConsole(
+    ConsoleSecurity corrosionConsoleSecurity(
             Corrosion corrosion,
             ObjectProvider<CorrosionDatabases> provider,
             CorrosionConsoleProperties properties,
-            CorrosionHttpProperties http) {
+            CorrosionHttpProperties http,
+            ApplicationContext context) {
+        return new ConsoleSecurity(
+                ConsoleSecurity.Server.HTTP_API,
+                Databases.of(corrosion, provider).global(),
+                properties,
+                http,
+                context);
+    }
+
+    @Bean
+    @ConditionalOnNotWebApplication
+    ApiMount corrosionConsole(
+            Corrosion corrosion, ObjectProvider<CorrosionDatabases> provider, ConsoleSecurity security) {
         CorrosionDatabases databases = Databases.of(corrosion, provider);
-        return new Console(databases.global(), databases.named(), ConsoleSecurity.onPortOfApi(properties, http))
-                .onPortOfApi();
+        return new Console(databases.global(), databases.named(), security.options()).onPortOfApi();
     }
 
     @Bean

@@ -1,6 +1,8 @@
 package dev.corrosion.console.autoconfigure;
 
 import dev.corrosion.Internal;
+import dev.corrosion.http.AccessToken.Scope;
+import java.util.Set;
 import java.util.regex.Pattern;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
@@ -11,9 +13,8 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param enabled Whether to serve the console.
  * @param path Path at which your application's web server serves the console. If the application has no web server, the
  *     console is served at this path on the port of the HTTP API.
- * @param allowWrites Whether people without a token may change data and start operations in the console. This applies
- *     to users who are logged in to your application, and to clients on the same machine if no token is required. A
- *     client with a token may do so if its token has the scope write.
+ * @param allowWrites Whether users with corrosion.http.authority, and those with the token that the console has made itself, may
+ *     change data and start operations in the console. A token of corrosion.http.tokens needs the scope write instead.
  */
 @ConfigurationProperties("corrosion.console")
 @Internal
@@ -23,6 +24,11 @@ public record CorrosionConsoleProperties(
         @DefaultValue("false") boolean allowWrites) {
 
     private static final Pattern PATH = Pattern.compile("(/[\\w.~-]+)+");
+
+    /** Returns what a client may do that has none of the configured tokens. */
+    Set<Scope> scopes() {
+        return allowWrites ? Set.of(Scope.READ, Scope.WRITE) : Set.of(Scope.READ);
+    }
 
     /** Returns the path with a leading slash and without a trailing one. */
     String normalizedPath() {

@@ -1,8 +1,10 @@
 package dev.corrosion.console.mvc;
 
+import dev.corrosion.http.AccessToken.Scope;
 import dev.corrosion.http.ApiHandler;
 import dev.corrosion.http.ApiResponse;
 import dev.corrosion.http.UnfinishedStreamException;
+import dev.corrosion.http.webflux.Logins;
 import dev.corrosion.spring.internal.MountLifecycle;
 import jakarta.servlet.AsyncContext;
 import jakarta.servlet.http.HttpServletRequest;
@@ -11,7 +13,9 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.time.Duration;
 import java.util.Iterator;
+import java.util.Set;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.web.HttpRequestHandler;
 import reactor.core.publisher.Flux;
@@ -36,11 +40,19 @@ public final class MvcMount extends MountLifecycle implements HttpRequestHandler
 
     private final ApiHandler handler;
     private final String basePath;
+    private final @Nullable String authority;
+    private final Set<Scope> scopes;
     private final Scheduler writers;
 
-    /** @param basePath path with a leading slash and without a trailing one */
-    public MvcMount(ApiHandler handler, String basePath) {
+    /**
+     * @param basePath path with a leading slash and without a trailing one
+     * @param authority authority of the users who need no token; null if there are none
+     * @param scopes what those users may do
+     */
+    public MvcMount(ApiHandler handler, String basePath, @Nullable String authority, Set<Scope> scopes) {
         super(UnfinishedStreamException::new);
+        this.authority = authority;
+        this.scopes = scopes;
         this.handler = handler;
         this.basePath = basePath;
         this.writers = Schedulers.newBoundedElastic(THREADS, QUEUE, "corrosion-console", 60, true);
@@ -48,7 +60,9 @@ public final class MvcMount extends MountLifecycle implements HttpRequestHandler
 
     @Override
     public void handleRequest(HttpServletRequest request, HttpServletResponse response) throws IOException {
-        ApiResponse answer = handler.handle(MvcRequest.of(request, basePath)).block();
+        boolean isOperator = authority != null && Logins.hasAuthority(request.getUserPrincipal(), authority);
+        ApiResponse answer = handler.handle(MvcRequest.of(request, basePath, isOperator ? scopes : null))
+                .block();
         if (answer == null) {
             throw new IllegalStateException("the handler has not answered");
         }

@@ -1,5 +1,6 @@
 package dev.corrosion.console.mvc;
 
+import dev.corrosion.http.AccessToken.Scope;
 import dev.corrosion.http.ApiRequest;
 import dev.corrosion.http.RequestBodyException;
 import jakarta.servlet.http.HttpServletRequest;
@@ -7,6 +8,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.springframework.http.server.RequestPath;
 import org.springframework.web.util.ServletRequestPathUtils;
@@ -18,14 +20,15 @@ import reactor.core.publisher.Mono;
  *
  * @param path path below that of the console
  */
-record MvcRequest(HttpServletRequest request, String path) implements ApiRequest {
+record MvcRequest(
+        HttpServletRequest request, String path, @Nullable Set<Scope> granted) implements ApiRequest {
 
-    static MvcRequest of(HttpServletRequest request, String basePath) {
+    static MvcRequest of(HttpServletRequest request, String basePath, @Nullable Set<Scope> granted) {
         RequestPath path = ServletRequestPathUtils.hasParsedRequestPath(request)
                 ? ServletRequestPathUtils.getParsedRequestPath(request)
                 : ServletRequestPathUtils.parseAndCache(request);
         String relative = path.pathWithinApplication().value().substring(basePath.length());
-        return new MvcRequest(request, UriUtils.decode(relative, StandardCharsets.UTF_8));
+        return new MvcRequest(request, UriUtils.decode(relative, StandardCharsets.UTF_8), granted);
     }
 
     @Override
@@ -43,12 +46,6 @@ record MvcRequest(HttpServletRequest request, String path) implements ApiRequest
     @Override
     public @Nullable String header(String name) {
         return request.getHeader(name);
-    }
-
-    /** Users whom Spring Security regards as anonymous have no principal. */
-    @Override
-    public boolean isTrusted() {
-        return request.getUserPrincipal() != null;
     }
 
     /** Blocks while the client sends, as usual in a servlet container, which limits the time. */

@@ -31,6 +31,8 @@ import org.springframework.util.unit.DataSize;
  *     not served.
  * @param tokens Access tokens for the HTTP API, each with a name, a token, and optionally scopes and tables. If you
  *     configure any token, every request except /v1/ready must send a token. Default: none.
+ * @param authority Authority of Spring Security, such as ROLE_OPERATOR, whose users need no token on your application's web
+ *     server: for the console, and for the HTTP API below the base path. Default: none.
  * @param durableSubscriptions Whether subscriptions are kept on disk, so that clients can resume them after a restart or a crash of
  *     the node.
  * @param limits Limits of requests, results and connections.
@@ -43,6 +45,7 @@ public record CorrosionHttpProperties(
         @DefaultValue Ssl ssl,
         @Nullable String basePath,
         @DefaultValue List<Token> tokens,
+        @Nullable String authority,
         @DefaultValue("true") boolean durableSubscriptions,
         @DefaultValue Limits limits) {
 
@@ -113,6 +116,23 @@ public record CorrosionHttpProperties(
             @DefaultValue("16KB") DataSize maxHeaderSize,
             @DefaultValue("30s") Duration requestTimeout,
             @DefaultValue("75s") Duration idleTimeout) {}
+
+    /**
+     * Returns the authority that takes the place of a token; null if there is none.
+     *
+     * @param secured whether the application has Spring Security
+     * @throws CorrosionException if no user could have it
+     */
+    public @Nullable String authority(boolean secured) {
+        if (authority == null || authority.isBlank()) {
+            return null;
+        }
+        if (!secured) {
+            throw new CorrosionException("corrosion.http.authority needs Spring Security, and this application has no"
+                    + " filter chain: add Spring Security, or set corrosion.http.tokens instead");
+        }
+        return authority.strip();
+    }
 
     HttpApiOptions apiOptions() {
         try {

@@ -1,11 +1,15 @@
 package dev.corrosion.http.autoconfigure;
 
-import dev.corrosion.CorrosionException;
+import dev.corrosion.http.AccessToken.Scope;
 import dev.corrosion.http.HttpApi;
 import dev.corrosion.http.webflux.WebFluxMount;
+import dev.corrosion.internal.access.TokenFile;
 import dev.corrosion.spring.internal.ConditionalOnSetting;
 import dev.corrosion.spring.internal.WebSecurity;
 import java.util.Map;
+import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
@@ -13,7 +17,6 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnWebApplication;
 import org.springframework.context.annotation.Bean;
 import org.springframework.core.Ordered;
-import org.springframework.core.env.Environment;
 import org.springframework.web.reactive.handler.SimpleUrlHandlerMapping;
 
 /** Auto-configuration that serves the HTTP API from the WebFlux server of the application, below {@code corrosion.http.base-path}. */
@@ -27,22 +30,23 @@ public final class CorrosionWebFluxAutoConfiguration {
     /** Bean that applies all filter chains, also the default one of Spring Boot. */
     private static final String SECURITY = "org.springframework.security.web.server.WebFilterChainProxy";
 
+    private static final Logger log = LoggerFactory.getLogger(CorrosionWebFluxAutoConfiguration.class);
+
     @Bean
-    WebFluxMount corrosionHttpMount(
-            HttpApi api, CorrosionHttpProperties properties, ListableBeanFactory beans, Environment environment) {
-        boolean secured = WebSecurity.hasSecurity(beans, SECURITY);
-        boolean localOnly = WebSecurity.isLoopback(environment);
-        if (!secured && !api.requiresToken() && !localOnly) {
-            throw new CorrosionException(
-                    "corrosion.http.base-path would give every client of the application access to the"
-                            + " database: set corrosion.http.tokens, or add Spring Security and protect the path, or set"
-                            + " server.address=127.0.0.1 to accept local clients only");
+    WebFluxMount corrosionHttpMount(HttpApi api, CorrosionHttpProperties properties, ListableBeanFactory beans) {
+        String path = path(String.valueOf(properties.basePath()));
+        String authority = properties.authority(WebSecurity.hasSecurity(beans, SECURITY));
+        TokenFile token = authority == null && !api.requiresToken() ? TokenFile.lasting(api.node(), "base-path") : null;
+        if (token != null) {
+            log.info(
+                    "Clients of the HTTP API below {} must send the token in {}. To choose tokens yourself, set corrosion.http.tokens",
+                    path,
+                    token.path());
         }
         return new WebFluxMount(
                 api,
-                path(String.valueOf(properties.basePath())),
-                secured,
-                localOnly,
+                path,
+                new WebFluxMount.Access(authority, Set.of(Scope.READ, Scope.WRITE), token),
                 properties.limits().requestTimeout());
     }
 

@@ -1,6 +1,9 @@
 package dev.corrosion.http.server;
 
 import dev.corrosion.http.HttpApi;
+import dev.corrosion.http.LocalConnection;
+import dev.corrosion.internal.access.LocalUsers;
+import dev.corrosion.internal.access.TokenFile;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInitializer;
@@ -18,11 +21,13 @@ import io.netty.handler.codec.http2.Http2StreamFrameToHttpObjectCodec;
 import io.netty.handler.flow.FlowControlHandler;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.timeout.IdleStateHandler;
+import io.netty.util.AttributeKey;
 import io.netty.util.concurrent.ImmediateEventExecutor;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -55,16 +60,37 @@ final class Connections extends ChannelInitializer<SocketChannel> {
     /** Maximum time to wait for open streams when a connection is closed. */
     private static final long CLOSING_MILLIS = 1000;
 
+    private static final AttributeKey<LocalConnection> LOCAL = AttributeKey.valueOf(Connections.class, "local");
+
     private final HttpApi api;
     private final HttpServerOptions options;
     private final ChannelGroup open = new DefaultChannelGroup(ImmediateEventExecutor.INSTANCE);
     private final Set<ExchangeHandler> exchanges = ConcurrentHashMap.newKeySet();
     private final Set<SessionHandler> sessions = ConcurrentHashMap.newKeySet();
     private volatile boolean draining;
+    private volatile @Nullable LocalUsers users;
 
     Connections(HttpApi api, HttpServerOptions options) {
         this.api = api;
         this.options = options;
+    }
+
+    /** Lets the user of a client decide its rights. Call it before the first connection. */
+    void admit(LocalUsers local) {
+        users = local;
+    }
+
+    /** Returns the connection of a channel or of one of its HTTP/2 streams; null if clients need a token or a certificate. */
+    static @Nullable LocalConnection local(Channel channel) {
+        return (channel instanceof SocketChannel ? channel : channel.parent())
+                .attr(LOCAL)
+                .get();
+    }
+
+    /** Returns the token that would give the client of a channel all rights; null if the port has none. */
+    static @Nullable TokenFile token(Channel channel) {
+        LocalConnection local = local(channel);
+        return local == null ? null : local.token();
     }
 
     @Override
@@ -75,6 +101,10 @@ final class Connections extends ChannelInitializer<SocketChannel> {
             return;
         }
         open.add(channel);
+        LocalUsers local = users;
+        if (local != null) {
+            channel.attr(LOCAL).set(new LocalConnection(local, channel.remoteAddress(), channel.localAddress()));
+        }
         Supplier<SslContext> tls = options.tls();
         if (tls == null) {
             channel.pipeline().addLast(new SlicedWrites(channel), new PrefaceDetector(this, options.requestTimeout()));

@@ -1,7 +1,6 @@
 package dev.corrosion.http.server;
 
-import dev.corrosion.http.ApiException;
-import dev.corrosion.http.ApiRequest;
+import dev.corrosion.http.ClientSession;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.codec.http.HttpContent;
@@ -10,6 +9,7 @@ import io.netty.util.ReferenceCountUtil;
 import io.netty.util.concurrent.Future;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -118,13 +118,9 @@ final class ExchangeHandler extends ChannelInboundHandlerAdapter {
         exchange.begin();
     }
 
-    /**
-     * Continues the connection as the session of a client.
-     *
-     * @throws ApiException if the client is refused
-     */
-    void beginSession(ApiRequest request) {
-        SessionHandler.begin(connections, context(), request);
+    /** Continues the connection as the session of a client that the API has admitted. */
+    void beginSession(Function<ClientSession.Output, ClientSession> opener) {
+        SessionHandler.begin(connections, context(), opener);
         current = null;
         connections.ended(this);
     }

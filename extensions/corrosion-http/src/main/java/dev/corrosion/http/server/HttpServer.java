@@ -4,6 +4,8 @@ import dev.corrosion.CorrosionException;
 import dev.corrosion.http.HttpApi;
 import dev.corrosion.internal.NettyLoops;
 import dev.corrosion.internal.Threads;
+import dev.corrosion.internal.access.LocalUsers;
+import dev.corrosion.internal.access.SocketOwners;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
@@ -49,12 +51,18 @@ public final class HttpServer implements AutoCloseable {
      *     certificate
      */
     public static HttpServer start(HttpApi api, HttpServerOptions options) {
-        return Threads.onOwnThread("corrosion-bind", () -> bind(api, options));
+        return start(api, options, SocketOwners.SYSTEM);
     }
 
-    private static HttpServer bind(HttpApi api, HttpServerOptions options) {
+    /** Starts a server that asks {@code owners} for the users of local clients. */
+    public static HttpServer start(HttpApi api, HttpServerOptions options, SocketOwners owners) {
+        return Threads.onOwnThread("corrosion-bind", () -> bind(api, options, owners));
+    }
+
+    private static HttpServer bind(HttpApi api, HttpServerOptions options, SocketOwners owners) {
         InetAddress address = resolve(options.host());
-        if (!address.isLoopbackAddress() && !api.requiresToken() && !options.requiresCertificate()) {
+        boolean byUser = !api.requiresToken() && !options.requiresCertificate();
+        if (byUser && !address.isLoopbackAddress()) {
             throw new CorrosionException(
                     "the HTTP API on " + options.host() + " would accept unauthenticated clients from other machines"
                             + ": set corrosion.http.tokens, or corrosion.http.ssl.bundle with"
@@ -68,6 +76,7 @@ public final class HttpServer implements AutoCloseable {
                 .channel(NioServerSocketChannel.class)
                 .option(ChannelOption.SO_BACKLOG, BACKLOG)
                 .option(ChannelOption.SO_REUSEADDR, true)
+                .option(ChannelOption.AUTO_READ, false) // until it is known whom to admit
                 .childOption(ChannelOption.ALLOCATOR, NettyLoops.ALLOCATOR)
                 .childOption(ChannelOption.TCP_NODELAY, true)
                 .childOption(ChannelOption.SO_KEEPALIVE, true)
@@ -82,7 +91,17 @@ public final class HttpServer implements AutoCloseable {
                             + bound.cause().getMessage() + "): set corrosion.http.port to a free port, or to 0 for any",
                     bound.cause());
         }
-        return new HttpServer(threads, bound.channel(), connections);
+        HttpServer server = new HttpServer(threads, bound.channel(), connections);
+        try {
+            if (byUser) {
+                connections.admit(LocalUsers.ofHttp(owners, api.node(), server.address()));
+            }
+        } catch (RuntimeException e) {
+            server.close();
+            throw e;
+        }
+        bound.channel().config().setAutoRead(true);
+        return server;
     }
 
     private static InetAddress resolve(String host) {

@@ -1,6 +1,7 @@
 package dev.corrosion.http.server;
 
 import dev.corrosion.http.ApiRequest;
+import dev.corrosion.http.LocalConnection;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.QueryStringDecoder;
 import io.netty.util.concurrent.EventExecutor;
@@ -19,16 +20,19 @@ record NettyRequest(
         Map<String, String> query,
         Map<String, List<String>> parameters,
         RequestBody content,
-        boolean isTrusted)
+        boolean hasCertificate,
+        @Nullable LocalConnection localConnection)
         implements ApiRequest {
 
     /** Returns null if the path of the request is malformed. */
-    static @Nullable NettyRequest parse(HttpRequest request, RequestBody body, HttpServerOptions options) {
+    static @Nullable NettyRequest parse(
+            HttpRequest request, RequestBody body, HttpServerOptions options, @Nullable LocalConnection local) {
         try {
             QueryStringDecoder uri = new QueryStringDecoder(request.uri());
             Map<String, String> query = new LinkedHashMap<>();
             uri.parameters().forEach((name, values) -> query.put(name, values.get(0)));
-            return new NettyRequest(request, uri.path(), query, uri.parameters(), body, options.requiresCertificate());
+            return new NettyRequest(
+                    request, uri.path(), query, uri.parameters(), body, options.requiresCertificate(), local);
         } catch (IllegalArgumentException e) {
             return null;
         }

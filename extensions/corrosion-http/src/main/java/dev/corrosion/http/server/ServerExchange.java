@@ -4,6 +4,7 @@ import dev.corrosion.http.ApiException;
 import dev.corrosion.http.ApiRequest;
 import dev.corrosion.http.ApiResponse;
 import dev.corrosion.http.HttpApi;
+import dev.corrosion.internal.access.TokenFile;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
@@ -69,7 +70,9 @@ final class ServerExchange {
 
     void begin() {
         Throwable decoderError = request.decoderResult().cause();
-        ApiRequest parsed = decoderError == null ? NettyRequest.parse(request, body, connections.options()) : null;
+        ApiRequest parsed = decoderError == null
+                ? NettyRequest.parse(request, body, connections.options(), Connections.local(context.channel()))
+                : null;
         if (parsed == null) {
             respond(BadRequests.answer(decoderError));
             return;
@@ -91,12 +94,17 @@ final class ServerExchange {
     }
 
     private void beginSession(ApiRequest parsed) {
-        try {
-            owner.beginSession(parsed);
-            body.abandon();
-        } catch (ApiException e) {
-            respond(HttpApi.refusal(e));
-        }
+        answering = connections
+                .api()
+                .admit(parsed)
+                .subscribe(
+                        opener -> context.executor().execute(() -> {
+                            if (context.channel().isActive()) {
+                                owner.beginSession(opener);
+                                body.abandon();
+                            }
+                        }),
+                        e -> context.executor().execute(() -> respond(HttpApi.refusal((ApiException) e))));
     }
 
     void content(HttpContent content) {
@@ -156,6 +164,11 @@ final class ServerExchange {
 
     private void headers(HttpResponse head, ApiResponse response) {
         response.headers().forEach((name, value) -> head.headers().set(ascii(name), ascii(value)));
+        TokenFile token =
+                response.status() == HttpResponseStatus.FORBIDDEN.code() ? Connections.token(context.channel()) : null;
+        if (token != null) {
+            head.headers().set(TokenFile.HEADER, token.header());
+        }
         if (!http2 && !keepsAlive) {
             head.headers().set(HttpHeaderNames.CONNECTION, "close");
         } else if (!http2 && !isChunked()) {

@@ -1,10 +1,9 @@
 package dev.corrosion.http.server;
 
 import dev.corrosion.client.protocol.SessionCodec;
-import dev.corrosion.http.ApiException;
-import dev.corrosion.http.ApiRequest;
 import dev.corrosion.http.ClientSession;
 import dev.corrosion.internal.DatabaseNames;
+import dev.corrosion.internal.access.TokenFile;
 import dev.corrosion.memory.HeapFullException;
 import dev.corrosion.memory.HeapMeter;
 import io.netty.buffer.ByteBuf;
@@ -25,6 +24,7 @@ import io.netty.handler.flush.FlushConsolidationHandler;
 import io.netty.handler.timeout.ReadTimeoutHandler;
 import java.nio.charset.StandardCharsets;
 import java.util.Objects;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -49,7 +49,7 @@ final class SessionHandler extends SimpleChannelInboundHandler<ByteBuf> implemen
     private static final WriteBufferWaterMark WAITING = new WriteBufferWaterMark(32 << 10, 128 << 10);
 
     private static final String SWITCHING =
-            "HTTP/1.1 101 Switching Protocols\r\nConnection: Upgrade\r\nUpgrade: " + SessionCodec.PROTOCOL + "\r\n\r\n";
+            "HTTP/1.1 101 Switching Protocols\r\nConnection: Upgrade\r\nUpgrade: " + SessionCodec.PROTOCOL + "\r\n";
 
     /** Path of a session with the global database or a named one. */
     private static final Pattern SESSION =
@@ -70,15 +70,14 @@ final class SessionHandler extends SimpleChannelInboundHandler<ByteBuf> implemen
         this.channel = channel;
     }
 
-    /**
-     * Begins a session on the connection of a request, whose handlers it replaces.
-     *
-     * @throws ApiException if the client is refused; nothing has changed then
-     */
-    static void begin(Connections connections, ChannelHandlerContext context, ApiRequest request) {
+    /** Begins a session on the connection of a request, whose handlers it replaces. */
+    static void begin(
+            Connections connections,
+            ChannelHandlerContext context,
+            Function<ClientSession.Output, ClientSession> opener) {
         Channel channel = context.channel();
         SessionHandler handler = new SessionHandler(connections, channel);
-        handler.session = connections.api().openSession(request, handler);
+        handler.session = opener.apply(handler);
         ChannelPipeline pipeline = channel.pipeline();
         pipeline.remove(context.handler());
         pipeline.remove(FlowControlHandler.class);
@@ -88,7 +87,9 @@ final class SessionHandler extends SimpleChannelInboundHandler<ByteBuf> implemen
                 new FlushConsolidationHandler(FlushConsolidationHandler.DEFAULT_EXPLICIT_FLUSH_AFTER_FLUSHES, true),
                 new LineBasedFrameDecoder(SessionCodec.MAX_CLIENT_BYTES),
                 handler);
-        handler.send(SWITCHING.getBytes(StandardCharsets.US_ASCII));
+        TokenFile token = Connections.token(channel);
+        String hint = token == null ? "" : TokenFile.HEADER + ": " + token.header() + "\r\n";
+        handler.send((SWITCHING + hint + "\r\n").getBytes(StandardCharsets.US_ASCII));
         connections.opened(handler);
         channel.config().setWriteBufferWaterMark(WAITING).setAutoRead(true);
     }

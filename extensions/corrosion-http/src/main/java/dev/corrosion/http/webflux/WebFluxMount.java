@@ -3,9 +3,8 @@ package dev.corrosion.http.webflux;
 import dev.corrosion.http.AccessToken.Scope;
 import dev.corrosion.http.ApiHandler;
 import dev.corrosion.http.ApiResponse;
-import dev.corrosion.http.HttpApi;
-import dev.corrosion.http.LocalHost;
 import dev.corrosion.http.UnfinishedStreamException;
+import dev.corrosion.internal.access.TokenFile;
 import dev.corrosion.spring.internal.MountLifecycle;
 import java.time.Duration;
 import java.util.Set;
@@ -22,70 +21,54 @@ import reactor.core.publisher.Mono;
 
 /**
  * Serves the HTTP API below a path of a WebFlux application. The filters of the application apply, such as those of Spring
- * Security. They may let anonymous clients pass, so without tokens only users and local clients may write. On shutdown, endless streams are aborted first, since the web server would wait for them.
+ * Security, but passing them grants nothing. Nor does an address, since a gateway may be on the same machine. On shutdown, endless
+ * streams are aborted first, since the web server would wait for them.
  */
 public final class WebFluxMount extends MountLifecycle implements WebHandler, SmartLifecycle {
 
+    /**
+     * Who needs none of the configured tokens.
+     *
+     * @param authority authority of the users who need no token; null if there are none
+     * @param scopes what those users may do
+     * @param token gives all rights; null if there is none
+     */
+    public record Access(
+            @Nullable String authority,
+            Set<Scope> scopes,
+            @Nullable TokenFile token) {}
+
     private final ApiHandler api;
     private final String basePath;
-    private final boolean secured;
-    private final boolean localOnly;
+    private final Access access;
     private final Duration requestTimeout;
 
     /**
-     * Creates a handler for the API.
-     *
      * @param basePath path with a leading slash and without a trailing one
-     * @param secured whether the application has Spring Security
      * @param requestTimeout maximum time for a client to send a request body
      */
-    public WebFluxMount(HttpApi api, String basePath, boolean secured, Duration requestTimeout) {
-        this(api, basePath, secured, false, requestTimeout);
-    }
-
-    /** Creates a handler for something else than the API itself; see the first constructor. */
-    public WebFluxMount(ApiHandler api, String basePath, boolean secured, Duration requestTimeout) {
-        this(api, basePath, secured, false, requestTimeout);
-    }
-
-    /**
-     * Creates a handler; see the first constructor.
-     *
-     * @param localOnly whether the server accepts local clients only
-     */
-    public WebFluxMount(ApiHandler api, String basePath, boolean secured, boolean localOnly, Duration requestTimeout) {
+    public WebFluxMount(ApiHandler api, String basePath, Access access, Duration requestTimeout) {
         super(UnfinishedStreamException::new);
         this.api = api;
         this.basePath = basePath;
-        this.secured = secured;
-        this.localOnly = localOnly;
+        this.access = access;
         this.requestTimeout = requestTimeout;
     }
 
     @Override
     public Mono<Void> handle(ServerWebExchange exchange) {
-        if (!secured || (api instanceof HttpApi known && known.requiresToken())) {
-            return handle(exchange, false);
+        String authority = access.authority();
+        if (authority == null) {
+            return handle(exchange, null);
         }
-        return Logins.isAuthenticated(exchange)
-                .flatMap(user -> handle(exchange, user, user || isLocal(exchange) ? null : Set.of(Scope.READ)));
+        return exchange.getPrincipal()
+                .map(user -> Logins.hasAuthority(user, authority))
+                .defaultIfEmpty(false)
+                .flatMap(has -> handle(exchange, has ? access.scopes() : null));
     }
 
-    private boolean isLocal(ServerWebExchange exchange) {
-        return localOnly && LocalHost.accepts(exchange.getRequest().getHeaders().getFirst("host"));
-    }
-
-    /**
-     * Handles a request.
-     *
-     * @param authenticated whether the application has authenticated its client
-     */
-    public Mono<Void> handle(ServerWebExchange exchange, boolean authenticated) {
-        return handle(exchange, authenticated, null);
-    }
-
-    private Mono<Void> handle(ServerWebExchange exchange, boolean authenticated, @Nullable Set<Scope> granted) {
-        return api.handle(new WebFluxRequest(exchange.getRequest(), basePath, authenticated, granted, requestTimeout))
+    private Mono<Void> handle(ServerWebExchange exchange, @Nullable Set<Scope> granted) {
+        return api.handle(new WebFluxRequest(exchange.getRequest(), basePath, access.token(), granted, requestTimeout))
                 .flatMap(response -> write(exchange.getResponse(), response));
     }
 

@@ -3,6 +3,7 @@ package dev.corrosion.http.webflux;
 import dev.corrosion.http.AccessToken.Scope;
 import dev.corrosion.http.ApiRequest;
 import dev.corrosion.http.RequestBodyException;
+import dev.corrosion.internal.access.TokenFile;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
@@ -21,9 +22,10 @@ import reactor.core.publisher.Mono;
 record WebFluxRequest(
         ServerHttpRequest request,
         String basePath,
-        boolean isTrusted,
+        @Nullable TokenFile tokenFile,
         @Nullable Set<Scope> granted,
-        Duration timeout) implements ApiRequest {
+        Duration timeout)
+        implements ApiRequest {
 
     @Override
     public String method() {

@@ -27,9 +27,8 @@ import org.springframework.security.config.Customizer;
 import org.springframework.security.config.web.server.ServerHttpSecurity;
 import org.springframework.security.web.server.SecurityWebFilterChain;
 import org.springframework.security.web.server.util.matcher.ServerWebExchangeMatcher.MatchResult;
-import org.springframework.test.web.reactive.server.WebTestClient;
 
-/** Tests the HTTP API in a WebFlux application with Spring Security, which listens on all addresses and has no access tokens. */
+/** Tests the HTTP API in a WebFlux application with Spring Security, which listens on all addresses and has an authority instead of access tokens. */
 @Tag("medium")
 @NullUnmarked
 class WebFluxSecurityTests {
@@ -91,6 +90,7 @@ class WebFluxSecurityTests {
     private ConfigurableApplicationContext run(Class<?> type, String... properties) {
         SpringApplicationBuilder application = new SpringApplicationBuilder(type)
                 .web(WebApplicationType.REACTIVE)
+                .properties("corrosion.http.authority=ROLE_OPERATOR", "spring.security.user.roles=OPERATOR")
                 .properties(properties);
         return application.run(
                 "--server.port=0",
@@ -120,20 +120,20 @@ class WebFluxSecurityTests {
     }
 
     @Test
-    void chainThatPermitsAllLetsOnlyUsersWrite() throws Exception {
-        try (ConfigurableApplicationContext context = run(Open.class)) {
+    void chainThatPermitsAllAdmitsOnlyTheAuthority() throws Exception {
+        try (ConfigurableApplicationContext context = run(Open.class, "server.address=127.0.0.1")) {
             for (String path : List.of("transactions", "transactions?unfiltered", "databases/global/transactions")) {
-                assertThat(write(context, null, path)).as(path).isEqualTo(403);
+                assertThat(write(context, null, path)).as(path).isEqualTo(401);
             }
             assertThat(send(null, request("schema/reload", context).PUT(HttpRequest.BodyPublishers.noBody())))
-                    .isEqualTo(403);
-            assertThat(health(context, null)).isEqualTo(200);
+                    .isEqualTo(401);
+            assertThat(health(context, null)).isEqualTo(401);
             assertThat(write(context, PASSWORD)).isEqualTo(200);
         }
     }
 
     @Test
-    void tokensDecideIfThereAreAny() throws Exception {
+    void tokensWorkBesideTheAuthority() throws Exception {
         String token = "k3J9-0123456789-xQ7";
         try (ConfigurableApplicationContext context = run(
                 Open.class,
@@ -147,22 +147,10 @@ class WebFluxSecurityTests {
     }
 
     @Test
-    void localClientsMayWriteUnlessAPageOfAnotherSiteSendsThem() throws Exception {
-        try (ConfigurableApplicationContext context = run(Open.class, "server.address=127.0.0.1")) {
-            assertThat(write(context, null)).isEqualTo(200);
-
-            WebTestClient.bindToApplicationContext(context)
-                    .configureClient()
-                    .responseTimeout(Duration.ofMinutes(2))
-                    .build()
-                    .post()
-                    .uri("/corrosion/v1/transactions")
-                    .header("host", "shop.example.com")
-                    .header("content-type", "application/json")
-                    .bodyValue("[\"DELETE FROM todo\"]")
-                    .exchange()
-                    .expectStatus()
-                    .isForbidden();
+    void loginWithAnotherAuthorityGrantsNothing() throws Exception {
+        try (ConfigurableApplicationContext context = run(Application.class, "spring.security.user.roles=CUSTOMER")) {
+            assertThat(health(context, PASSWORD)).isEqualTo(401);
+            assertThat(write(context, PASSWORD)).isEqualTo(401);
         }
     }
 

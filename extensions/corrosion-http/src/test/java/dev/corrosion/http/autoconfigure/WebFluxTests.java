@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.corrosion.Corrosion;
-import dev.corrosion.CorrosionException;
 import dev.corrosion.Statement;
 import dev.corrosion.http.server.Http2Client;
 import dev.corrosion.spring.CorrosionSchema;
@@ -19,6 +18,7 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.jspecify.annotations.NullUnmarked;
@@ -82,7 +82,17 @@ class WebFluxTests {
         context = application.run(arguments);
     }
 
-    private HttpRequest.Builder request(String path) {
+    /** Returns a request with the token that the node has made. */
+    private HttpRequest.Builder request(String path) throws IOException {
+        return anonymous(path)
+                .header(
+                        "authorization",
+                        "Bearer "
+                                + Files.readString(directory.resolve("data/corrosion.db.token-base-path"))
+                                        .strip());
+    }
+
+    private HttpRequest.Builder anonymous(String path) {
         return HttpRequest.newBuilder(URI.create("http://127.0.0.1:"
                         + context.getEnvironment().getProperty("local.server.port") + "/corrosion/v1/" + path))
                 .timeout(Duration.ofMinutes(2))
@@ -140,10 +150,15 @@ class WebFluxTests {
     @ParameterizedTest
     @CsvSource({"subscriptions, '\"SELECT id FROM todo\"'", "updates/todo, ''"})
     void resetsHttp2StreamWithInternalErrorOnShutdown(String path, String body) throws Exception {
-        start("server.address=127.0.0.1", "server.http2.enabled=true");
+        start(
+                "server.address=127.0.0.1",
+                "server.http2.enabled=true",
+                "corrosion.http.tokens[0].name=probe",
+                "corrosion.http.tokens[0].token=" + TOKEN);
         int port = context.getEnvironment().getRequiredProperty("local.server.port", Integer.class);
         try (Http2Client client = new Http2Client(port)) {
-            Http2Client.Stream stream = client.send("POST", "/corrosion/v1/" + path, body);
+            Http2Client.Stream stream =
+                    client.send("POST", "/corrosion/v1/" + path, body, "authorization", "Bearer " + TOKEN);
             assertThat(stream.status())
                     .as("headers are sent before the first change")
                     .isEqualTo(200);
@@ -181,8 +196,8 @@ class WebFluxTests {
     void requiresToken() throws Exception {
         start("corrosion.http.tokens[0].name=probe", "corrosion.http.tokens[0].token=" + TOKEN);
 
-        assertThat(send(request("health").GET()).statusCode()).isEqualTo(401);
-        assertThat(send(request("health")
+        assertThat(send(anonymous("health").GET()).statusCode()).isEqualTo(401);
+        assertThat(send(anonymous("health")
                                 .header("authorization", "Bearer " + TOKEN)
                                 .GET())
                         .statusCode())
@@ -190,11 +205,12 @@ class WebFluxTests {
     }
 
     @Test
-    void rejectsOtherAddressWithoutTokensOrSecurity() {
-        assertThatThrownBy(this::start)
-                .rootCause()
-                .isInstanceOf(CorrosionException.class)
-                .hasMessageContaining("corrosion.http.base-path")
-                .hasMessageContaining("Spring Security");
+    void addressGrantsNothing() throws Exception {
+        start("server.address=127.0.0.1");
+
+        assertThat(send(anonymous("queries").POST(body("\"SELECT * FROM todo\"")))
+                        .statusCode())
+                .isEqualTo(401);
+        assertThat(send(anonymous("ready").GET()).statusCode()).isEqualTo(200);
     }
 }

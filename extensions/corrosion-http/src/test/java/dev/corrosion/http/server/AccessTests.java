@@ -150,6 +150,16 @@ class AccessTests {
     }
 
     @Test
+    void refusedRequestsDoNotUseUpThePermits() {
+        for (int i = 0; i <= HttpApiLimits.DEFAULT.requests(); i++) {
+            assertThat(post(WRITER, "/v1/queries", json("SELECT 1")).statusCode())
+                    .isEqualTo(403);
+        }
+
+        assertThat(post(READER, "/v1/queries", json("SELECT 1")).statusCode()).isEqualTo(200);
+    }
+
+    @Test
     void permitsTablesOfToken() throws Exception {
         assertThat(post(LIMITED, "/v1/queries", "\"SELECT random(), count(*) FROM todo a JOIN todo b USING (id)\"")
                         .statusCode())

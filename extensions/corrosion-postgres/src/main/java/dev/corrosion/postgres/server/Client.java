@@ -69,8 +69,10 @@ record Client(Catalog.SessionInfo info, Caller caller, ReadAccess reads, Map<Str
         if (caller.isLimited()
                 && REVEALING.matcher(name).matches()
                 && !HARMLESS.matcher(name).matches()) {
-            throw new PgException(
-                    "42501", "permission denied for " + name + ": the token is restricted to some tables");
+            throw caller.isOtherUser()
+                    ? caller.refusal("")
+                    : new PgException(
+                            "42501", "permission denied for " + name + ": the token is restricted to some tables");
         }
     }
 

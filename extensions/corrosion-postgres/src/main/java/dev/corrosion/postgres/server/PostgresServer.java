@@ -6,7 +6,11 @@ import dev.corrosion.DataSourceOptions;
 import dev.corrosion.internal.Errors;
 import dev.corrosion.internal.NodeInternals;
 import dev.corrosion.internal.Quietly;
+import dev.corrosion.internal.access.Caller;
+import dev.corrosion.internal.access.LocalUsers;
+import dev.corrosion.internal.access.SocketOwners;
 import dev.corrosion.internal.access.Token;
+import dev.corrosion.internal.access.TokenFile;
 import dev.corrosion.postgres.catalog.Catalog;
 import dev.corrosion.postgres.protocol.ScramUsers;
 import java.io.IOException;
@@ -15,7 +19,9 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
@@ -40,12 +46,21 @@ public final class PostgresServer implements AutoCloseable {
     private final Backends backends;
     private final Sessions sessions;
     private final Thread acceptor = new Thread(this::accept, "corrosion-postgres");
+
+    /** Null if clients need a token or a certificate. */
+    private final @Nullable LocalUsers localUsers;
+
     private @Nullable ScramUsers<Token> users;
 
     private PostgresServer(
-            Corrosion global, Map<String, Corrosion> named, PostgresOptions options, ServerSocket socket) {
+            Corrosion global,
+            Map<String, Corrosion> named,
+            PostgresOptions options,
+            ServerSocket socket,
+            SocketOwners owners) {
         this.options = options;
         this.socket = socket;
+        this.localUsers = admitsByUser(options) ? LocalUsers.ofPostgres(owners, global, address()) : null;
         Map<String, Backend> others = new HashMap<>();
         named.forEach((name, corrosion) -> others.put(name, backend(corrosion, options)));
         this.backends = new Backends(backend(global, options), others);
@@ -72,18 +87,27 @@ public final class PostgresServer implements AutoCloseable {
 
     /** Starts a server whose clients select the global database or a named one by the name of their database. */
     public static PostgresServer start(Corrosion global, Map<String, Corrosion> named, PostgresOptions options) {
+        return start(global, named, options, SocketOwners.SYSTEM);
+    }
+
+    static PostgresServer start(
+            Corrosion global, Map<String, Corrosion> named, PostgresOptions options, SocketOwners owners) {
         ServerSocket socket = bind(options);
-        PostgresServer server = new PostgresServer(global, named, options, socket);
+        PostgresServer server = new PostgresServer(global, named, options, socket, owners);
         server.acceptor.setDaemon(true);
         server.acceptor.start();
         return server;
+    }
+
+    private static boolean admitsByUser(PostgresOptions options) {
+        return options.users().isEmpty() && !options.requiresCertificate();
     }
 
     private static ServerSocket bind(PostgresOptions options) {
         String where = options.host() + ":" + options.port();
         try {
             InetAddress address = InetAddress.getByName(options.host());
-            if (!address.isLoopbackAddress() && options.users().isEmpty() && !options.requiresCertificate()) {
+            if (!address.isLoopbackAddress() && admitsByUser(options)) {
                 throw new CorrosionException("the PostgreSQL port would give every machine that reaches " + where
                         + " access to the database: set corrosion.http.tokens, or corrosion.postgres.ssl.client-auth=need,"
                         + " or corrosion.postgres.host=127.0.0.1 to accept local clients only");
@@ -133,7 +157,12 @@ public final class PostgresServer implements AutoCloseable {
             connection.setKeepAlive(true);
             if (sessions.hasRoom()) {
                 Wire wire = new Wire(connection, Startup.MAX_BYTES);
-                new Session(sessions.nextId(), wire, new Startup(options, this::users, wire), backends, sessions)
+                new Session(
+                                sessions.nextId(),
+                                wire,
+                                new Startup(options, this::users, localUsers, wire),
+                                backends,
+                                sessions)
                         .start();
                 started = true;
             }
@@ -149,7 +178,11 @@ public final class PostgresServer implements AutoCloseable {
     private synchronized ScramUsers<Token> users() {
         ScramUsers<Token> known = users;
         if (known == null) {
-            known = new ScramUsers<>(options.users(), Token::name, Token::secret);
+            TokenFile file = localUsers == null ? null : localUsers.token();
+            List<Token> tokens = file == null
+                    ? options.users()
+                    : List.of(new Token(Startup.USER_OF_FILE, file.secret(), Caller.TRUSTED.scopes(), Set.of()));
+            known = new ScramUsers<>(tokens, Token::name, Token::secret);
             users = known;
         }
         return known;

@@ -3,7 +3,6 @@ package dev.corrosion.postgres.server;
 import dev.corrosion.internal.Threads;
 import dev.corrosion.internal.access.Caller;
 import dev.corrosion.internal.access.ReadAccess;
-import dev.corrosion.internal.access.Token;
 import dev.corrosion.postgres.catalog.Catalog;
 import dev.corrosion.postgres.protocol.FatalException;
 import dev.corrosion.postgres.protocol.Message;
@@ -109,14 +108,13 @@ final class Session implements Runnable {
                             + " (corrosion.postgres.limits.max-connections)");
         }
         try {
-
-            Token token = startup.authenticate(user);
+            Caller caller = startup.authenticate(user, backend.corrosion());
             backends.requireKnown(database);
             Catalog.SessionInfo info = new Catalog.SessionInfo(user, database, id);
             wire.in().setMaxLength(backend.limits().messageBytes());
             wire.keepOpen();
             ReadAccess reads = new ReadAccess(backend.corrosion(), backend.database());
-            serve(backend, new Client(info, token == null ? Caller.TRUSTED : token.caller(), reads, parameters));
+            serve(backend, new Client(info, caller, reads, parameters));
         } finally {
             sessions.leave();
         }

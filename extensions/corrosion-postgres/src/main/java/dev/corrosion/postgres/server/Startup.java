@@ -1,6 +1,11 @@
 package dev.corrosion.postgres.server;
 
+import dev.corrosion.Corrosion;
+import dev.corrosion.internal.Threads;
+import dev.corrosion.internal.access.Caller;
+import dev.corrosion.internal.access.LocalUsers;
 import dev.corrosion.internal.access.Token;
+import dev.corrosion.internal.access.TokenFile;
 import dev.corrosion.postgres.protocol.FatalException;
 import dev.corrosion.postgres.protocol.Message;
 import dev.corrosion.postgres.protocol.MessageWriter;
@@ -10,9 +15,12 @@ import dev.corrosion.postgres.type.PgBuffer;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLSocket;
 import org.jspecify.annotations.Nullable;
@@ -22,6 +30,9 @@ final class Startup {
 
     /** Limit for all messages of this part, as in PostgreSQL. */
     static final int MAX_BYTES = 10_000;
+
+    /** User whose password is the token in the port's {@link TokenFile}. */
+    static final String USER_OF_FILE = "corrosion";
 
     private static final int HEADER = 2 * Integer.BYTES;
     private static final int CANCEL_REQUEST = 80_877_102;
@@ -35,10 +46,15 @@ final class Startup {
 
     private final PostgresOptions options;
     private final Supplier<ScramUsers<Token>> users;
+    private final @Nullable LocalUsers localUsers;
     private final Wire wire;
 
-    /** @param users called when a client authenticates, since the keys of the passwords take a while */
-    Startup(PostgresOptions options, Supplier<ScramUsers<Token>> users, Wire wire) {
+    /**
+     * @param users called when a client authenticates, since the keys of the passwords take a while
+     * @param localUsers null if clients need a token or a certificate
+     */
+    Startup(PostgresOptions options, Supplier<ScramUsers<Token>> users, @Nullable LocalUsers localUsers, Wire wire) {
+        this.localUsers = localUsers;
         this.options = options;
         this.users = users;
         this.wire = wire;
@@ -150,15 +166,25 @@ final class Startup {
     }
 
     /**
-     * Authenticates a client by its token.
+     * Authenticates a client by its token or, if there are no tokens, by its certificate or local user.
      *
-     * @return null if clients need no token
      * @throws FatalException if the user does not exist or the password is wrong
      */
-    @Nullable Token authenticate(String user) throws IOException {
-        if (options.users().isEmpty()) {
-            return null;
+    Caller authenticate(String user, Corrosion database) throws IOException {
+        if (localUsers == null) {
+            return options.users().isEmpty() ? Caller.TRUSTED : byPassword(user);
         }
+        if (localUsers.token() != null && user.equals(USER_OF_FILE)) {
+            return byPassword(user);
+        }
+        Socket socket = wire.socket();
+        boolean all = Threads.join(localUsers.hasAllRights(
+                new InetSocketAddress(socket.getInetAddress(), socket.getPort()),
+                new InetSocketAddress(socket.getLocalAddress(), socket.getLocalPort())));
+        return all ? Caller.TRUSTED : Caller.otherUserOf(database);
+    }
+
+    private Caller byPassword(String user) throws IOException {
         ScramExchange<Token> exchange = new ScramExchange<>(users.get(), user);
         PgBuffer mechanisms = wire.out().begin('R').writeInt(SASL);
         MessageWriter.string(mechanisms, ScramExchange.MECHANISM).writeByte(0);
@@ -183,7 +209,7 @@ final class Startup {
                             + "\": the user is the name of an access token, and the password is the token");
         }
         send(SASL_FINAL, signature);
-        return exchange.user();
+        return Objects.requireNonNull(exchange.user()).caller();
     }
 
     private void send(int step, byte[] data) throws IOException {

@@ -4,6 +4,7 @@ import dev.corrosion.Corrosion;
 import dev.corrosion.Member;
 import dev.corrosion.NodeStatus;
 import dev.corrosion.client.diagnosis.Finding.Subject;
+import dev.corrosion.internal.access.Caller;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -48,10 +49,15 @@ public final class Diagnosis {
         return recent(corrosion, Duration.ofSeconds(5), HEALTH_PATIENCE);
     }
 
-    /** Returns the findings of an agent, which may not answer and which many applications ask. */
+    /**
+     * Returns the findings of an agent, which may not answer and which many applications ask. An application that uses only discovery
+     * needs no token, so it is no finding that it may not read more.
+     */
     public static Supplier<List<Finding>> forHealthOfAgent(Corrosion client) {
         return new RecentFindings(
-                () -> current(client).findings(client.status()),
+                () -> current(client).findings(client.status()).stream()
+                        .filter(finding -> !Caller.refusesOtherUser(finding.text()))
+                        .toList(),
                 Duration.ofSeconds(30),
                 HEALTH_PATIENCE,
                 System::nanoTime);

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * the transaction, and the node checks the tables that it has recorded before the commit. So the form of a statement plays no part,
  * and the writes of triggers count.
  *
- * @param token name of the token, for the error
+ * @param token name of the token, for the error; empty for {@link Caller#OTHER_USER}
  */
 public record ApplicationWrites(String token) {
 
@@ -69,8 +69,10 @@ public record ApplicationWrites(String token) {
     void require(String table) {
         if (TABLES_OF_OPERATORS.contains(SqlNames.lower(table))) {
             throw RefusedException.forbidden(
-                    "token " + token + Caller.LACKS_SCOPE + "write, which changes of the table " + table
-                            + " need: the scope application may only read it, so use the token of an operator");
+                    token.isEmpty()
+                            ? Caller.ONLY_DISCOVERY
+                            : "token " + token + Caller.LACKS_SCOPE + "write, which changes of the table " + table
+                                    + " need: the scope application may only read it, so use the token of an operator");
         }
     }
 }

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Pattern;
 import javax.sql.DataSource;
 
 /**
@@ -42,6 +43,9 @@ public final class ReadAccess {
     /** Query by which the command line asks for the packed keys of the rows that one table hides. */
     public static final String HIDDEN_KEYS = "SELECT pk FROM __corrosion_hidden WHERE tbl = ? COLLATE NOCASE";
 
+    /** Query by which the diagnosis of a client asks whether the database has a part of the catalogue. */
+    private static final Pattern EXISTS = Pattern.compile("SELECT 1 FROM sqlite_schema WHERE name = '\\w+'");
+
     private final Corrosion corrosion;
     private final DataSource database;
 
@@ -57,7 +61,8 @@ public final class ReadAccess {
      */
     public void require(Caller caller, Statement query) {
         caller.require(Scope.READ);
-        if (!caller.isLimited()) {
+        if (!caller.isLimited()
+                || (caller.isOtherUser() && EXISTS.matcher(query.sql()).matches())) {
             return;
         }
         requireQuery(caller, query);
@@ -104,18 +109,21 @@ public final class ReadAccess {
         } catch (CorrosionException e) {
             throw new RefusedException(Reason.INVALID, String.valueOf(e.getMessage()), e);
         }
-        throw RefusedException.forbidden("token " + caller.name()
-                + " is restricted to some tables, so its queries must be SELECT, VALUES or WITH ... SELECT");
+        throw caller.refusal(" is restricted to some tables, so its queries must be SELECT, VALUES or WITH ... SELECT");
     }
 
     private static Set<Integer> pages(Connection connection, Caller caller, Statement query) throws SQLException {
         Set<Integer> pages = new HashSet<>();
+        Set<String> virtual = new HashSet<>();
         try (PreparedStatement explain = BoundQuery.of(query).prepare(connection, "EXPLAIN ");
                 ResultSet program = explain.executeQuery()) {
             while (program.next()) {
                 String step = program.getString("opcode").toLowerCase(Locale.ROOT);
                 boolean opens = OPENING.contains(step);
-                if (step.equals(OPENING_VIRTUAL) || (opens && program.getInt("p3") != 0)) {
+                if (step.equals(OPENING_VIRTUAL)) {
+                    virtual.add(program.getString("p4"));
+                }
+                if (opens && program.getInt("p3") != 0) {
                     throw noTable(caller);
                 }
                 if (opens) {
@@ -123,7 +131,25 @@ public final class ReadAccess {
                 }
             }
         }
+        if (!virtual.isEmpty()
+                && !(caller.isOtherUser() && jsonTables(connection).containsAll(virtual))) {
+            throw noTable(caller);
+        }
         return pages;
+    }
+
+    /**
+     * Returns the addresses by which the bytecode of this connection names the virtual tables that read only their argument. Lookups
+     * by tag need them.
+     */
+    private static Set<String> jsonTables(Connection connection) throws SQLException {
+        Set<String> addresses = new HashSet<>();
+        PlainSql.forEach(connection, "EXPLAIN SELECT 1 FROM json_each('[]'), json_tree('[]')", step -> {
+            if (step.getString("opcode").equalsIgnoreCase(OPENING_VIRTUAL)) {
+                addresses.add(step.getString("p4"));
+            }
+        });
+        return addresses;
     }
 
     private static Map<Integer, String> owners(Connection connection) throws SQLException {
@@ -136,7 +162,6 @@ public final class ReadAccess {
     }
 
     private static RefusedException noTable(Caller caller) {
-        return RefusedException.forbidden("token " + caller.name()
-                + " is restricted to some tables, but the query reads the schema or a virtual table");
+        return caller.refusal(" is restricted to some tables, but the query reads the schema or a virtual table");
     }
 }

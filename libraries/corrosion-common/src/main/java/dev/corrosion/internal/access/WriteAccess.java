@@ -3,6 +3,7 @@ package dev.corrosion.internal.access;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.Statement;
 import dev.corrosion.sql.SkipTriggers;
+import dev.corrosion.sql.SqlNames;
 import dev.corrosion.sql.SqlToken;
 import dev.corrosion.sql.SqlTokenizer;
 import java.util.List;
@@ -13,7 +14,7 @@ import java.util.Set;
  * Checks whether a client that is restricted to some tables may run a write statement. The table is taken from the text, where it
  * follows INSERT INTO, REPLACE INTO, UPDATE or DELETE FROM. Everything by which the statement could read other tables is refused:
  * WITH, SELECT, a FROM that does not belong to DELETE, and IN followed by a table name. This may refuse harmless statements, but
- * never accepts a forbidden one.
+ * never accepts a forbidden one. {@link Caller#OTHER_USER} may also use the plain subqueries that registration needs.
  */
 public final class WriteAccess {
 
@@ -35,7 +36,9 @@ public final class WriteAccess {
             throw RefusedException.forbidden(
                     "writing without triggers needs a token with the scopes read and write for all tables");
         }
-        if (caller.isLimited()) {
+        if (caller.isOtherUser()) {
+            caller.require(Scope.WRITE, new WriteAccess(tokenize(statement)).target(caller));
+        } else if (caller.isLimited()) {
             caller.requireTable(new WriteAccess(tokenize(statement)).target(caller));
         }
     }
@@ -110,6 +113,9 @@ public final class WriteAccess {
     private void refuseOtherTables(Caller caller) {
         for (int i = at; i < tokens.size(); i++) {
             SqlToken token = tokens.get(i);
+            if (caller.isOtherUser() && (token.is("SELECT") || namesOneTable(caller, i))) {
+                continue;
+            }
             if (token.kind() == SqlToken.Kind.WORD
                     && REFUSED.contains(token.text().toUpperCase(Locale.ROOT))) {
                 throw refused(caller, token.text());
@@ -118,6 +124,15 @@ public final class WriteAccess {
                 throw refused(caller, "IN without a list in parentheses");
             }
         }
+    }
+
+    /** Returns whether a FROM clause begins at a token, and consists of the name of one table that the caller may read. */
+    private boolean namesOneTable(Caller caller, int from) {
+        return tokens.get(from).is("FROM")
+                && from + 2 < tokens.size()
+                && tokens.get(from + 1).kind() == SqlToken.Kind.WORD
+                && caller.tables().contains(SqlNames.lower(tokens.get(from + 1).text()))
+                && (tokens.get(from + 2).is("WHERE") || tokens.get(from + 2).is(")"));
     }
 
     /** Skips OR REPLACE, OR IGNORE and similar clauses. */
@@ -137,7 +152,6 @@ public final class WriteAccess {
     }
 
     private static RefusedException refused(Caller caller, String what) {
-        return RefusedException.forbidden(
-                "token " + caller.name() + " is restricted to some tables, which does not permit " + what);
+        return caller.refusal(" is restricted to some tables, which does not permit " + what);
     }
 }

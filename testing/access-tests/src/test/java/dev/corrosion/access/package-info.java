@@ -1,0 +1,5 @@
+/** Tests of who may use the routes and ports of all modules. */
+@NullMarked
+package dev.corrosion.access;
+
+import org.jspecify.annotations.NullMarked;
