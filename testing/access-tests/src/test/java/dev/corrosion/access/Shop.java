@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnWebApplication;
@@ -161,7 +162,8 @@ record Shop(ConfigurableApplicationContext context, Path data) implements AutoCl
 
     /** Returns a named database, whose table has the name of one of the catalogue. */
     Corrosion plant() {
-        return context.getBean(CorrosionDatabases.class).named().get("plant");
+        return Objects.requireNonNull(
+                context.getBean(CorrosionDatabases.class).named().get("plant"));
     }
 
     int httpPort() {

@@ -22,6 +22,8 @@ final class SubscriptionsCommand extends ListCommand {
 
     @Override
     protected List<Row> rows(CorrosionClient client) {
+        // Refuses another user of the machine, whose status has no subscriptions.
+        client.operations().table("");
         return client.status().subscriptions().stream()
                 .map(query -> Row.of(
                         COLUMNS,

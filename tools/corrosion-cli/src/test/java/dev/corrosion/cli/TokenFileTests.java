@@ -48,8 +48,10 @@ class TokenFileTests {
                 HttpServer server = HttpServer.start(
                         api, HttpServerOptions.of("127.0.0.1", 0), new SocketOwners(directory.resolve("none")))) {
             String agent = "--agent=http://127.0.0.1:" + server.address().getPort();
-            List<String[]> commands =
-                    List.of(new String[] {"query", agent, "SELECT * FROM config"}, new String[] {"reload", agent});
+            List<String[]> commands = List.of(
+                    new String[] {"query", agent, "SELECT * FROM config"},
+                    new String[] {"subscriptions", agent},
+                    new String[] {"reload", agent});
 
             assertThat(commands).allSatisfy(command -> assertThat(
                             TestAgent.runWithoutAgent(command).status())
