@@ -25,7 +25,11 @@ import org.jspecify.annotations.Nullable;
  */
 public final class DevelopmentSecret {
 
-    /** @param failure why other processes cannot know the secret */
+    /**
+     * The secret in use.
+     *
+     * @param failure why other processes cannot know it
+     */
     public record Reading(ClusterAuthority authority, Optional<String> failure) {}
 
     private static final String FILE = "secret";
