@@ -138,7 +138,7 @@ class ConsoleBrowserTests {
 
     @AfterEach
     void close() {
-        tab.ignoreErrors("401 ()");
+        tab.ignoreErrors("status of 401 ("); // the page asks for the token after that answer
         List<String> errors = tab.browserErrors();
         tab.close();
         assertThat(errors).isEmpty();
