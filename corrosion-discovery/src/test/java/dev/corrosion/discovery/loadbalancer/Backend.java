@@ -23,6 +23,7 @@ final class Backend implements AutoCloseable {
     }
 
     final List<String> requests = new CopyOnWriteArrayList<>();
+    volatile boolean wasMarkedAsForwarded;
     volatile Fault fault = Fault.NONE;
 
     /** If it is not empty, all answers redirect to it. */
@@ -35,6 +36,7 @@ final class Backend implements AutoCloseable {
                     .asString()
                     .defaultIfEmpty("")
                     .flatMap(body -> {
+                        wasMarkedAsForwarded = request.requestHeaders().contains("Corrosion-Forwarded");
                         requests.add(request.method() + " " + request.uri() + " " + body);
                         // Without reuse, no client repeats a request by itself for a stale connection.
                         response.keepAlive(false);

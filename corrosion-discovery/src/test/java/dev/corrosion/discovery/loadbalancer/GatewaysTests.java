@@ -96,6 +96,15 @@ class GatewaysTests {
         }
 
         @Test
+        void marksRequestsSoThatNoNodeTakesThemForLocalOnes() {
+            caller().register(service, good.port());
+
+            calls(HttpMethod.GET, 1);
+
+            assertThat(good.wasMarkedAsForwarded).isTrue();
+        }
+
+        @Test
         void servesEndpoint() {
             caller().register(service, good.port());
             calls(HttpMethod.GET, 1);

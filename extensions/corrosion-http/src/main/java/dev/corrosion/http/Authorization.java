@@ -27,6 +27,7 @@ final class Authorization {
 
     /** Headers by which proxies mark the requests of their clients. */
     private static final List<String> FORWARDED = List.of(
+            Caller.FORWARDED_HEADER,
             "forwarded",
             "via",
             "x-forwarded-for",

@@ -80,10 +80,7 @@ final class Health {
     }
 
     private ApiResponse answer(NodeStatus status, Thresholds allowed, Caller caller) {
-        List<Finding> findings = caller.isLimited()
-                ? List.of(Finding.incomplete(String.valueOf(
-                        caller.refusal(" is restricted to some tables").getMessage())))
-                : diagnosis.findings(status);
+        List<Finding> findings = findings(status, caller);
         List<String> ofNode = Diagnosis.problems(status);
         String problems = ofNode.isEmpty() ? extensionProblem.get().orElse("") : String.join("; ", ofNode);
         if (!problems.isEmpty()) {
@@ -111,6 +108,15 @@ final class Health {
             json.writeEndObject();
             write(json, findings);
         });
+    }
+
+    private List<Finding> findings(NodeStatus status, Caller caller) {
+        if (caller.isOtherUser()) {
+            return diagnosis.findingsWithoutConfigValues(status);
+        }
+        return caller.isLimited()
+                ? List.of(Finding.incomplete("token " + caller.name() + " is restricted to some tables"))
+                : diagnosis.findings(status);
     }
 
     private static void write(JsonGenerator json, List<Finding> findings) {

@@ -109,6 +109,27 @@ class OtherUserTests {
     }
 
     @Test
+    void monitorGetsTheDiagnosisWithoutValuesOfTheConfiguration() throws Exception {
+        agent.node()
+                .write(
+                        Statement.of("INSERT INTO traffic_rules (service, version, share) VALUES ('canary', '2', 5)"),
+                        Statement.of(
+                                "INSERT INTO config_rejections (id, node_id, instance, keys, reason, valid_until) VALUES ('a', ?, 'billing', 'motto', ?, unixepoch() + 3600)",
+                                agent.node().actorId().toString(),
+                                Shop.PRIVATE));
+        Client owner = new Client("the node's user", agent.httpPort());
+        await().until(
+                        () -> owner.send("GET", "/v1/health", "").body(),
+                        body -> body.contains(Shop.PRIVATE) && body.contains("canary"));
+
+        String health =
+                new Client("monitor", port).send("GET", "/v1/health", "").body();
+
+        agent.node().write(Statement.of("DELETE FROM traffic_rules"), Statement.of("DELETE FROM config_rejections"));
+        assertThat(health).contains("canary", "rejected").doesNotContain(Shop.PRIVATE);
+    }
+
+    @Test
     void healthCheckDoesNotActWithTheRightsOfTheNode() throws Exception {
         String registration = """
                 {"Name": "deputy", "Address": "127.0.0.1", "Port": 9, "Check": {"Interval": "1s", "Method": "POST",

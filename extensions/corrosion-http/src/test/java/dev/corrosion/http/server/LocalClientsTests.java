@@ -104,7 +104,8 @@ class LocalClientsTests {
         assertThat(post("/v1/queries").statusCode()).isEqualTo(200);
         assertThat(post("/v1/careless").statusCode()).isEqualTo(200);
         assertThat(tokenFile()).doesNotExist();
-        for (String header : List.of("Forwarded", "Via", "X-Forwarded-For", "X-Forwarded-Host", "X-Real-IP")) {
+        for (String header : List.of(
+                "Forwarded", "Via", "X-Forwarded-For", "X-Forwarded-Host", "X-Real-IP", "Corrosion-Forwarded")) {
             assertThat(post("/v1/queries", header, "192.0.2.1").statusCode())
                     .as(header)
                     .isEqualTo(401);

@@ -72,6 +72,18 @@ public final class Diagnosis {
 
     /** Returns no findings if all is well. A node that lacks the data of its cluster says nothing about services. */
     public List<Finding> findings(NodeStatus status) {
+        return findings(status, UnaryOperator.identity());
+    }
+
+    /** Returns the findings for a client that may not read the configuration. The reason of a rejection can quote a value. */
+    public List<Finding> findingsWithoutConfigValues(NodeStatus status) {
+        Finding hint = Finding.warning(
+                Subject.NODE,
+                "A change of the configuration may have been rejected. Run 'corrosion status' as the node's user for the details.");
+        return findings(status, rejection -> hint);
+    }
+
+    private List<Finding> findings(NodeStatus status, UnaryOperator<Finding> ofConfig) {
         List<Finding> all = new ArrayList<>();
         List<String> problems = problems(status);
         problems.forEach(text -> all.add(new Finding(Subject.NODE, true, text, null)));
@@ -88,7 +100,10 @@ public final class Diagnosis {
                 all.addAll(services.get());
             }
             if (status.tables().contains(ConfigFindings.TABLE)) {
-                config.get().stream().filter(finding -> !all.contains(finding)).forEach(all::add);
+                config.get().stream()
+                        .map(ofConfig)
+                        .filter(finding -> !all.contains(finding))
+                        .forEach(all::add);
             }
         }
         all.sort(Comparator.comparing(finding -> !finding.problem()));

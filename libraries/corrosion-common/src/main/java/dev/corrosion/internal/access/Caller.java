@@ -23,6 +23,9 @@ public record Caller(String name, Set<Scope> scopes, Set<String> tables) {
     /** Header that marks the requests of health checks. Any local user may register a check, so they get no more rights than that user. */
     public static final String CHECK_HEADER = "corrosion-check";
 
+    /** Header that marks the requests that a gateway forwards. */
+    public static final String FORWARDED_HEADER = "corrosion-forwarded";
+
     private static final Set<String> CATALOG = Set.of("services", "checks", "machines", "traffic_rules");
     private static final Set<String> REGISTRATIONS = Set.of("services", "checks", "machines");
 

@@ -25,8 +25,10 @@ public final class SocketOwners {
     /** {@code /proc/net} is a link into this directory, which systemd's {@code ProcSubset=pid} hides. */
     public static final SocketOwners SYSTEM = new SocketOwners(Path.of("/proc/self"));
 
-    /** The JVM's sockets are in the first table, also those with IPv4 addresses. */
-    private static final List<String> TABLES = List.of("net/tcp6", "net/tcp");
+    /** The JVM's sockets are in this table, also those with IPv4 addresses. */
+    private static final String IPV6_TABLE = "net/tcp6";
+
+    private static final String IPV4_TABLE = "net/tcp";
 
     /** A user namespace shows this ID for all users that it does not map. */
     private static final long UNMAPPED = 65_534;
@@ -48,6 +50,9 @@ public final class SocketOwners {
 
     /** Guarded by this. The servers limit their connections, each of which has one lookup. */
     private List<Lookup> waiting = new ArrayList<>();
+
+    /** The kernel takes milliseconds even for an empty table, so the one that had the last socket is read first. */
+    private volatile List<String> tables = List.of(IPV6_TABLE, IPV4_TABLE);
 
     /** @param process directory of this process in {@code /proc} */
     public SocketOwners(Path process) {
@@ -104,10 +109,13 @@ public final class SocketOwners {
             }
         }
         for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
-            for (String table : TABLES) {
+            for (String table : tables) {
                 Path file = process.resolve(table);
                 if (!wanted.isEmpty() && Files.exists(file)) { // a kernel without IPv6 has one table
                     read(file, wanted);
+                    if (wanted.isEmpty()) {
+                        tables = List.of(table, table.equals(IPV6_TABLE) ? IPV4_TABLE : IPV6_TABLE);
+                    }
                 }
             }
         }
