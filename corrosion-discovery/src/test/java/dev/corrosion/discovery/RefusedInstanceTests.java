@@ -16,6 +16,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.nio.channels.ServerSocketChannel;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
@@ -75,7 +76,7 @@ class RefusedInstanceTests {
         "DOWN, '', 127.0.0.1",
         "DOWN, '', localhost",
         "DOWN, client, 127.0.0.1",
-        "LEFT, api, 127.0.0.1"
+        "LEFT, client, 127.0.0.1"
     })
     void isOutFromARefusalUntilItsNodeIsBack(Member.State state, String source, String host) throws IOException {
         register(lost, "a", crashed.getLocalPort());
@@ -113,6 +114,75 @@ class RefusedInstanceTests {
             running.accept().close();
         }
         awaitNoInstance();
+    }
+
+    /** Registers an instance of another program, with a check if a kind is given. */
+    private void registerForeign(String id, int port, String source, String kind, String definition) {
+        register(lost, id, port);
+        cluster.write(ServiceRows.set(id, "source = '" + source + "'"));
+        if (!kind.isEmpty()) {
+            cluster.write(Statement.of(
+                    "INSERT INTO checks (instance_id, check_id, kind, status, definition) VALUES (?, 'c', ?, 'PASSING', ?)",
+                    id,
+                    kind,
+                    definition.replace("PORT", String.valueOf(port))));
+        }
+    }
+
+    /** Waits for the second probe of an application, by which time all other ports have had their first. */
+    private void loseNodeAndAwaitProbes() throws IOException {
+        try (ServerSocket application = new ServerSocket(0, 50, LOOPBACK)) {
+            register(lost, "z", application.getLocalPort());
+            cluster.state(lost, Member.State.DOWN);
+            application.accept().close();
+            application.accept().close();
+        }
+    }
+
+    /** MySQL blocks a host after 100 connections without a handshake. */
+    @Test
+    void doesNotConnectToAForeignServiceThatMayNotSpeakHttp() throws IOException {
+        discovery.close();
+        try (ServerSocketChannel database = ServerSocketChannel.open().bind(new InetSocketAddress(LOOPBACK, 0));
+                LiveCatalog catalog = LiveCatalog.complete(caller)) {
+            database.configureBlocking(false);
+            int port = database.socket().getLocalPort();
+            registerForeign("a", port, "api", "", "");
+            registerForeign("b", port, "api", "tcp", "{\"host\":\"127.0.0.1\",\"port\":PORT}");
+            registerForeign("c", port, "api", "http", "{\"url\":\"http://127.0.0.1/PORT\"}");
+            registerForeign("d", port, "api", "http", "no JSON");
+            registerForeign("e", port, "api", "http", "{\"url\":\"no URL:PORT\"}");
+            registerForeign("f", port, "consul", "elsewhere", "{}");
+
+            loseNodeAndAwaitProbes();
+
+            assertThat(database.accept()).isNull();
+            assertThat(standing(catalog)).isEqualTo(Standing.KEPT);
+        }
+    }
+
+    /** A service on UDP, such as statsd, refuses TCP while it runs. */
+    @Test
+    void keepsAForeignServiceWithoutATcpPortUntilACallerIsRefused() throws IOException {
+        registerForeign("a", crashed.getLocalPort(), "api", "", "");
+
+        loseNodeAndAwaitProbes();
+
+        assertThat(discovery.instances("stock"))
+                .map(ServiceInstance::getInstanceId)
+                .contains("a");
+        discovery.reportRefusal(discovery.instances("stock").get(0));
+        awaitNoInstance();
+    }
+
+    @Test
+    void checksAForeignServiceWithAnHttpCheckOfItsPort() {
+        registerForeign("a", crashed.getLocalPort(), "api", "http", "{\"url\":\"http://localhost:PORT/health\"}");
+        try (LiveCatalog catalog = LiveCatalog.complete(caller)) {
+            cluster.state(lost, Member.State.LEFT);
+
+            await().until(() -> standing(catalog) == Standing.OUT);
+        }
     }
 
     @Test

@@ -20,7 +20,7 @@ import reactor.core.publisher.Sinks;
  * The ports of lost nodes that have refused a connection. Membership cannot tell a crash from a partition, but a refusal shows that the
  * process has ended, so whatever listens there later is another program. A port is forgotten when its node is back, or its rows are gone.
  *
- * <p>The port may be closed only while nobody calls it, so this class connects by itself. Each process decides alone, and writes
+ * <p>The port may be closed only while nobody calls it, so this class connects by itself to {@link HttpPorts}. Each process decides alone, and writes
  * nothing to the catalogue: a firewall may refuse only this caller, and the rows of a node that was cut off would reach all others.
  *
  * <p>Thread-safe.
@@ -54,6 +54,10 @@ final class Refusals {
     private final Map<Port, Long> waiting = new LinkedHashMap<>();
 
     private final Map<Port, PortProbe> probes = new HashMap<>();
+
+    /** The ports of lost nodes that may be called, whether or not they are probed. */
+    private Set<Port> callable = Set.of();
+
     private @Nullable List<CatalogRow> lost;
     private boolean hasAdded;
     private boolean stopped;
@@ -84,8 +88,11 @@ final class Refusals {
         if (!all.containsAll(refused)) {
             refused = refused.stream().filter(all::contains).collect(Collectors.toUnmodifiableSet());
         }
-        watch(lost.stream()
-                .filter(row -> row.standing() != Standing.OUT)
+        List<CatalogRow> kept =
+                lost.stream().filter(row -> row.standing() != Standing.OUT).toList();
+        callable = kept.stream().map(row -> Port.of(row.row())).collect(Collectors.toSet());
+        watch(kept.stream()
+                .filter(row -> HttpPorts.includes(row.row()))
                 .map(row -> Port.of(row.row()))
                 .filter(port -> !refused.contains(port))
                 .collect(Collectors.toSet()));
@@ -117,7 +124,8 @@ final class Refusals {
         if (probe != null) {
             probe.close();
         }
-        if (probe != null || waiting.remove(port) != null) {
+        waiting.remove(port);
+        if (callable.contains(port) && !refused.contains(port)) {
             add(port);
             timer.start(Duration.ZERO);
         }
@@ -131,6 +139,7 @@ final class Refusals {
     synchronized void stop() {
         stopped = true;
         timer.stop();
+        callable = Set.of();
         watch(Set.of());
     }
 
