@@ -1,7 +1,7 @@
 package dev.corrosion.discovery;
 
 import dev.corrosion.Internal;
-import dev.corrosion.client.traffic.TrafficRule;
+import dev.corrosion.client.catalog.CatalogViews;
 import dev.corrosion.spring.CorrosionSchema;
 import java.util.Locale;
 
@@ -46,10 +46,6 @@ public final class CatalogTables {
 
     /** SQL condition for {@code checks c} that fail. Any program may write a status, so unknown ones count as critical. */
     public static final String CRITICAL = "upper(c.status) NOT IN ('PASSING', 'WARNING')";
-
-    /** SQL for the share that {@code checks c} of a traffic rule gives, in hundredths of a percent. */
-    public static final String SHARE =
-            "abs(CAST(iif(json_valid(c.definition), json_extract(c.definition, '$.share'), 0) AS INTEGER) % 10001)";
 
     /** Nodes that went down within this many milliseconds of each other count as lost together. */
     public static final long LOST_TOGETHER_MILLIS = 60_000;
@@ -126,15 +122,10 @@ public final class CatalogTables {
             );
             """;
 
-    /**
-     * {@code service_nodes.standing} is the ordinal of {@link Standing}: 0 for UP to 3 for OUT. {@code
-     * healthy_instances} compares standings by name, where UP sorts above SUSPECT and SUSPECT above KEPT. It uses a
-     * window function partitioned by service with BINARY collation: only then does SQLite push a condition on the
-     * service down, instead of reading all services. Where a traffic rule gives a share, {@code weight} is the part of the calls in
-     * hundredths of a percent.
-     */
-    private static final String VIEWS =
-            String.format(Locale.ROOT, """
+    /** {@code service_nodes.standing} is the ordinal of {@link Standing}: 0 for UP to 3 for OUT. */
+    private static final String VIEWS = String.format(
+            Locale.ROOT,
+            """
             CREATE VIEW service_nodes AS
                 SELECT id AS node_id, started_at, state, CASE
                     WHEN state = 'ALIVE' THEN 0
@@ -178,20 +169,12 @@ public final class CatalogTables {
                     ELSE 'OUT' END AS standing
                 FROM services s LEFT JOIN service_nodes n ON n.node_id = s.node_id;
             CREATE VIEW healthy_instances AS
-                SELECT instance_id, namespace, service, service_group, node_id, node_started, host, port, secure,
-                    scheme, zone, version,
-                    iif(given = 0, weight, max(1, CAST(round(coalesce(share, 10000 - given) * part) AS INTEGER))) AS weight,
-                    tags, metadata, source, status, status_detail, registered_at, updated_at, callable, standing
-                FROM (SELECT *, round(total(share * part) OVER (PARTITION BY namespace, service COLLATE BINARY)) AS given
-                    FROM (SELECT *, own / total(own) OVER (PARTITION BY namespace, service COLLATE BINARY, rule) AS part
-                        FROM (SELECT s.*, iif(typeof(weight) = 'integer', max(1, weight), 1) AS own,
-                                nullif(%4$s, 0) AS share, iif(%4$s > 0, c.definition, NULL) AS rule,
-                                max(standing) FILTER (WHERE callable AND standing <> 'OUT')
-                                    OVER (PARTITION BY namespace, service COLLATE BINARY) AS best
-                            FROM service_instances s LEFT JOIN checks c ON c.instance_id = s.instance_id AND c.check_id = '%5$s')
-                        WHERE callable AND standing = best))
-                WHERE share IS NOT NULL OR given < 10000;
-            """, LOST_TOGETHER_MILLIS, SERVING, CRITICAL, SHARE, TrafficRule.CHECK);
+                %4$s;
+            """,
+            LOST_TOGETHER_MILLIS,
+            SERVING,
+            CRITICAL,
+            CatalogViews.HEALTHY.indent(4).strip());
 
     /** Schema to contribute to the node. */
     public static final CorrosionSchema SCHEMA = new CorrosionSchema("corrosion-discovery", TABLES + VIEWS);

@@ -5,6 +5,8 @@ import dev.corrosion.Corrosion;
 import dev.corrosion.Row;
 import dev.corrosion.Statement;
 import dev.corrosion.SubscriptionLostException;
+import dev.corrosion.client.CorrosionClient;
+import dev.corrosion.client.protocol.Operation;
 import dev.corrosion.discovery.CatalogTables;
 import dev.corrosion.internal.BackOff;
 import dev.corrosion.internal.NodeInternals;
@@ -121,6 +123,9 @@ final class CatalogFeed {
 
     /** Reads the current catalogue. Blocks while SQLite runs the queries. */
     Catalog read() {
+        if (corrosion instanceof CorrosionClient client) {
+            adopt(client.refusedPorts()); // first, so that not even the first call goes to such a port
+        }
         CatalogBuilder builder = builder();
         builder.applyMembers(
                 hasAllNamespaces() ? NodeRows.read(corrosion) : Untraced.query(corrosion, MemberQueries.DETAILS));
@@ -145,6 +150,16 @@ final class CatalogFeed {
                         .forever()
                         .scheduler(Pool.elastic()) // a retry reads the database
                         .doBeforeRetry(retry -> onFailure.accept(retry.failure())));
+    }
+
+    private void adopt(Operation.PortList ofAgent) {
+        refusals.adopt(ofAgent.ports().stream()
+                .map(port -> new Port(port.nodeId(), port.host(), port.number()))
+                .collect(Collectors.toSet()));
+    }
+
+    private Flux<Operation.PortList> refusalsOfAgent() {
+        return corrosion instanceof CorrosionClient client ? client.liveRefusedPorts() : Flux.empty();
     }
 
     private Flux<RowChanges> instances() {
@@ -180,7 +195,8 @@ final class CatalogFeed {
                     .onErrorComplete(SubscriptionLostException.class)
                     .concatWith(Flux.error(RowChanges.NodeStoppedException::new));
             Flux<Runnable> ports = refusals.additions().map(added -> () -> {}); // the builder asks for them
-            return Flux.merge(ports, rows, nodes).handle((change, out) -> {
+            Flux<Runnable> ofAgent = refusalsOfAgent().map(refused -> () -> adopt(refused));
+            return Flux.merge(ports, ofAgent, rows, nodes).handle((change, out) -> {
                 change.run();
                 Catalog now = builder.build();
                 if (now != null) {

@@ -1,6 +1,7 @@
 package dev.corrosion.discovery.catalog;
 
 import dev.corrosion.Row;
+import dev.corrosion.client.catalog.CatalogViews;
 import dev.corrosion.client.traffic.TrafficRule;
 import dev.corrosion.discovery.CatalogTables;
 import dev.corrosion.spring.StandardJsonParser;
@@ -29,7 +30,7 @@ public final class Columns {
 
     /** The columns that {@link Shares} reads, as aggregates of the {@code checks c} of an instance. */
     public static final String RULE = ("count(CASE WHEN " + CatalogTables.CRITICAL + " THEN 1 END) AS critical, sum("
-                    + CatalogTables.SHARE + ") # AS share, max(c.output) # AS rule, max(c.definition) # AS rule_group")
+                    + CatalogViews.SHARE + ") # AS share, max(c.output) # AS rule, max(c.definition) # AS rule_group")
             .replace("#", "FILTER (WHERE " + IS_RULE + ")");
 
     private Columns() {}

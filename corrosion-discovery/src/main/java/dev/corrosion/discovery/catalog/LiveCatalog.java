@@ -48,6 +48,11 @@ public final class LiveCatalog implements AutoCloseable {
     /** Listeners that have failed, and get the latest snapshot again. */
     private final Set<Consumer<Catalog>> behind = ConcurrentHashMap.newKeySet();
 
+    /** Emitted under the monitor of this. */
+    private final Sinks.Many<Set<Port>> refusals = Sinks.many().replay().latest();
+
+    private Set<Port> emittedRefusals;
+
     private final Sinks.Empty<Void> firstSnapshot = Sinks.empty();
     private final Sinks.Empty<Void> loaded = Sinks.empty();
     private volatile boolean isLoaded;
@@ -67,6 +72,8 @@ public final class LiveCatalog implements AutoCloseable {
         this.corrosion = corrosion;
         this.feed = new CatalogFeed(corrosion, namespace);
         this.copies = new CatalogSwitch(corrosion, feed, this::update, this::onFailure);
+        this.emittedRefusals = feed.refusals.ports();
+        refusals.tryEmitNext(emittedRefusals).orThrow();
         start();
     }
 
@@ -229,6 +236,11 @@ public final class LiveCatalog implements AutoCloseable {
         return feed.refusals.ports().contains(port);
     }
 
+    /** Emits the ports that {@linkplain #hasRefused have refused}, now and after each change. Subscribers must not block. */
+    public Flux<Set<Port>> refusedPorts() {
+        return refusals.asFlux().onBackpressureLatest();
+    }
+
     /** Notes that a port has refused a connection. If its node is lost, its instances are out until the node is back. */
     public void reportRefusal(Port port) {
         feed.refusals.report(port);
@@ -290,6 +302,11 @@ public final class LiveCatalog implements AutoCloseable {
             failure = null;
             listeners.forEach(listener -> tell(listener, update.catalog()));
             complete = true;
+            Set<Port> refused = feed.refusals.ports();
+            if (!refused.equals(emittedRefusals)) {
+                emittedRefusals = refused;
+                refusals.tryEmitNext(refused).orThrow();
+            }
         }
         markLoaded();
         firstSnapshot.tryEmitEmpty();

@@ -22,6 +22,7 @@ import reactor.core.publisher.Sinks;
  *
  * <p>The port may be closed only while nobody calls it, so this class connects by itself to {@link HttpPorts}. Each process decides alone, and writes
  * nothing to the catalogue: a firewall may refuse only this caller, and the rows of a node that was cut off would reach all others.
+ * Only the client of an agent also {@linkplain #adopt adopts} what the agent knows, since it has no file to survive a restart.
  *
  * <p>Thread-safe.
  */
@@ -58,6 +59,7 @@ final class Refusals {
     /** The ports of lost nodes that may be called, whether or not they are probed. */
     private Set<Port> callable = Set.of();
 
+    private Set<Port> ofAgent = Set.of();
     private @Nullable List<CatalogRow> lost;
     private boolean hasAdded;
     private boolean stopped;
@@ -84,19 +86,43 @@ final class Refusals {
             return;
         }
         lost = catalog.lost();
-        Set<Port> all = lost.stream().map(row -> Port.of(row.row())).collect(Collectors.toSet());
+        Set<Port> all = portsOf(lost);
         if (!all.containsAll(refused)) {
             refused = refused.stream().filter(all::contains).collect(Collectors.toUnmodifiableSet());
         }
+        addOfAgent(all);
         List<CatalogRow> kept =
                 lost.stream().filter(row -> row.standing() != Standing.OUT).toList();
-        callable = kept.stream().map(row -> Port.of(row.row())).collect(Collectors.toSet());
+        callable = portsOf(kept);
         watch(kept.stream()
                 .filter(row -> HttpPorts.includes(row.row()))
                 .map(row -> Port.of(row.row()))
                 .filter(port -> !refused.contains(port))
                 .collect(Collectors.toSet()));
         if (!timer.isRunning() && !(waiting.isEmpty() && file.update(refused))) {
+            timer.start(Duration.ZERO);
+        }
+    }
+
+    private static Set<Port> portsOf(List<CatalogRow> rows) {
+        return rows.stream().map(row -> Port.of(row.row())).collect(Collectors.toSet());
+    }
+
+    /** Takes the refusals of the agent. They last like those of this process, also if it moves to an agent that does not know them. */
+    synchronized void adopt(Set<Port> ports) {
+        ofAgent = ports;
+        if (!stopped) {
+            addOfAgent(lost == null ? ports : portsOf(lost));
+        }
+    }
+
+    /** The agent may tell of a refusal before this process sees that the node is lost, or after it has seen the node again. */
+    private void addOfAgent(Set<Port> ofLostNodes) {
+        Set<Port> more = new HashSet<>(refused);
+        ofAgent.stream().filter(ofLostNodes::contains).forEach(more::add);
+        if (more.size() > refused.size()) {
+            refused = Set.copyOf(more);
+            hasAdded = true;
             timer.start(Duration.ZERO);
         }
     }
@@ -133,6 +159,7 @@ final class Refusals {
 
     synchronized void start() {
         stopped = false;
+        ofAgent = Set.of();
         lost = null;
     }
 

@@ -11,10 +11,15 @@ import dev.corrosion.build.Capability;
 import dev.corrosion.build.FailingDisk;
 import dev.corrosion.build.Needs;
 import dev.corrosion.client.CorrosionClient;
+import dev.corrosion.discovery.PortChecks;
+import dev.corrosion.discovery.ServiceRows;
+import dev.corrosion.discovery.catalog.LiveCatalog;
+import dev.corrosion.discovery.catalog.Port;
 import dev.corrosion.discovery.registration.CorrosionRegistration;
 import dev.corrosion.discovery.registration.CorrosionServiceRegistry;
 import dev.corrosion.http.autoconfigure.HttpServerLifecycle;
 import dev.corrosion.spring.CorrosionTemplate;
+import dev.corrosion.spring.autoconfigure.EarlyAgent;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,11 +28,13 @@ import org.jspecify.annotations.NullUnmarked;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.availability.AvailabilityChangeEvent;
 import org.springframework.boot.availability.ReadinessState;
 import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
 import org.springframework.context.ConfigurableApplicationContext;
 
@@ -213,6 +220,36 @@ class AgentClientTests {
         await().untilAsserted(() -> assertThat(moved.query(hosts))
                 .extracting(row -> row.getString("host"))
                 .containsOnly("127.0.0.3"));
+    }
+
+    /** The application has never found the port closed. It does not check the port either, since the instance is foreign. */
+    @Test
+    @ExtendWith(PortChecks.class)
+    void leavesOutWhatHasRefusedItsAgent() {
+        ConfigurableApplicationContext agent = agent(0);
+        Corrosion node = agent.getBean(Corrosion.class);
+        ConfigurableApplicationContext running = orders(port(agent));
+        node.write(Statement.of("INSERT INTO services (instance_id, service, node_id, host, port, status, source)"
+                + " VALUES ('a', 'stock', 'lost', '127.0.0.1', 1, 'UP', 'api')"));
+        await().until(() -> !discovery(agent).getInstances("stock").isEmpty()
+                && !discovery(running).getInstances("stock").isEmpty());
+
+        agent.getBean(LiveCatalog.class).reportRefusal(new Port("lost", "127.0.0.1", 1));
+
+        CorrosionClient client = running.getBean(CorrosionClient.class);
+        await().until(() -> !client.refusedPorts().ports().isEmpty());
+        ConfigurableApplicationContext restarted = orders(port(agent));
+        assertThat(discovery(restarted).getInstances("stock")).isEmpty();
+        assertThat(EarlyAgent.query(
+                        Binder.get(restarted.getEnvironment()),
+                        restarted,
+                        Statement.of("SELECT 1 FROM healthy_instances WHERE service = 'stock'")))
+                .isEmpty();
+        await().until(() -> discovery(running).getInstances("stock").isEmpty());
+
+        node.write(ServiceRows.set("a", "node_id = 'other'"));
+        await().until(() -> client.refusedPorts().ports().isEmpty()
+                && !discovery(restarted).getInstances("stock").isEmpty());
     }
 
     @Test

@@ -4,6 +4,7 @@ import dev.corrosion.Internal;
 import dev.corrosion.Row;
 import dev.corrosion.Statement;
 import dev.corrosion.client.CorrosionClient;
+import dev.corrosion.client.catalog.CatalogViews;
 import dev.corrosion.sql.Untraced;
 import java.util.List;
 import org.springframework.boot.context.properties.bind.Bindable;
@@ -24,7 +25,7 @@ public final class EarlyAgent {
     }
 
     /**
-     * Runs a query on the agent.
+     * Runs a query on the agent, whose refusals apply to the views of the catalogue.
      *
      * @throws dev.corrosion.CorrosionException if no agent answers within {@code corrosion.agent-timeout}, or the query fails
      */
@@ -33,7 +34,7 @@ public final class EarlyAgent {
         String name = binder.bind("spring.application.name", String.class).orElse("application");
         try (CorrosionClient client = CorrosionClient.connect(CorrosionAgentClientAutoConfiguration.options(
                 properties, String.valueOf(name), () -> EarlyOptions.bundles(binder, resources)))) {
-            return Untraced.query(client, statement);
+            return Untraced.query(client, CatalogViews.withRefusals(statement, client::refusedPorts));
         }
     }
 }

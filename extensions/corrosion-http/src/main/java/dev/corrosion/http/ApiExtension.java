@@ -1,11 +1,13 @@
 package dev.corrosion.http;
 
 import dev.corrosion.Internal;
+import dev.corrosion.client.protocol.Operation;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
@@ -80,6 +82,12 @@ public interface ApiExtension {
     @Internal
     default boolean isForAllLocalUsers() {
         return false;
+    }
+
+    /** Returns what the clients of a session get for {@link Operation.RefusedPorts}; empty if this extension has no catalogue. */
+    @Internal
+    default Optional<Flux<Operation.PortList>> refusedPorts() {
+        return Optional.empty();
     }
 
     /** Headers of a request. */

@@ -48,9 +48,13 @@ final class ClientSessions implements AutoCloseable {
     private final Semaphore waitingCleanups = new Semaphore(MAX_WAITING);
     private volatile boolean closed;
 
-    ClientSessions(Corrosion corrosion, ReadAccess reading) {
+    ClientSessions(Corrosion corrosion, ReadAccess reading, List<ApiExtension> extensions) {
         this.corrosion = corrosion;
-        this.operations = new SessionOperations(corrosion, reading, workers, this::writersFor);
+        Flux<Operation.PortList> refusedPorts = Flux.defer(() -> extensions.stream()
+                .flatMap(extension -> extension.refusedPorts().stream())
+                .findFirst()
+                .orElse(Flux.just(Operation.PortList.NONE).concatWith(Flux.never())));
+        this.operations = new SessionOperations(corrosion, reading, workers, this::writersFor, refusedPorts);
     }
 
     private Workers writersFor(List<Statement> statements) {

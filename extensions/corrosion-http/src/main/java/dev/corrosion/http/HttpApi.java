@@ -135,7 +135,7 @@ public final class HttpApi implements ApiHandler, AutoCloseable {
         ReadAccess authorizer = new ReadAccess(corrosion, database);
         subscriptions = new Subscriptions(corrosion, authorizer, workers, streams, options);
         updates = new Updates(corrosion, workers, streams);
-        sessions = new ClientSessions(corrosion, authorizer);
+        sessions = new ClientSessions(corrosion, authorizer, this.extensions);
         routes = Map.of(
                 ROOT + "transactions",
                 new Route("POST", writes, new Transactions(corrosion, writeWorkers, limits)::handle),

@@ -39,9 +39,15 @@ final class SessionOperations {
     private final Workers workers;
     private final Function<List<Statement>, Workers> writers;
     private final BackupStream backups;
+    private final Flux<Operation.PortList> refusedPorts;
 
     SessionOperations(
-            Corrosion corrosion, ReadAccess reading, Workers workers, Function<List<Statement>, Workers> writers) {
+            Corrosion corrosion,
+            ReadAccess reading,
+            Workers workers,
+            Function<List<Statement>, Workers> writers,
+            Flux<Operation.PortList> refusedPorts) {
+        this.refusedPorts = refusedPorts;
         this.writers = writers;
         this.corrosion = corrosion;
         this.reading = reading;
@@ -111,6 +117,11 @@ final class SessionOperations {
             return endless(() -> {
                 caller.require(Scope.READ);
                 return corrosion.syncStates();
+            });
+        } else if (operation instanceof Operation.RefusedPorts) {
+            return endless(() -> {
+                caller.require(Scope.READ, "services");
+                return refusedPorts;
             });
         } else if (operation instanceof Operation.Backup) {
             return Flux.defer(() -> {

@@ -32,7 +32,7 @@ class StalledSessionTests {
 
     @Test
     void waitsForClientsThatMayHaveGivenUpOnThisAgent() {
-        try (ClientSessions sessions = new ClientSessions(corrosion, mock())) {
+        try (ClientSessions sessions = new ClientSessions(corrosion, mock(), List.of())) {
             VirtualTimeScheduler time = VirtualTimeScheduler.getOrSet();
             List<ClientSession> stalled = List.of(connect(sessions, 1), connect(sessions, 2));
             time.advanceTimeBy(Duration.ofSeconds(16));
@@ -75,7 +75,7 @@ class StalledSessionTests {
         when(corrosion.write(left(2))).thenReturn(result);
         when(NodeInternals.of(corrosion).hasPriority(List.of(left(1)))).thenReturn(true);
         when(NodeInternals.of(corrosion).hasPriority(List.of(left(2)))).thenReturn(true);
-        try (ClientSessions sessions = new ClientSessions(corrosion, mock())) {
+        try (ClientSessions sessions = new ClientSessions(corrosion, mock(), List.of())) {
             for (int i = 0; i < Workers.THREADS; i++) {
                 sessions.execute(Caller.TRUSTED, new Operation.Write(List.of(bulk), null))
                         .subscribe();

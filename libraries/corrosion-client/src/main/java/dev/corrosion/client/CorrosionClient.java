@@ -415,9 +415,30 @@ public final class CorrosionClient implements Corrosion {
 
     private Flux<SyncState> states(Publisher<SyncState> ofEarlierVersion) {
         return stream(new Operation.States(), SyncState.class)
-                .onErrorResume(
-                        e -> String.valueOf(e.getMessage()).contains("does not support the operation"),
-                        e -> ofEarlierVersion);
+                .onErrorResume(CorrosionClient::isUnsupported, e -> ofEarlierVersion);
+    }
+
+    private static boolean isUnsupported(Throwable failure) {
+        return String.valueOf(failure.getMessage()).contains("does not support the operation");
+    }
+
+    /** Returns the ports of lost nodes of which the agent knows that they have refused a connection. */
+    @Internal
+    public Operation.PortList refusedPorts() {
+        return link.isUnused()
+                ? Operation.PortList.NONE
+                : get(refusedPortsOfAgent().next());
+    }
+
+    /** Emits {@link #refusedPorts} now and after each change. Asks again on each connection, since the agent may have been updated. */
+    @Internal
+    public Flux<Operation.PortList> liveRefusedPorts() {
+        return delivery.latest(link.connections().switchMap(open -> refusedPortsOfAgent()));
+    }
+
+    private Flux<Operation.PortList> refusedPortsOfAgent() {
+        return stream(new Operation.RefusedPorts(), Operation.PortList.class)
+                .onErrorReturn(CorrosionClient::isUnsupported, Operation.PortList.NONE);
     }
 
     @Override

@@ -278,6 +278,7 @@ class RoutesTests {
                 Operation.Status.class, CorrosionClient::status,
                 Operation.Members.class, client -> client.members().blockFirst(),
                 Operation.States.class, client -> client.syncStates().blockFirst(),
+                Operation.RefusedPorts.class, CorrosionClient::refusedPorts,
                 Operation.OnDisconnect.class,
                         client -> {
                             int before = log.length();

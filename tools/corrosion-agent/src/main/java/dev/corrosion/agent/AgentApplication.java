@@ -1,5 +1,6 @@
 package dev.corrosion.agent;
 
+import dev.corrosion.discovery.autoconfigure.RefusedPortsAutoConfiguration;
 import dev.corrosion.config.CorrosionConfigAutoConfiguration;
 import dev.corrosion.console.autoconfigure.CorrosionConsoleAutoConfiguration;
 import dev.corrosion.discovery.autoconfigure.ConsulBridgeAutoConfiguration;
@@ -58,6 +59,7 @@ import reactor.core.scheduler.Schedulers;
     ConsulBridgeAutoConfiguration.class,
     EurekaApiAutoConfiguration.class,
     PrometheusTargetsAutoConfiguration.class,
+    RefusedPortsAutoConfiguration.class,
     CorrosionDnsAutoConfiguration.class,
     CorrosionPostgresAutoConfiguration.class,
     CorrosionConfigAutoConfiguration.class

@@ -6,9 +6,12 @@ import dev.corrosion.SyncState;
 import dev.corrosion.cli.support.ListCommand;
 import dev.corrosion.cli.support.Terminal;
 import dev.corrosion.client.CorrosionClient;
+import dev.corrosion.client.catalog.CatalogViews;
 import dev.corrosion.client.diagnosis.CallReason;
+import dev.corrosion.client.protocol.Operation;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -37,7 +40,7 @@ final class ServicesCommand extends ListCommand {
                         WHERE c.instance_id = s.instance_id AND (upper(c.status) <> 'PASSING' OR check_id = '_traffic_rule')), '')) AS reason,
                 s.zone, s.version, (SELECT coalesce(group_concat(value, ','), '') FROM json_each(s.tags)) AS tags,
                 coalesce((SELECT name FROM machines m WHERE m.node_id = s.node_id), s.node_id) AS node,
-                %s
+                s.node_id, s.host, s.port, %s
             FROM service_instances s LEFT JOIN corrosion_members n ON n.id = s.node_id
             WHERE s.namespace = ?1 AND (?2 IS NULL OR s.service = ?2)
             ORDER BY s.service, s.standing = 'OUT', s.instance_id""", CallReason.COLUMNS);
@@ -64,19 +67,25 @@ final class ServicesCommand extends ListCommand {
 
     @Override
     protected List<Row> rows(CorrosionClient client) {
-        return client.query(Statement.of(QUERY, namespace, service)).stream()
-                .map(ServicesCommand::shown)
+        Operation.PortList refused = client.refusedPorts();
+        Set<Operation.Port> ports = Set.copyOf(refused.ports());
+        return client.query(CatalogViews.withRefusals(Statement.of(QUERY, namespace, service), () -> refused)).stream()
+                .map(row -> Row.of(
+                        COLUMNS,
+                        COLUMNS.stream()
+                                .map(column -> column.equals("reason") ? reason(row, ports) : row.get(column))
+                                .toArray()))
                 .toList();
     }
 
-    /** An instance that reports nothing wrong may still not be called, because of its node or its address. */
-    private static Row shown(Row row) {
-        return Row.of(
-                COLUMNS,
-                COLUMNS.stream()
-                        .map(column -> column.equals("reason") && "".equals(row.get(column))
-                                ? CallReason.text(row)
-                                : row.get(column))
-                        .toArray());
+    /** An instance that reports nothing wrong may still not be called, because of its node, its address or its port. */
+    private static @Nullable Object reason(Row row, Set<Operation.Port> refused) {
+        Object reason = "".equals(row.get("reason")) ? CallReason.text(row) : row.get("reason");
+        boolean hasRefused = "OUT".equals(row.get("standing"))
+                && row.get("node_id") instanceof String node
+                && row.get("host") instanceof String host
+                && row.get("port") instanceof Long port
+                && refused.contains(new Operation.Port(node, host, port.intValue()));
+        return hasRefused ? reason + ". Its port has refused a connection" : reason;
     }
 }

@@ -5,7 +5,10 @@ import dev.corrosion.CorrosionOptions;
 import dev.corrosion.Statement;
 import dev.corrosion.client.ClientOptions;
 import dev.corrosion.client.CorrosionClient;
+import dev.corrosion.client.protocol.Operation;
 import dev.corrosion.discovery.CatalogTables;
+import dev.corrosion.http.ApiExtension;
+import dev.corrosion.http.ApiResponse;
 import dev.corrosion.http.HttpApi;
 import dev.corrosion.http.HttpApiOptions;
 import dev.corrosion.http.server.HttpServer;
@@ -18,8 +21,11 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Function;
 import picocli.CommandLine;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Sinks;
 
 /** Node with the HTTP API, and the command line that uses it. */
 public final class TestAgent implements AutoCloseable {
@@ -36,6 +42,8 @@ public final class TestAgent implements AutoCloseable {
     public final Corrosion node;
     public final Path database;
     private final HttpApi api;
+    private final Sinks.Many<Operation.PortList> refused =
+            Sinks.many().replay().latestOrDefault(Operation.PortList.NONE);
     private final int port;
     private HttpServer server;
 
@@ -96,7 +104,7 @@ public final class TestAgent implements AutoCloseable {
                 .schema(CatalogTables.SCHEMA.sql())
                 .port(0)
                 .build());
-        api = new HttpApi(node, options);
+        api = new HttpApi(node, options, List.of(new Refusals()));
         server = HttpServer.start(api, HttpServerOptions.of("127.0.0.1", 0));
         port = server.address().getPort();
         loadClasses(node);
@@ -162,6 +170,30 @@ public final class TestAgent implements AutoCloseable {
         return node.query(Statement.of(sql)).stream()
                 .flatMap(row -> row.values().stream())
                 .toList();
+    }
+
+    /** Sets the ports that have refused a connection. */
+    void refuse(Operation.Port... ports) {
+        refused.tryEmitNext(new Operation.PortList(List.of(ports))).orThrow();
+    }
+
+    /** Stands for the catalogue of discovery. */
+    private final class Refusals implements ApiExtension {
+
+        @Override
+        public List<String> roots() {
+            return List.of();
+        }
+
+        @Override
+        public ApiResponse answer(Call call) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public Optional<Flux<Operation.PortList>> refusedPorts() {
+            return Optional.of(refused.asFlux());
+        }
     }
 
     void restartServer() {

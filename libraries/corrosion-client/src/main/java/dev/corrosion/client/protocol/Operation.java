@@ -36,7 +36,8 @@ public sealed interface Operation {
                 || this instanceof Live
                 || this instanceof Updates
                 || this instanceof Members
-                || this instanceof States;
+                || this instanceof States
+                || this instanceof RefusedPorts;
     }
 
     /** Rows of a query, in one or several parts. */
@@ -104,6 +105,14 @@ public sealed interface Operation {
         @Override
         public Class<?> resultType() {
             return SyncState.class;
+        }
+    }
+
+    /** Endless; each result is complete. Agents of earlier versions do not support it. */
+    record RefusedPorts() implements Operation {
+        @Override
+        public Class<?> resultType() {
+            return PortList.class;
         }
     }
 
@@ -199,6 +208,15 @@ public sealed interface Operation {
 
     /** All members except the agent's node. */
     record MemberList(List<Member> members) {}
+
+    /** The ports of lost nodes that have refused a connection. The views of the catalogue do not know them. */
+    record PortList(List<Port> ports) {
+
+        public static final PortList NONE = new PortList(List.of());
+    }
+
+    /** The address of an instance, and the node that has registered it. */
+    record Port(String nodeId, String host, int number) {}
 
     /**
      * Part of a backup, or its progress.

@@ -65,6 +65,7 @@ public final class SessionCodec {
                         Operations.Started.class,
                         Operation.Rows.class,
                         Operation.MemberList.class,
+                        Operation.PortList.class,
                         Operation.FoundSubscription.class)
                 .forEach(JsonTypes::of);
         return RecordType.known();

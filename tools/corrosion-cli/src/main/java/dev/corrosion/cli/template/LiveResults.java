@@ -1,9 +1,11 @@
 package dev.corrosion.cli.template;
 
-import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.Row;
 import dev.corrosion.Statement;
+import dev.corrosion.client.CorrosionClient;
+import dev.corrosion.client.catalog.CatalogViews;
+import dev.corrosion.client.protocol.Operation;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -11,63 +13,80 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
 import reactor.core.Disposable;
+import reactor.core.publisher.Flux;
 
 /** Keeps the results of the queries of a template up to date. */
 final class LiveResults implements AutoCloseable {
 
-    private final Corrosion corrosion;
+    private final CorrosionClient client;
     private final Runnable changed;
-    private final Map<Statement, Result> results = new ConcurrentHashMap<>();
+    private final Map<Statement, Result<List<Row>>> results = new ConcurrentHashMap<>();
     private final Set<Statement> used = new HashSet<>();
 
+    /** Null until a query names a view of the catalogue. */
+    private @Nullable Result<Operation.PortList> refused;
+
     /** @param changed called after each change, by any thread */
-    LiveResults(Corrosion corrosion, Runnable changed) {
-        this.corrosion = corrosion;
+    LiveResults(CorrosionClient client, Runnable changed) {
+        this.client = client;
         this.changed = changed;
     }
 
-    /** Rows of a query, which complete when they have been received for the first time. */
-    private final class Result {
+    /** The latest value of a stream, which completes when it has been received for the first time. */
+    private final class Result<T> {
 
-        private volatile CompletableFuture<List<Row>> rows = new CompletableFuture<>();
+        private volatile CompletableFuture<T> value = new CompletableFuture<>();
         private final Disposable subscription;
 
-        Result(Statement query) {
-            subscription = corrosion.live(query).subscribe(this::received, this::failed);
+        Result(Flux<T> values) {
+            subscription = values.subscribe(this::received, this::failed);
         }
 
-        private void received(List<Row> now) {
-            CompletableFuture<List<Row>> before = rows;
+        private void received(T now) {
+            CompletableFuture<T> before = value;
             if (!before.complete(now)
                     && (before.isCompletedExceptionally() || !before.join().equals(now))) {
-                rows = CompletableFuture.completedFuture(now);
+                value = CompletableFuture.completedFuture(now);
                 changed.run();
             }
         }
 
         private void failed(Throwable error) {
-            if (!rows.completeExceptionally(error)) {
-                rows = CompletableFuture.failedFuture(error);
+            if (!value.completeExceptionally(error)) {
+                value = CompletableFuture.failedFuture(error);
                 changed.run();
+            }
+        }
+
+        /** Waits for the value. If the stream has failed, runs {@code forget}, so that the next attempt subscribes again. */
+        T await(Runnable forget) {
+            try {
+                return value.join();
+            } catch (CompletionException e) {
+                forget.run();
+                subscription.dispose();
+                throw e.getCause() instanceof CorrosionException known
+                        ? known
+                        : new CorrosionException("a query of the template failed: " + e.getMessage(), e);
             }
         }
     }
 
     /** Returns the current rows of a query, and waits for them the first time. */
-    List<Row> get(Statement query) {
+    List<Row> get(Statement ofTemplate) {
+        Statement query = CatalogViews.withRefusals(ofTemplate, this::refusedPorts);
         used.add(query);
-        try {
-            return results.computeIfAbsent(query, Result::new).rows.join();
-        } catch (CompletionException e) {
-            Result failed = results.remove(query);
-            if (failed != null) {
-                failed.subscription.dispose();
-            }
-            throw e.getCause() instanceof CorrosionException known
-                    ? known
-                    : new CorrosionException("a query of the template failed: " + e.getMessage(), e);
+        return results.computeIfAbsent(query, key -> new Result<>(client.live(key)))
+                .await(() -> results.remove(query));
+    }
+
+    private Operation.PortList refusedPorts() {
+        if (refused == null) {
+            refused = new Result<>(client.liveRefusedPorts());
         }
+        return refused.await(() -> refused = null);
     }
 
     /** Stops following queries that have not been used since the last call. */
@@ -85,5 +104,8 @@ final class LiveResults implements AutoCloseable {
     @Override
     public void close() {
         results.values().forEach(result -> result.subscription.dispose());
+        if (refused != null) {
+            refused.subscription.dispose();
+        }
     }
 }

@@ -1,7 +1,8 @@
 package dev.corrosion.cli.template;
 
-import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionException;
+import dev.corrosion.client.CorrosionClient;
+import dev.corrosion.client.catalog.CatalogViews;
 import dev.corrosion.internal.BackOff;
 import java.io.File;
 import java.io.IOException;
@@ -84,15 +85,16 @@ public record TemplateTask(Path source, Path target, String command) {
      * @return whether the command, if there is one, has succeeded
      * @throws CorrosionException if the template is invalid or a query fails; the file is unchanged
      */
-    public boolean renderOnce(Corrosion corrosion, Duration timeout) throws IOException, InterruptedException {
-        write(new TemplateRenderer(source, target, corrosion::query));
+    public boolean renderOnce(CorrosionClient client, Duration timeout) throws IOException, InterruptedException {
+        write(new TemplateRenderer(
+                source, target, query -> client.query(CatalogViews.withRefusals(query, client::refusedPorts))));
         return reload(timeout);
     }
 
     /** Like {@link #renderOnce}, now and after each change of its data, until the thread is interrupted. Repeats what has failed. */
-    public void follow(Corrosion corrosion, Duration timeout) throws IOException, InterruptedException {
+    public void follow(CorrosionClient client, Duration timeout) throws IOException, InterruptedException {
         Semaphore changes = new Semaphore(0);
-        try (LiveResults results = new LiveResults(corrosion, changes::release)) {
+        try (LiveResults results = new LiveResults(client, changes::release)) {
             TemplateRenderer renderer = new TemplateRenderer(source, target, results::get);
             write(renderer); // an error in the template ends the command at the start only
             boolean rendered = true;
