@@ -1,6 +1,7 @@
 package dev.corrosion.discovery.catalog;
 
 import dev.corrosion.Corrosion;
+import dev.corrosion.client.protocol.Operation;
 import dev.corrosion.internal.Directories;
 import dev.corrosion.internal.FailureLog;
 import dev.corrosion.internal.FileMode;
@@ -14,12 +15,13 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Keeps the {@link Refusals} beside the database, since another program may have their ports after a restart. Thread-safe. */
-final class RefusalFile {
+public final class RefusalFile {
 
     private static final Pattern LINE = Pattern.compile("(?<host>\\S+) (?<port>\\d{1,5}) (?<node>.*)");
 
@@ -34,8 +36,24 @@ final class RefusalFile {
 
     /** @param namespace the only one of the catalogue, or null; a node may have several catalogues */
     RefusalFile(Corrosion corrosion, @Nullable String namespace) {
-        String suffix = namespace == null ? "" : "-" + Integer.toHexString(namespace.hashCode());
-        file = NodeInternals.offeredBy(corrosion) ? Path.of(corrosion.status().database() + "-refused" + suffix) : null;
+        this(NodeInternals.offeredBy(corrosion) ? path(corrosion.status().database(), namespace) : null);
+    }
+
+    private RefusalFile(@Nullable Path file) {
+        this.file = file;
+    }
+
+    private static Path path(Path database, @Nullable String namespace) {
+        return Path.of(
+                database + "-refused" + (namespace == null ? "" : "-" + Integer.toHexString(namespace.hashCode())));
+    }
+
+    /** Returns what any catalogue of a namespace has stored beside a database, for lookups before its node is open. */
+    public static Operation.PortList read(Path database, String namespace) {
+        return new Operation.PortList(Stream.of(path(database, null), path(database, namespace))
+                .flatMap(path -> new RefusalFile(path).read().stream())
+                .map(port -> new Operation.Port(port.nodeId(), port.host(), port.number()))
+                .toList());
     }
 
     Set<Port> read() {

@@ -3,9 +3,11 @@ package dev.corrosion.discovery.configserver;
 import dev.corrosion.CorrosionOptions;
 import dev.corrosion.Row;
 import dev.corrosion.Statement;
+import dev.corrosion.client.catalog.CatalogViews;
 import dev.corrosion.discovery.CatalogTables;
 import dev.corrosion.discovery.CorrosionServiceInstance;
 import dev.corrosion.discovery.ServiceName;
+import dev.corrosion.discovery.catalog.RefusalFile;
 import dev.corrosion.spring.StandardJsonParser;
 import dev.corrosion.spring.autoconfigure.EarlyAgent;
 import dev.corrosion.spring.autoconfigure.EarlyDatabase;
@@ -60,15 +62,14 @@ final class EarlyCatalog {
             return find(serviceId, this::rows);
         }
         return local.stream()
-                .map(database -> find(serviceId, query -> EarlyDatabase.read(database, VIEW, query)
-                        .orElse(List.of())))
+                .map(database -> find(serviceId, query -> rows(database, query)))
                 .filter(found -> !found.isEmpty())
                 .findFirst()
                 .orElse(List.of());
     }
 
     private List<ServiceInstance> find(String serviceId, Function<Statement, List<Row>> rows) {
-        String namespace = text("corrosion.discovery.namespace", "default");
+        String namespace = namespace();
         Map<String, ServiceInstance> found = new TreeMap<>();
         rows.apply(Statement.of(SELECT_NAMES, namespace)).stream()
                 .map(row -> String.valueOf(row.getString("service")))
@@ -84,7 +85,17 @@ final class EarlyCatalog {
     private List<Row> rows(Statement query) {
         return EarlyAgent.isUsed(binder)
                 ? EarlyAgent.query(binder, new DefaultResourceLoader(), query)
-                : EarlyDatabase.read(EarlyOptions.database(binder), VIEW, query).orElse(List.of());
+                : rows(EarlyOptions.database(binder), query);
+    }
+
+    /** Another program may have the port of a lost server, and would send its own configuration. */
+    private List<Row> rows(Path database, Statement query) {
+        Statement guarded = CatalogViews.withRefusals(query, () -> RefusalFile.read(database, namespace()));
+        return EarlyDatabase.read(database, VIEW, guarded).orElse(List.of());
+    }
+
+    private String namespace() {
+        return text("corrosion.discovery.namespace", "default");
     }
 
     private Map<String, String> metadata(String instanceId, String json) {

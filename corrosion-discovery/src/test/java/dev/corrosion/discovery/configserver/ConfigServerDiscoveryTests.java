@@ -18,7 +18,11 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.PreparedStatement;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -34,6 +38,9 @@ import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.bootstrap.BootstrapRegistry.InstanceSupplier;
 import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
+import org.springframework.boot.logging.DeferredLog;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.cloud.client.DefaultServiceInstance;
@@ -41,6 +48,7 @@ import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.config.client.ConfigServerInstanceProvider;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.core.env.SimpleCommandLinePropertySource;
 import org.springframework.test.util.ReflectionTestUtils;
 
 /** Applications that find their Config Server through the catalogue of a peer. */
@@ -127,6 +135,33 @@ class ConfigServerDiscoveryTests {
         assertThat(runAndGetGreeting()).isEqualTo("from the server");
         peer.close();
         assertThat(runAndGetGreeting()).isEqualTo("from the server");
+    }
+
+    @Test
+    void leavesOutAServerWhosePortHasRefusedInTheLastRun() throws Exception {
+        respond("/");
+        register("c1", server.getAddress().getPort());
+        Path database;
+        try (ConfigurableApplicationContext context = run()) {
+            database = context.getBean(Corrosion.class).status().database();
+        }
+        Files.writeString(
+                Path.of(database + "-refused"),
+                "127.0.0.1 " + server.getAddress().getPort() + " " + peer.actorId() + "\n");
+        EarlyCatalog catalog = new EarlyCatalog(
+                new Binder(ConfigurationPropertySources.from(
+                        new SimpleCommandLinePropertySource(arguments.toArray(String[]::new)))),
+                new DeferredLog());
+        assertThat(catalog.find("configs")).as("its node is back").hasSize(1);
+
+        try (Connection file = DriverManager.getConnection("jdbc:sqlite:" + database);
+                PreparedStatement crash =
+                        file.prepareStatement("UPDATE __corrosion_member SET state = 'SUSPECT' WHERE id = ?")) {
+            crash.setString(1, peer.actorId().toString());
+            assertThat(crash.executeUpdate()).isOne();
+        }
+
+        assertThat(catalog.find("configs")).isEmpty();
     }
 
     @Test
