@@ -63,7 +63,6 @@ class OtherUserTests {
                         "server.address=127.0.0.1",
                         "server.port=0",
                         "management.endpoint.health.show-details=always",
-                        "corrosion.discovery.host=127.0.0.1",
                         "corrosion.discovery.tags=blue",
                         "corrosion.agent=127.0.0.1:" + port)
                 .run(settings);

@@ -122,7 +122,6 @@ record Shop(ConfigurableApplicationContext context, Path data) implements AutoCl
                 "corrosion.cluster.port=0",
                 "corrosion.schema.locations=" + schema.toUri() + "*.sql",
                 "corrosion.database.name=plant",
-                "corrosion.discovery.host=127.0.0.1",
                 "corrosion.http.port=0",
                 "corrosion.postgres.port=0",
                 "corrosion.dns.port=0",

@@ -1,6 +1,5 @@
 package dev.corrosion.agent;
 
-import dev.corrosion.discovery.autoconfigure.RefusedPortsAutoConfiguration;
 import dev.corrosion.config.CorrosionConfigAutoConfiguration;
 import dev.corrosion.console.autoconfigure.CorrosionConsoleAutoConfiguration;
 import dev.corrosion.discovery.autoconfigure.ConsulBridgeAutoConfiguration;
@@ -9,6 +8,7 @@ import dev.corrosion.discovery.autoconfigure.CorrosionCatalogAutoConfiguration;
 import dev.corrosion.discovery.autoconfigure.CorrosionRegistrationAutoConfiguration;
 import dev.corrosion.discovery.autoconfigure.EurekaApiAutoConfiguration;
 import dev.corrosion.discovery.autoconfigure.PrometheusTargetsAutoConfiguration;
+import dev.corrosion.discovery.autoconfigure.RefusedPortsAutoConfiguration;
 import dev.corrosion.dns.autoconfigure.CorrosionDnsAutoConfiguration;
 import dev.corrosion.http.autoconfigure.CorrosionHttpAutoConfiguration;
 import dev.corrosion.internal.Pool;
