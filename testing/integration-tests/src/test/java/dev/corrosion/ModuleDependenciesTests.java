@@ -45,6 +45,8 @@ class ModuleDependenciesTests {
             Map.entry(
                     "spring",
                     Set.of(
+                            "dev.corrosion.client.catalog",
+                            "dev.corrosion.client.protocol.Operation",
                             "dev.corrosion.client.diagnosis",
                             "dev.corrosion.client",
                             "dev.corrosion.client.protocol.SessionCodec",
@@ -63,6 +65,8 @@ class ModuleDependenciesTests {
             Map.entry(
                     "discovery",
                     Set.of(
+                            "dev.corrosion.client.catalog",
+                            "dev.corrosion.client.protocol.Operation",
                             "dev.corrosion.client.traffic",
                             "dev.corrosion.spring.internal",
                             "dev.corrosion.client",
@@ -126,6 +130,8 @@ class ModuleDependenciesTests {
             Map.entry(
                     "cli",
                     Set.of(
+                            "dev.corrosion.client.catalog",
+                            "dev.corrosion.client.protocol.Operation",
                             "dev.corrosion.client.traffic",
                             "dev.corrosion.client.diagnosis",
                             "dev.corrosion.client",

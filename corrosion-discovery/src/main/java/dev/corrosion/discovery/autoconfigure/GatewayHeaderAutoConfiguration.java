@@ -17,6 +17,7 @@ import org.springframework.http.HttpHeaders;
  * headers would change how services build their URLs.
  */
 @AutoConfiguration(after = CorrosionDiscoveryAutoConfiguration.class)
+@ConditionalOnClass(HttpHeaders.class)
 @ConditionalOnBean(CorrosionDiscovery.class)
 final class GatewayHeaderAutoConfiguration {
 
