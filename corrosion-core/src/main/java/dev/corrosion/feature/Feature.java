@@ -93,6 +93,9 @@ public record Feature(int number) {
     /** Adds to the answer of such a peer which versions have not changed those tables. */
     public static final Feature UNRELATED_VERSIONS = new Feature(16);
 
+    /** Adds to the hand-over whether a node may still have versions for its peer, and that a stopping node fetches them. */
+    public static final Feature STAYING = new Feature(17);
+
     /** Features that this version supports. */
     public static final Set<Feature> SUPPORTED = Set.of(
             MEMBER_SOFTWARE,
@@ -110,7 +113,8 @@ public record Feature(int number) {
             SNAPSHOT_CRC,
             UNWRITABLE_MEMBERS,
             PEER_LOOKUPS,
-            UNRELATED_VERSIONS);
+            UNRELATED_VERSIONS,
+            STAYING);
 
     /** Highest feature number. */
     public static final int MAX_NUMBER = 0xFFFF;

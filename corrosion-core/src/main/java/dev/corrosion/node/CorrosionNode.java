@@ -25,8 +25,6 @@ import dev.corrosion.TableUpdate;
 import dev.corrosion.WriteException;
 import dev.corrosion.WriteResult;
 import dev.corrosion.crdt.ReplicatedTable;
-import dev.corrosion.internal.DiskWait;
-import dev.corrosion.internal.NodeInternals;
 import dev.corrosion.internal.OpenTransaction;
 import dev.corrosion.internal.PeerRowsReader;
 import dev.corrosion.internal.QueryReport;
@@ -90,7 +88,7 @@ import org.slf4j.LoggerFactory;
 import reactor.core.publisher.Flux;
 
 /** A running node: creates its components in the order of their dependencies, connects them, and closes them in reverse order. */
-final class CorrosionNode implements Corrosion, NodeInternals, SpooledRows.Source {
+final class CorrosionNode implements Corrosion, StoppableNode, SpooledRows.Source {
 
     private static final Logger log = LoggerFactory.getLogger(CorrosionNode.class);
 
@@ -489,33 +487,10 @@ final class CorrosionNode implements Corrosion, NodeInternals, SpooledRows.Sourc
         }
         NodeStop.close(context.database(), dataSources::close);
         TransactionHook.release(this);
-        handOver().await();
+        handOver().await(true);
         NodeStop.awaitLeave(leave());
         NodeStop.close(context.database(), this::release);
         QueuedLog.LINES.flush(1); // the process may end next
-    }
-
-    @Override
-    public boolean leaveCluster() {
-        if (!context.database().isSilent(DiskWait.STOP)) {
-            handOver().await();
-        }
-        return NodeStop.awaitLeave(leave());
-    }
-
-    @Override
-    public Optional<CorrosionException> unlessDiskStalls(DiskWait wait, Runnable work) {
-        return context.database().unlessStalled(wait == DiskWait.LAST_WRITE ? NodeStop.beforeLeave(parts) : wait, work);
-    }
-
-    @Override
-    public void limitHandOver(Duration limit) {
-        handOver().limit(limit);
-    }
-
-    @Override
-    public void markDisposable() {
-        handOver().markDisposable();
     }
 
     @Override
@@ -536,20 +511,6 @@ final class CorrosionNode implements Corrosion, NodeInternals, SpooledRows.Sourc
     @Override
     public CompletableFuture<Boolean> noMemberHasMissingVersions() {
         return parts.antiEntropy().noMemberHasMissingVersions();
-    }
-
-    @Override
-    public boolean mayStopLast() {
-        return handOver().mayStopLast();
-    }
-
-    HandOver handOver() {
-        return parts.handOver();
-    }
-
-    /** Tells the other members that this node leaves; completes when the messages have been sent. */
-    CompletableFuture<Void> leave() {
-        return membership.leave(handOver()::isStopping);
     }
 
     /** Closes all components without telling the other members. */
@@ -577,7 +538,8 @@ final class CorrosionNode implements Corrosion, NodeInternals, SpooledRows.Sourc
         log.debug("Node {} is closed", options.name());
     }
 
-    NodeParts parts() {
+    @Override
+    public NodeParts parts() {
         return parts;
     }
 

@@ -20,6 +20,7 @@ import dev.corrosion.protocol.membership.MemberRecord;
 import dev.corrosion.protocol.message.Message;
 import dev.corrosion.protocol.sync.HandOverReply;
 import dev.corrosion.protocol.sync.HandOverRequest;
+import dev.corrosion.store.Database;
 import dev.corrosion.sync.HandOverSchedule;
 import dev.corrosion.sync.HandOverSchedule.Failure;
 import dev.corrosion.transport.Contact;
@@ -36,11 +37,15 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Makes sure, before a node stops, that a member which keeps running has all its versions on disk. That includes the versions of other
  * actors, since this node may have taken them over from a node that has stopped. Anti-entropy does the transfer. Runs the
  * {@link HandOverSchedule} on the event loop.
+ *
+ * <p>If all members stop, this node may be the one whose disk stays. It then waits for those that still write or hand over.
  */
 final class HandOver {
 
@@ -72,7 +77,11 @@ final class HandOver {
     private final LocalWriter writer;
     private volatile Duration limit = DEFAULT_LIMIT;
     private volatile boolean disposable;
-    private volatile boolean stopping;
+
+    private volatile BooleanSupplier finishing = () -> false;
+
+    /** The last hand-over that has begun. On the event loop. */
+    private @Nullable Run current;
 
     /** Whether a member has been alive in this run. On the event loop. */
     private boolean joined;
@@ -80,8 +89,16 @@ final class HandOver {
     /** Present members that have said that they are stopping. On the event loop. */
     private final Set<ActorId> stoppingMembers = new HashSet<>();
 
-    /** The local version at the end of the last {@link #await}. Guarded by this. */
+    /** Those of them that have seen this node hold all their versions, and write no more. On the event loop. */
+    private final Set<ActorId> finishedMembers = new HashSet<>();
+
+    /** The local version at the end of the last {@link #await}, and whether it ended without a warning. Guarded by this. */
     private long awaitedVersion = -1;
+
+    private boolean succeeded = true;
+
+    /** Whether this node has left the cluster, so that no member turns to it. */
+    private volatile boolean left;
 
     HandOver(NodeContext context, Membership membership, SeedResolver seeds, SyncClient sync, LocalWriter writer) {
         this.context = context;
@@ -94,6 +111,7 @@ final class HandOver {
             joined |= after.state() == Member.State.ALIVE;
             if (!after.isPresent() || (before != null && before.startedAt() != after.startedAt())) {
                 stoppingMembers.remove(after.id());
+                finishedMembers.remove(after.id());
             }
         });
     }
@@ -101,6 +119,15 @@ final class HandOver {
     /** See {@link dev.corrosion.internal.NodeInternals#limitHandOver}. */
     void limit(Duration time) {
         limit = time;
+    }
+
+    /** See {@link dev.corrosion.internal.NodeInternals#finishesWhen}. */
+    void finishesWhen(BooleanSupplier condition) {
+        finishing = condition;
+    }
+
+    void markLeft() {
+        left = true;
     }
 
     void markDisposable() {
@@ -121,24 +148,42 @@ final class HandOver {
     /** Answers a member that is stopping. Any thread. */
     void answer(Peer from, HandOverRequest request, ExchangeResponder responder) {
         loop.execute(() -> {
-            membership
-                    .find(from.actorId())
-                    .filter(MemberRecord::isPresent)
-                    .ifPresent(member -> stoppingMembers.add(member.id()));
-            HandOverReply reply = new HandOverReply(stopping, sync.isFetchingFrom(from.actorId()));
-            if (request.fetch() && !reply.stopping() && !reply.fetching()) {
-                sync.fetchNow(from.actorId());
+            ActorId id = from.actorId();
+            Run run = current;
+            if (membership.find(id).filter(MemberRecord::isPresent).isPresent()) {
+                stoppingMembers.add(id);
+                if (request.fetch() || request.mayWrite()) {
+                    finishedMembers.remove(id);
+                } else if (finishedMembers.add(id) && run != null) {
+                    run.schedule.finished(id);
+                }
             }
-            responder.sendLast(Wire.payload(reply).complete());
+            // An earlier version gives up on a member that stops, so it learns of the stop once this node has its
+            // versions.
+            boolean keepsItAsking = run != null && run.stays() && request.fetch() && !from.understands(Feature.STAYING);
+            HandOverReply reply = new HandOverReply(
+                    run != null && !keepsItAsking,
+                    sync.isFetchingFrom(id),
+                    run == null ? finishing.getAsBoolean() : run.needs(id));
+            if (request.fetch() && !reply.fetching() && (!reply.stopping() || from.understands(Feature.STAYING))) {
+                sync.fetchNow(id);
+            }
+            responder.sendLast(Wire.encode(reply, from.software()));
         });
     }
 
-    /** Hands over, and warns if that fails. Blocks. A second call only acts if the node has written since. */
-    synchronized void await() {
-        if (limit.isZero() || awaitedVersion == ownVersion()) {
-            return;
+    /**
+     * Hands over, and warns if that fails. Blocks. A further call hands over again only if the node has written since.
+     *
+     * @param isLast whether the application writes no more, so that the node may stay for other members
+     * @return false if the node has warned
+     */
+    synchronized boolean await(boolean isLast) {
+        boolean isRepeated = awaitedVersion == ownVersion();
+        if (limit.isZero() || (isRepeated && (left || !isLast))) {
+            return succeeded;
         }
-        Run run = new Run();
+        Run run = new Run(isLast, isRepeated);
         CompletableFuture<Optional<Unconfirmed>> result = run.start();
         boolean interrupted = Thread.interrupted(); // an application may stop because it was interrupted
         long seen;
@@ -151,12 +196,17 @@ final class HandOver {
         }
         run.giveUp(Failure.UNREACHABLE, newWrites());
         awaitedVersion = ownVersion();
-        result.join().filter(this::isWorthWarning).ifPresent(this::warn);
+        if (!isRepeated) {
+            Optional<Unconfirmed> failure = result.join().filter(this::isWorthWarning);
+            failure.ifPresent(this::warn);
+            succeeded = failure.isEmpty();
+        }
+        return succeeded;
     }
 
     /** Hands over without blocking. The result is empty if no version is lost with this node's disk. */
     CompletableFuture<Optional<Unconfirmed>> start() {
-        return new Run().start();
+        return new Run(true, false).start();
     }
 
     private boolean isWorthWarning(Unconfirmed result) {
@@ -203,15 +253,41 @@ final class HandOver {
         private final Set<InetSocketAddress> own =
                 new HashSet<>(Set.of(context.transport().address()));
 
+        private final boolean isLast;
         private volatile long tickedAt;
+
+        /** Whether this node has nothing to hand over, or a member that had not begun its own hand-over has it all. */
+        private volatile boolean safe;
+
+        /** @param isRepeated whether an earlier hand-over has dealt with all versions */
+        Run(boolean isLast, boolean isRepeated) {
+            this.isLast = isLast;
+            this.safe = isRepeated;
+        }
+
+        /** Returns whether this node would take the versions of members that stop too. */
+        boolean stays() {
+            Database database = context.database();
+            return isLast
+                    && !result.isDone()
+                    && !disposable
+                    && !left
+                    && !database.isStalled()
+                    && database.writerFailure().isEmpty();
+        }
+
+        /** Returns whether a member that stops too should stay for this node. */
+        boolean needs(ActorId member) {
+            return !isLast || (!result.isDone() && schedule.needs(member));
+        }
 
         CompletableFuture<Optional<Unconfirmed>> start() {
             loop.execute(() -> {
-                stopping = true;
+                current = this;
                 held = context.ledger().snapshot();
+                safe |= !isWriting() && context.committedVersions().isEmpty();
                 // A damaged node passes its writes on when it heals.
-                if (context.database().isDamaged()
-                        || (!isWriting() && context.committedVersions().isEmpty())) {
+                if (context.database().isDamaged() || (safe && !stays())) {
                     result.complete(Optional.empty());
                 }
                 tick();
@@ -219,7 +295,9 @@ final class HandOver {
             loop.schedule(QUIET, () -> {
                 if (!result.isDone()) {
                     log.info(
-                            "Waiting until another member has the transactions of this node, for at most {} s",
+                            schedule.isStaying()
+                                    ? "Waiting for the last transactions of members that stop too, for at most {} s"
+                                    : "Waiting until another member has the transactions of this node, for at most {} s",
                             limit.toSeconds());
                 }
             });
@@ -231,6 +309,10 @@ final class HandOver {
                 return;
             }
             tickedAt = loop.now();
+            schedule.stay(stays());
+            if (safe) {
+                schedule.safe();
+            }
             if (isWriting() || isFlushing() || sync.isCopying()) {
                 schedule.busy();
             }
@@ -258,7 +340,9 @@ final class HandOver {
 
         /** Counts all versions if the nodes that had them may have stopped, relying on this node. */
         void giveUp(Failure failure, long onlyHere) {
-            if (!result.isDone()) {
+            if (safe && failure != Failure.COPIED) {
+                result.complete(Optional.empty());
+            } else if (!result.isDone()) {
                 long all = context.committedVersions().values().stream()
                         .mapToLong(versions -> versions.applied().size())
                         .sum();
@@ -328,7 +412,12 @@ final class HandOver {
                         if (failure == null
                                 && confirmed
                                 && !context.replica().own().isGivenUp()) {
-                            result.complete(Optional.empty());
+                            safe = true;
+                            schedule.safe();
+                            // Members that stop too can hand over to one that keeps running.
+                            if (!stays() || (member.canWrite() && !isStopping(member))) {
+                                result.complete(Optional.empty());
+                            }
                         }
                         schedule.ended(member.id());
                     }));
@@ -336,21 +425,33 @@ final class HandOver {
 
         private CompletableFuture<HandOverReply> request(MemberRecord member, PeerVersions theirs) {
             return theirs.peer().understands(Feature.HAND_OVER)
-                    ? exchange(member, new HandOverRequest(!hasAll(theirs))).thenApply(HandOverReply.class::cast)
+                    ? exchange(member, new HandOverRequest(!hasAll(theirs), !isLast))
+                            .thenApply(HandOverReply.class::cast)
                     : CompletableFuture.completedFuture(OF_EARLIER_VERSION);
         }
 
-        /** Completes with whether the member stays, and has all versions on its disk. */
+        /** Completes with whether the member has not begun its own hand-over, and all versions are safe. */
         private CompletableFuture<Boolean> confirm(MemberRecord member, PeerVersions theirs, HandOverReply reply) {
+            ActorId id = member.id();
+            boolean isEarlier = !theirs.peer().understands(Feature.STAYING);
+            // An earlier version that stops either asks this node to fetch, or leaves.
+            boolean unfinished =
+                    (reply.unfinished() || (isEarlier && reply.stopping())) && !finishedMembers.contains(id);
             schedule.answered(
-                    member.id(),
+                    id,
                     missing(theirs),
-                    new HandOverReply(reply.stopping(), reply.fetching() && member.canWrite()));
-            if (reply.stopping()) {
-                stoppingMembers.add(member.id());
+                    new HandOverReply(reply.stopping(), reply.fetching() && member.canWrite(), unfinished));
+            if (reply.stopping() || reply.unfinished()) {
+                stoppingMembers.add(id);
             }
-            return reply.stopping() || !hasAll(theirs)
-                    ? CompletableFuture.completedFuture(false)
+            if (reply.stopping()) {
+                if (hasAll(theirs) || isEarlier || !member.canWrite()) {
+                    schedule.served(id);
+                }
+                return CompletableFuture.completedFuture(false);
+            }
+            return safe || !hasAll(theirs)
+                    ? CompletableFuture.completedFuture(safe)
                     // The answer follows a flush of all that the member has committed.
                     : exchange(member, new AwaitVersion(context.self(), ownVersion(), 0))
                             .thenApply(VersionHeld.class::isInstance);

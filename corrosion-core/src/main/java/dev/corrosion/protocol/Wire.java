@@ -100,10 +100,12 @@ public final class Wire {
         } else if (message instanceof HandOverRequest request) {
             out.type(MessageType.HAND_OVER_REQUEST);
             out.bool(request.fetch());
+            writeFlag(out, Feature.STAYING, request.mayWrite());
         } else if (message instanceof HandOverReply reply) {
             out.type(MessageType.HAND_OVER_REPLY);
             out.bool(reply.stopping());
             out.bool(reply.fetching());
+            writeFlag(out, Feature.STAYING, reply.unfinished());
         } else if (message instanceof KnownTables tables) {
             out.type(MessageType.KNOWN_TABLES);
             tables.write(out);
@@ -126,6 +128,17 @@ public final class Wire {
                     "no encoding for " + message.getClass().getName());
         }
         return out.toPayload();
+    }
+
+    private static void writeFlag(ByteWriter out, Feature feature, boolean isSet) {
+        if (isSet) {
+            out.field(feature, field -> field.bool(true));
+        }
+    }
+
+    private static boolean readFlag(ByteReader in, Feature feature) {
+        ByteReader field = in.field(feature);
+        return field != null && field.bool();
     }
 
     /**
@@ -167,8 +180,8 @@ public final class Wire {
                     case VERSION_HEAD -> new VersionHead(in.actor(), in.number());
                     case AWAIT_VERSION -> new AwaitVersion(in.actor(), in.number(), in.number());
                     case VERSION_HELD -> new VersionHeld(in.actor(), in.number());
-                    case HAND_OVER_REQUEST -> new HandOverRequest(in.bool());
-                    case HAND_OVER_REPLY -> new HandOverReply(in.bool(), in.bool());
+                    case HAND_OVER_REQUEST -> new HandOverRequest(in.bool(), readFlag(in, Feature.STAYING));
+                    case HAND_OVER_REPLY -> new HandOverReply(in.bool(), in.bool(), readFlag(in, Feature.STAYING));
                     case KNOWN_TABLES -> KnownTables.read(in);
                     case CLOCK_READING -> new ClockReading(in.number());
                     case ANNOUNCEMENT -> new Announcement(BroadcastCodec.read(in));

@@ -16,6 +16,9 @@ import java.util.stream.Stream;
  * Decides which members a stopping node asks to take over its versions, and when it gives up. The node asks a few members, and more while
  * none of them fetches. It waits for as long as one makes progress.
  *
+ * <p>A node cannot know whose disk outlasts the stop. So while it finds no member that keeps running, it gives its versions to all that
+ * stop, and stays until it has theirs.
+ *
  * <p>Time is counted in ticks, so that a pause of this node is not taken for the silence of others. Not thread-safe.
  */
 public final class HandOverSchedule {
@@ -62,16 +65,28 @@ public final class HandOverSchedule {
     private static final class Attempt {
         private boolean answered;
         private boolean stopping;
+        private boolean unfinished;
+
+        /** Whether the member needs no further version of this node, or would not fetch it. */
+        private boolean served;
+
         private boolean fetching;
         private long missing = Long.MAX_VALUE;
         private int failedFetches;
         private long askAt;
         private long progressAt;
+        private long answeredAt;
     }
 
     private final Map<ActorId, Attempt> attempts = new HashMap<>();
     private long now;
     private long foundAt;
+    private List<ActorId> lastPresent = List.of();
+    private boolean stays;
+    private boolean safe;
+
+    /** Number of members that are being asked again and again. */
+    private long polled;
 
     private static long ticks(long millis) {
         return millis / TICK.toMillis();
@@ -84,7 +99,13 @@ public final class HandOverSchedule {
      */
     public List<ActorId> tick(List<ActorId> present) {
         now++;
-        List<Attempt> active = attempts(present).filter(this::isActive).toList();
+        lastPresent = present;
+        boolean staying = isStaying();
+        polled = attempts(present).filter(this::isPending).count();
+        // Members that stop must not delay the search for one that keeps running.
+        List<Attempt> active = attempts(present)
+                .filter(attempt -> isActive(attempt) && !attempt.stopping)
+                .toList();
         long room = active.stream().anyMatch(attempt -> attempt.fetching)
                 ? 0
                 : Math.min(FIRST_MEMBERS + now / ONE_MORE_MEMBER, MAX_MEMBERS) - active.size();
@@ -94,10 +115,10 @@ public final class HandOverSchedule {
             if (attempt == null && room > 0) {
                 room--;
                 attempt = new Attempt();
-                attempt.progressAt = foundAt;
+                attempt.progressAt = staying ? now : foundAt;
                 attempts.put(member, attempt);
             }
-            if (attempt != null && isActive(attempt) && attempt.askAt <= now) {
+            if (attempt != null && isPending(attempt) && attempt.askAt <= now) {
                 attempt.askAt = Long.MAX_VALUE;
                 due.add(member);
             }
@@ -109,8 +130,53 @@ public final class HandOverSchedule {
         return members.stream().map(attempts::get).filter(Objects::nonNull);
     }
 
+    /** Returns whether this node tries to give its versions to the member. */
     private boolean isActive(Attempt attempt) {
-        return !attempt.stopping && now - attempt.progressAt <= STALL;
+        boolean superfluous = safe && attempt.answered && !attempt.stopping;
+        return !attempt.served && !superfluous && now - attempt.progressAt <= STALL;
+    }
+
+    /** Returns whether this node stays for the versions of the member. */
+    private boolean isAwaited(Attempt attempt) {
+        return stays && attempt.unfinished && now - attempt.answeredAt <= STALL;
+    }
+
+    private boolean isPending(Attempt attempt) {
+        return isActive(attempt) || isAwaited(attempt);
+    }
+
+    /** Sets whether this node can take the versions of members that stop too. */
+    public void stay(boolean able) {
+        stays = able;
+    }
+
+    /** Returns whether this node stays for a member. */
+    public boolean isStaying() {
+        return attempts(lastPresent).anyMatch(this::isAwaited);
+    }
+
+    /** Records that the versions of this node no longer depend on this hand-over, which goes on only for members that stop too. */
+    public void safe() {
+        safe = true;
+    }
+
+    /** Returns whether the member should stay for this node. A node that has given up on it must say so, or both would wait. */
+    public boolean needs(ActorId member) {
+        Attempt attempt = attempts.get(member);
+        return attempt == null ? lastPresent.contains(member) : isActive(attempt);
+    }
+
+    /** Records that a member has seen this node hold all that it will ever write. */
+    public void finished(ActorId member) {
+        Attempt attempt = attempts.get(member);
+        if (attempt != null) {
+            attempt.unfinished = false;
+        }
+    }
+
+    /** Records that a member which has answered needs no further version, or would not fetch it. */
+    public void served(ActorId member) {
+        Objects.requireNonNull(attempts.get(member)).served = true;
     }
 
     /**
@@ -128,7 +194,10 @@ public final class HandOverSchedule {
         }
         attempt.missing = missing.orElse(attempt.missing);
         attempt.answered = true;
+        attempt.answeredAt = now;
+        attempt.served = false;
         attempt.stopping = reply.stopping();
+        attempt.unfinished = reply.unfinished();
         attempt.fetching = reply.fetching() && attempt.failedFetches < MAX_FAILED_FETCHES;
         if (attempt.fetching) {
             attempt.progressAt = now;
@@ -138,7 +207,9 @@ public final class HandOverSchedule {
 
     /** Records that a request has ended without a confirmation. */
     public void ended(ActorId member) {
-        Objects.requireNonNull(attempts.get(member)).askAt = now + Math.min(now / 4, MAX_PAUSE);
+        // The rate of requests must not grow with the size of a cluster that stops as a whole.
+        long pause = Math.min(Math.min(now / 4, MAX_PAUSE) * Math.max(1, polled / MAX_MEMBERS), STALL / 3);
+        Objects.requireNonNull(attempts.get(member)).askAt = now + pause;
     }
 
     /** Records that the members must wait for this node, which commits a write or copies a snapshot. */
@@ -158,11 +229,11 @@ public final class HandOverSchedule {
 
     /** Returns whether to look for nodes that are no present members now. */
     public boolean isSearchDue() {
-        return now % MAX_PAUSE == 1 && attempts.values().stream().noneMatch(attempt -> attempt.answered);
+        return !safe && now % MAX_PAUSE == 1 && attempts.values().stream().noneMatch(attempt -> attempt.answered);
     }
 
     /**
-     * Returns why the node should give up, or nothing while it should wait.
+     * Returns why the hand-over should end, or nothing while the node should wait. The end is no failure if the versions are {@link #safe}.
      *
      * @param mayFindOthers whether there are seed nodes or absent members to look for
      * @param hasNewWrites whether this node has writes that no other is known to have
@@ -171,9 +242,9 @@ public final class HandOverSchedule {
         List<Attempt> answered =
                 attempts(present).filter(attempt -> attempt.answered).toList();
         boolean someAreSilent = answered.size() < present.size();
-        boolean searches = mayFindOthers && !hasMetStopping();
-        if (answered.stream().anyMatch(this::isActive)
-                || (someAreSilent && now - foundAt <= (hasNewWrites ? STALL : SHORT_SILENCE))
+        boolean searches = mayFindOthers && !safe && !hasMetStopping();
+        if (answered.stream().anyMatch(this::isPending)
+                || (someAreSilent && now - foundAt <= (hasNewWrites && !safe ? STALL : SHORT_SILENCE))
                 || (searches && now - foundAt <= SEARCH)) {
             return Optional.empty();
         }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.corrosion.Statement;
 import dev.corrosion.WriteResult;
+import dev.corrosion.feature.Feature;
 import dev.corrosion.feature.Software;
 import dev.corrosion.internal.NodeInternals;
 import dev.corrosion.simulation.simulator.LogsDisabled;
@@ -15,6 +16,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
@@ -191,6 +193,146 @@ class HandOverTest {
 
         assertThat(stop(a, b, job)).containsOnly("LAST_NODE 2");
         assertThat(took).isLessThan(Duration.ofMillis(100));
+    }
+
+    /** The application has got its signal, and finishes its work before it closes the node. */
+    private static void finish(Machine... machines) {
+        for (Machine machine : machines) {
+            NodeInternals.of(machine.process().node().corrosion()).finishesWhen(() -> true);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void staysForTheWritesOfAMemberThatFinishesItsWork(boolean hasVersions) {
+        cluster.start(SCHEMA, a, b, job);
+        if (hasVersions) {
+            cluster.write(a, SMALL, "DELETE FROM t");
+        }
+        finish(a, b, job);
+        a.leave();
+        b.leave();
+        world.run(Duration.ofSeconds(12));
+        world.write(job, LARGE, SMALL);
+
+        stop(job);
+
+        assertThat(took).isLessThan(Duration.ofSeconds(1));
+        world.run(Duration.ofMillis(300));
+        assertThat(a.running()).isNull();
+        assertThat(b.running()).isNull();
+        a.start();
+        cluster.assertEverywhere(COUNT, "[501]");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void staysWhileAMemberHandsOver(boolean ofLastRelease) {
+        if (ofLastRelease) {
+            job.software = withoutStaying();
+        }
+        cluster.start(SCHEMA, a, job);
+        a.process().occupyWriter(Duration.ofSeconds(8));
+        world.write(job, LARGE);
+
+        assertThat(stop(a, job)).last().isEqualTo("LAST_NODE 1");
+
+        assertThat(took).isLessThan(Duration.ofSeconds(9));
+        a.start();
+        cluster.assertEverywhere(COUNT, "[500]");
+    }
+
+    private static Software withoutStaying() {
+        return new Software(
+                "earlier",
+                Feature.SUPPORTED.stream()
+                        .filter(feature -> feature.number() <= Feature.UNRELATED_VERSIONS.number())
+                        .collect(Collectors.toSet()));
+    }
+
+    @Test
+    void nodesThatStopTogetherGetTheLastWritesOfEachOther() {
+        cluster.start(SCHEMA, a, b);
+        world.cutOff(b);
+        world.write(a, LARGE);
+        world.write(b, SMALL);
+        Stream.of(a, b).forEach(machine -> machine.process().occupyWriter(Duration.ofSeconds(2)));
+        world.links.heal();
+
+        stop(a, b);
+
+        assertThat(took).isLessThan(Duration.ofSeconds(3));
+        for (Machine alone : List.of(a, b)) {
+            alone.start();
+            cluster.assertEverywhere(COUNT, "[501]");
+            alone.crash(1);
+        }
+    }
+
+    @Test
+    void doesNotStayIfAMemberKeepsRunning() {
+        Machine[] finishing = Stream.generate(world::add).limit(18).toArray(Machine[]::new);
+        cluster.start(SCHEMA, a, b);
+        cluster.start(SCHEMA, finishing);
+        world.run(Duration.ofSeconds(5));
+        cluster.write(a, LARGE);
+        finish(finishing);
+
+        assertThat(stop(a)).containsOnly(HANDED_OVER);
+        assertThat(took).isLessThan(Duration.ofMillis(500));
+    }
+
+    @Test
+    void staysOnlyUntilAnotherMemberHasJoined() {
+        cluster.start(SCHEMA, a, job);
+        cluster.write(a, LARGE);
+        finish(job);
+        a.leave();
+        world.run(Duration.ofSeconds(10));
+        assertThat(a.running()).isNotNull();
+
+        b.schema = SCHEMA;
+        b.start();
+
+        assertThat(world.runUntil(() -> a.running() == null, Duration.ofSeconds(3)))
+                .isTrue();
+    }
+
+    @Test
+    void staysAtMostForTheTimeOfItsStop() {
+        cluster.start(SCHEMA, a, job);
+        cluster.write(a, SMALL);
+        NodeInternals.of(a.process().node().corrosion()).limitHandOver(Duration.ofSeconds(10));
+        finish(job);
+
+        assertThat(stop(a)).as("the member passes its versions on").containsOnly(HANDED_OVER);
+        assertThat(took).isBetween(Duration.ofSeconds(10), Duration.ofMillis(10_100));
+    }
+
+    @Test
+    void doesNotStayForAMemberThatWasKilled() {
+        cluster.start(SCHEMA, a, job);
+        finish(job);
+        a.leave();
+        world.run(Duration.ofSeconds(1));
+        job.crash(1);
+
+        assertThat(world.runUntil(() -> a.running() == null, Duration.ofSeconds(7)))
+                .isTrue();
+    }
+
+    @Test
+    void nodesThatCannotStoreTheWritesOfEachOtherDoNotWaitUntilTheLimit() {
+        cluster.start(SCHEMA, a, b);
+        world.cutOff(b);
+        world.write(a, LARGE);
+        world.write(b, SMALL);
+        a.diskFull = true;
+        b.diskFull = true;
+        world.links.heal();
+
+        assertThat(stop(a, b)).doesNotContain(HANDED_OVER);
+        assertThat(took).isLessThan(Duration.ofSeconds(10));
     }
 
     @Test

@@ -15,6 +15,7 @@ import dev.corrosion.spring.ServerSentEvents;
 import dev.corrosion.spring.autoconfigure.databases.DatabaseBackups;
 import dev.corrosion.spring.autoconfigure.databases.DatabaseProperties;
 import dev.corrosion.spring.autoconfigure.databases.OnNamedDatabaseCondition;
+import dev.corrosion.spring.autoconfigure.lifecycle.HandOverExitCode;
 import dev.corrosion.spring.autoconfigure.lifecycle.HandOverTime;
 import dev.corrosion.spring.autoconfigure.lifecycle.RestartableCorrosion;
 import dev.corrosion.spring.autoconfigure.settings.PropertyNames;
@@ -192,6 +193,13 @@ public final class CorrosionAutoConfiguration {
     NodeSupervisor corrosionNodeSupervisor(
             Corrosion corrosion, ObjectProvider<CorrosionDatabases> databases, ConfigurableApplicationContext context) {
         return new NodeSupervisor(context, Databases.global(corrosion, databases));
+    }
+
+    /** No candidate, since it would displace Spring Batch's generator, and make the application's own ambiguous. */
+    @Bean(autowireCandidate = false)
+    @ConditionalOnLocalNode
+    HandOverExitCode corrosionHandOverExitCode(Corrosion corrosion, ObjectProvider<CorrosionDatabases> databases) {
+        return new HandOverExitCode(Databases.global(corrosion, databases));
     }
 
     @Bean(destroyMethod = "close")

@@ -21,6 +21,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -191,7 +192,9 @@ final class NamedDatabases implements AutoCloseable {
         try {
             opened.values().forEach(closing);
         } finally {
-            opened.values().forEach(Corrosion::close);
+            // A node stays until its stopping peers close theirs. In different orders, two applications would wait for
+            // each other.
+            new TreeMap<>(opened).values().forEach(Corrosion::close);
         }
     }
 }

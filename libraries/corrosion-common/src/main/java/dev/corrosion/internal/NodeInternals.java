@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
@@ -94,6 +95,23 @@ public interface NodeInternals {
 
     /** Sets the longest wait of a stop until another member has all transactions. With zero, the node neither waits nor warns. */
     default void limitHandOver(Duration limit) {}
+
+    /**
+     * Tells the node how to see that its application has begun to stop, and only finishes its work. Members that stop too stay for
+     * the writes of that work.
+     *
+     * @param finishing called on the event loop, and must not block
+     */
+    default void finishesWhen(BooleanSupplier finishing) {}
+
+    /**
+     * Hands over for an application that is about to close the node, and needs the result before. Blocks.
+     *
+     * @return false if the node has warned that its transactions may be lost
+     */
+    default boolean handOverBeforeClose() {
+        return true;
+    }
 
     /** Returns the advertised IP address. Unlike the status, it does not read the database. */
     default Optional<InetAddress> advertisedHost() {

@@ -157,6 +157,7 @@ public final class RestartableCorrosion
             leftOpen = false;
             needsNewId = false;
             NodeInternals.of(opened).whenRenewalIsDue(() -> needsNewId = true);
+            NodeInternals.of(opened).finishesWhen(endsForGood);
             operations.opened(opened.operations());
             nodes.set(Optional.of(opened));
         }
@@ -238,6 +239,19 @@ public final class RestartableCorrosion
         }
         NodeInternals.of(node).limitHandOver(handOverTime.left());
         return NodeInternals.of(node).leaveCluster();
+    }
+
+    /** Includes the nodes of the named databases. */
+    @Override
+    public boolean handOverBeforeClose() {
+        boolean succeeded = true;
+        for (RestartableCorrosion each : all().toList()) {
+            NodeInternals open = NodeInternals.of(each.node);
+            open.limitHandOver(handOverTime.left());
+            succeeded &= open.handOverBeforeClose();
+        }
+        handOverTime.reset(); // the shutdown has not begun, and may write more
+        return succeeded;
     }
 
     @Override
