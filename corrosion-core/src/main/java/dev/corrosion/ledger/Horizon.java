@@ -90,6 +90,11 @@ public record Horizon(Map<ActorId, Long> versions, Map<String, Long> floors) {
         return generation() > Generations.KEPT;
     }
 
+    /** Returns whether an actor that an earlier horizon had not marked as gone may have been marked and dropped since (G4). */
+    public boolean mayHaveForgottenActorsSince(Horizon earlier) {
+        return generation() > earlier.generation() + Generations.KEPT;
+    }
+
     /** Returns whether these versions include all up to this horizon. Those of a new node do not at first. */
     public boolean isHeldBy(Map<ActorId, ActorVersions> holds) {
         return isPassedBy(holds, new Horizon(Map.of(Generations.COUNTER, generation()), Map.of()));

@@ -464,6 +464,12 @@ final class CorrosionNode implements Corrosion, StoppableNode, SpooledRows.Sourc
     }
 
     @Override
+    public List<String> examineBackups(List<Path> backups) {
+        requireOpen();
+        return parts.backups().examine(backups);
+    }
+
+    @Override
     public SchemaPlan migrate(List<SchemaSource> schema, boolean allowDestructive) {
         requireOpen();
         SchemaReload reload = reload();

@@ -6,6 +6,7 @@ import dev.corrosion.SchemaPlan;
 import dev.corrosion.internal.SeedRegistry;
 import dev.corrosion.node.damage.StartCheck;
 import dev.corrosion.node.runtime.Host;
+import dev.corrosion.node.snapshot.BackupAncestry;
 import dev.corrosion.node.snapshot.SnapshotPolicy;
 import dev.corrosion.schema.SchemaMigration;
 import dev.corrosion.schema.StoredSchema;
@@ -61,6 +62,11 @@ public final class NodeProvider implements CorrosionProvider {
     /** See {@link StartCheck#setOldWalAside}. */
     public static boolean setOldWalAside(Path database) {
         return StartCheck.setOldWalAside(database);
+    }
+
+    /** Returns those of the older backups from which a backup descends. Both lists have the newest first. */
+    public static List<Path> ancestors(Path backup, List<Path> older) {
+        return BackupAncestry.of(backup, older).ancestors();
     }
 
     /** See {@link StoredSchema#read}. */

@@ -7,8 +7,13 @@ import dev.corrosion.store.Database;
 import dev.corrosion.store.sqlite.CopyProgress;
 import java.nio.file.Path;
 import java.time.Clock;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Backups of a node. A failure is a warning until the next backup succeeds. Thread-safe. */
@@ -16,10 +21,14 @@ public final class Backups {
 
     private static final long REPORT_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
+    /** Number of backups that a warning names. */
+    private static final int MAX_NAMED = 10;
+
     private final Database database;
     private final NodeCounters counters;
     private final Clock clock;
     private volatile @Nullable String failure;
+    private volatile List<String> kept = List.of();
 
     public Backups(Database database, NodeCounters counters, Clock clock) {
         this.database = database;
@@ -53,8 +62,32 @@ public final class Backups {
         };
     }
 
+    /** See {@link dev.corrosion.internal.NodeInternals#examineBackups}. */
+    public List<String> examine(List<Path> backups) {
+        Map<String, List<Path>> byReason = new LinkedHashMap<>();
+        BackupAncestry.of(database, backups).others().forEach((backup, reason) -> byReason.computeIfAbsent(
+                        reason, all -> new ArrayList<>())
+                .add(backup));
+        List<String> found = byReason.entrySet().stream()
+                .limit(MAX_NAMED)
+                .map(group -> describe(group.getValue(), group.getKey()))
+                .toList();
+        kept = found;
+        return found;
+    }
+
+    private static String describe(List<Path> backups, String reason) {
+        String names = backups.stream()
+                .limit(MAX_NAMED)
+                .map(backup -> String.valueOf(backup.getFileName()))
+                .collect(Collectors.joining(", "));
+        return backups.size() + " backup(s) in " + backups.get(0).getParent() + " are never deleted, because they "
+                + reason + ": " + names + (backups.size() > MAX_NAMED ? " and older ones" : "")
+                + ". Restore what you need from them, and then move or delete them";
+    }
+
     public List<String> warnings() {
         String last = failure;
-        return last == null ? List.of() : List.of(last);
+        return Stream.concat(Stream.ofNullable(last), kept.stream()).toList();
     }
 }

@@ -104,14 +104,19 @@ final class BackupDirectory {
         }
     }
 
-    /** Deletes the oldest of the backups before this time, and what killed nodes have left. The caller has the lock. */
-    void clean(int kept, Instant latest) throws IOException {
-        for (BackupReport.StoredBackup old : list().stream()
+    /** Returns the backups before this time, the newest first. */
+    List<Path> before(Instant latest) {
+        return list().stream()
                 .filter(backup -> latest.isAfter(backup.at()))
-                .skip(kept)
-                .toList()) {
-            Files.deleteIfExists(Path.of(old.file()));
-            log.info("Deleted the old backup {}", old.file());
+                .map(backup -> Path.of(backup.file()))
+                .toList();
+    }
+
+    /** Deletes these backups, and what killed nodes have left. The caller has the lock. */
+    void clean(List<Path> superseded) throws IOException {
+        for (Path old : superseded) {
+            Files.deleteIfExists(old);
+            log.info("Deleted the old backup {}", old);
         }
         try (DirectoryStream<Path> left = Files.newDirectoryStream(directory, "corrosion-*" + PARTIAL + "*")) {
             for (Path partial : left) {

@@ -19,6 +19,7 @@ import org.springframework.scheduling.support.CronExpression;
  *     minute, hour, day, month and weekday), or @hourly, @daily or @weekly. If the node misses a backup, it makes the
  *     backup at its next start. Set "-" to make backups only on request.
  * @param keep Number of backups to keep. Older backups are deleted after a new backup has been written and verified.
+ *     Backups with transactions that the cluster lacks are neither counted nor deleted.
  * @param fileMode Permissions of new backups, such as 0640 to let the group read them. In YAML, put the value in quotes.
  */
 @ConfigurationProperties("corrosion.backup")

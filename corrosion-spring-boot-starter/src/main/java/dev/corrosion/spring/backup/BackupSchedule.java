@@ -10,9 +10,12 @@ import dev.corrosion.internal.Errors;
 import dev.corrosion.internal.FileMode;
 import dev.corrosion.internal.NodeInternals;
 import dev.corrosion.internal.Threads;
+import dev.corrosion.node.NodeProvider;
 import dev.corrosion.spring.internal.NodeFollower;
 import java.io.Closeable;
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -29,7 +32,8 @@ import org.springframework.scheduling.support.CronExpression;
 
 /**
  * Makes backups at fixed times and deletes old ones. A backup is due if the newest one is older than the last of these times,
- * so that one that was missed is made up for, and nodes that share the directory make one together.
+ * so that one that was missed is made up for, and nodes that share the directory make one together. It deletes only backups from
+ * which the new one descends, and has the node name the others in its health.
  */
 public final class BackupSchedule implements NodeFollower {
 
@@ -44,6 +48,12 @@ public final class BackupSchedule implements NodeFollower {
     /** A backup that is dated further ahead comes from a wrong clock. It neither delays nor displaces others. */
     private static final Duration MAX_AHEAD = Duration.ofHours(1);
 
+    /** Time between two checks until the node can tell whose the existing backups are. */
+    private static final Duration FIRST_PAUSE = Duration.ofSeconds(5);
+
+    /** Time in which the transactions in a new backup of another node may still be on their way to this one. */
+    private static final Duration IN_TRANSIT = Duration.ofMinutes(1);
+
     private static final int PERCENT = 100;
 
     private final Corrosion corrosion;
@@ -57,6 +67,13 @@ public final class BackupSchedule implements NodeFollower {
 
     /** Time since which a due backup has been waiting for the node. Used by one check at a time. */
     private @Nullable Instant postponed;
+
+    private final Instant created;
+
+    /** The backups that the node has examined last, and its warnings about them. Used by one check at a time. */
+    private @Nullable List<Path> examined;
+
+    private List<String> warnings = List.of();
 
     /**
      * Creates a schedule.
@@ -77,6 +94,7 @@ public final class BackupSchedule implements NodeFollower {
         this.kept = properties.keep();
         this.mode = FileMode.parse(properties.fileMode());
         this.clock = clock;
+        this.created = clock.instant();
     }
 
     /** @throws CorrosionException if the directory cannot be created */
@@ -109,6 +127,33 @@ public final class BackupSchedule implements NodeFollower {
 
     /** Makes a backup if one is due. Returns the time until the next check. */
     Duration check() {
+        Duration pause;
+        try {
+            pause = writeIfDue();
+        } finally {
+            examine();
+        }
+        return examined == null && pause.compareTo(FIRST_PAUSE) > 0 ? FIRST_PAUSE : pause;
+    }
+
+    /** Each node does that, also one that never gets to make the backup. */
+    private void examine() {
+        try {
+            Instant settled = clock.instant().minus(IN_TRANSIT);
+            List<Path> present = directory.before(settled.isAfter(created) ? settled : created.plusMillis(1));
+            boolean canTell = present.isEmpty() || corrosion.syncState().may(SyncState.Permission.DESTROY_DATA);
+            if (canTell && (!present.equals(examined) || !warnings.isEmpty())) {
+                List<String> found = NodeInternals.of(corrosion).examineBackups(present);
+                found.stream().filter(warning -> !warnings.contains(warning)).forEach(log::warn);
+                warnings = found;
+                examined = present;
+            }
+        } catch (CorrosionException | UncheckedIOException e) {
+            log.debug("Cannot examine the backups; the next check tries again: {}", e.getMessage());
+        }
+    }
+
+    private Duration writeIfDue() {
         Instant next = next(directory.list());
         Instant now = clock.instant();
         if (next == null || next.isAfter(now)) {
@@ -170,9 +215,8 @@ public final class BackupSchedule implements NodeFollower {
                 if (!deletes) {
                     log.warn("The backup may lack data, so older ones are kept: {}", state.reason());
                 }
-                directory.clean(
-                        deletes ? kept : Integer.MAX_VALUE, clock.instant().plus(MAX_AHEAD));
                 mode.grant(backup.file());
+                directory.clean(deletes ? supersededBy(backup.file()) : List.of());
             }
             return true;
         } catch (IOException e) {
@@ -181,6 +225,17 @@ public final class BackupSchedule implements NodeFollower {
         } finally {
             runningPercent = null;
         }
+    }
+
+    private List<Path> supersededBy(Path backup) {
+        List<Path> others = directory.before(clock.instant().plus(MAX_AHEAD)).stream()
+                .filter(file -> !file.equals(backup))
+                .toList();
+        return others.size() < kept
+                ? List.of()
+                : NodeProvider.ancestors(backup, others).stream()
+                        .skip(kept - 1L)
+                        .toList();
     }
 
     /** Begins a backup now, in the background. Returns false if one is being made. */

@@ -6,6 +6,7 @@ import dev.corrosion.DataSourceOptions;
 import dev.corrosion.Statement;
 import dev.corrosion.WriteResult;
 import java.net.InetAddress;
+import java.nio.file.Path;
 import java.sql.Connection;
 import java.time.Duration;
 import java.util.List;
@@ -111,6 +112,16 @@ public interface NodeInternals {
      */
     default boolean handOverBeforeClose() {
         return true;
+    }
+
+    /**
+     * Shows among the node's warnings, until the next call, those of these backups from which its data does not descend. Blocks.
+     *
+     * @param backups the newest first
+     * @return the warnings
+     */
+    default List<String> examineBackups(List<Path> backups) {
+        return List.of();
     }
 
     /** Returns the advertised IP address. Unlike the status, it does not read the database. */

@@ -141,6 +141,11 @@ public final class RestartableCorrosion
     }
 
     @Override
+    public List<String> examineBackups(List<Path> backups) {
+        return NodeInternals.of(node).examineBackups(backups);
+    }
+
+    @Override
     public synchronized void start() {
         if (closed) {
             throw new CorrosionException(
