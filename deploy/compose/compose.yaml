@@ -3,11 +3,12 @@ name: shop
 
 x-node: &node                                   # what all services share
   environment:
-    CORROSION_CLUSTER_BOOTSTRAP: corrosion      # the seed nodes: all containers with the alias below
+    # The seed nodes: the service with the named volume, without which no cluster begins, and all containers with the alias below.
+    CORROSION_CLUSTER_BOOTSTRAP: gateway,corrosion
     CORROSION_CLUSTER_ID: shop
     CORROSION_SECURITY_SECRET: ${CLUSTER_SECRET:?put it into the file .env}
     CORROSION_READINESS_WAITFOR: synced         # no calls before the node has the data
-    CORROSION_READINESS_FAILONTIMEOUT: "true"   # exit if other nodes run, but none answers
+    CORROSION_READINESS_FAILONTIMEOUT: "true"   # exit if the node cannot get the data
     MANAGEMENT_SERVER_PORT: 8090                # the actuator, on a port that no gateway routes
     SPRING_CLOUD_SERVICEREGISTRY_AUTOREGISTRATION_REGISTERMANAGEMENT: "false"   # nor is that port a service
   networks:
@@ -35,9 +36,11 @@ services:
   orders:
     <<: *node
     build: {context: orders, dockerfile: ../../docker/application.Dockerfile}
+    depends_on: [gateway]                       # stops first, and hands its last writes to the gateway
   stock:
     <<: *node
     build: {context: stock, dockerfile: ../../docker/application.Dockerfile}
+    depends_on: [gateway]
 
 volumes:
   gateway-data:

@@ -16,7 +16,7 @@ from pathlib import Path
 
 from applications import Application, Page, await_health, callers, running, stop, works
 from images import APPLICATIONS, CHEAP_JAVA, FOLDER, PROJECT, ROOT
-from network import PREFIX, Host, cached, create_network, run, serve_dns
+from network import PREFIX, Host, cached, create_network, run, serve_dns, wait
 
 NUMBERS = itertools.count(1)
 ADDRESSES = (f"{PREFIX}{number}" for number in range(2, 255))
@@ -52,11 +52,11 @@ def compose(folder):
         return [container.host.address for container in list(Application.running)
                 if name in (container.service, *services[container.service]["networks"]["default"]["aliases"])]
 
-    def start(name, address, anonymous_volume):
+    def start(name, address, anonymous_volume, named_volume_suffix=""):
         service = services[name]
         kind, *health_check = service["healthcheck"]["test"]
         assert kind == "CMD"
-        volume = {volume["target"]: volume["source"] for volume in service.get("volumes", [])}.get("/data", anonymous_volume)
+        volume = {volume["target"]: volume["source"] + named_volume_suffix for volume in service.get("volumes", [])}.get("/data", anonymous_volume)
         return Application.container(folder, name, Host(f"container-{next(NUMBERS)}", address), service["environment"], health_check,
                                      int(service["stop_grace_period"].removesuffix("s")), volume, service["mem_limit"])
 
@@ -76,8 +76,16 @@ def compose(folder):
 
     addresses = [container.host.address for container in Application.running]
     remove(Application.running)
-    await_health([start(name, address, f"{name}-new") for name, address in zip(services, addresses[1:])])
+    moved = dict(zip(services, addresses[1:]))
+    early = [start(name, address, f"{name}-new") for name, address in moved.items() if name != "gateway"]
+    wait("the others miss the gateway", lambda: all("gateway cannot be resolved" in container.text() for container in early))
+    assert not any(container.check_health() for container in early), "a container is healthy without the data"
+    await_health([*early, start("gateway", moved["gateway"], "gateway-new")])
     works(page, "all are replaced, with only the named volume and each other's addresses")
+
+    remove(running("gateway"))
+    await_health([start("gateway", next(ADDRESSES), "gateway-empty", named_volume_suffix="-empty")])
+    works(page, "the gateway has lost its volume")
 
 
 def ecs(folder):

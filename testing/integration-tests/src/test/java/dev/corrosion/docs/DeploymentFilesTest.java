@@ -2,6 +2,7 @@ package dev.corrosion.docs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.gson.Gson;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import dev.corrosion.CorrosionOptions;
@@ -12,6 +13,7 @@ import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -20,6 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.yaml.snakeyaml.Yaml;
 
 /** The manifests in deploy follow the schemas of Kubernetes, and they and the Dockerfiles name what exists. */
 class DeploymentFilesTest {
@@ -216,6 +219,32 @@ class DeploymentFilesTest {
         assertThat(VARIABLE.matcher(Files.readString(file)).results().map(result -> result.group()))
                 .isNotEmpty()
                 .allMatch(DeploymentFilesTest::isKnown);
+    }
+
+    @Test
+    void servicesOfComposeWaitForTheNamedVolumeAndStopBeforeIt() throws IOException {
+        Object file = new Yaml().load(Files.readString(DEPLOY.resolve("compose/compose.yaml")));
+        Map<String, JsonElement> services = new Gson()
+                .toJsonTree(file)
+                .getAsJsonObject()
+                .getAsJsonObject("services")
+                .asMap();
+        List<String> withVolume = services.keySet().stream()
+                .filter(name -> services.get(name).getAsJsonObject().has("volumes"))
+                .toList();
+
+        assertThat(withVolume).isNotEmpty();
+        services.forEach((name, element) -> {
+            JsonObject service = element.getAsJsonObject();
+            assertThat(text(service, "environment.CORROSION_CLUSTER_BOOTSTRAP").stream()
+                            .flatMap(seeds -> Stream.of(seeds.split(",", -1))))
+                    .as("seed nodes of " + name)
+                    .containsAll(withVolume)
+                    .as("a node that has lost its volume must find the others")
+                    .containsAnyElementsOf(text(service, "networks.default.aliases"));
+            assertThat(text(service, "depends_on"))
+                    .containsExactlyInAnyOrderElementsOf(withVolume.contains(name) ? List.of() : withVolume);
+        });
     }
 
     @Test
