@@ -96,6 +96,9 @@ public record Feature(int number) {
     /** Adds to the hand-over whether a node may still have versions for its peer, and that a stopping node fetches them. */
     public static final Feature STAYING = new Feature(17);
 
+    /** Adds to the exchange of table declarations what is needed to refuse a schema that contradicts the cluster. */
+    public static final Feature ADMISSION = new Feature(19);
+
     /** Features that this version supports. */
     public static final Set<Feature> SUPPORTED = Set.of(
             MEMBER_SOFTWARE,
@@ -114,7 +117,8 @@ public record Feature(int number) {
             UNWRITABLE_MEMBERS,
             PEER_LOOKUPS,
             UNRELATED_VERSIONS,
-            STAYING);
+            STAYING,
+            ADMISSION);
 
     /** Highest feature number. */
     public static final int MAX_NUMBER = 0xFFFF;

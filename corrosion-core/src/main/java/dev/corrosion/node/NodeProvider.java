@@ -44,9 +44,13 @@ public final class NodeProvider implements CorrosionProvider {
 
     /** Opens a node that finds its peers in a registry, and is listed there until it is closed. */
     public Corrosion open(CorrosionOptions options, SeedRegistry registry) {
-        Corrosion node = CorrosionNode.open(options, SnapshotPolicy.DEFAULT, host, registry);
-        registry.register(node.status().address());
-        return node;
+        try {
+            Corrosion node = CorrosionNode.open(options, SnapshotPolicy.DEFAULT, host, registry);
+            registry.register(node.status().address());
+            return node;
+        } finally {
+            registry.endTurn();
+        }
     }
 
     /** Returns whether a node of any process has this database open. A node that opens it at the same moment may fail. */

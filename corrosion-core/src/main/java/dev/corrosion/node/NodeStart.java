@@ -19,6 +19,8 @@ import dev.corrosion.node.runtime.NodeContext;
 import dev.corrosion.node.runtime.NodeCounters;
 import dev.corrosion.node.snapshot.SnapshotPolicy;
 import dev.corrosion.protocol.membership.MemberRecord;
+import dev.corrosion.schema.Admission;
+import dev.corrosion.schema.ProposedSchema;
 import dev.corrosion.store.Database;
 import dev.corrosion.store.sqlite.SqlErrors;
 import dev.corrosion.subscription.Subscriptions;
@@ -26,6 +28,7 @@ import dev.corrosion.transport.Transport;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
@@ -45,6 +48,7 @@ final class NodeStart {
     private final Host host;
     private final ClusterBinding binding;
     private final SeedResolver seeds;
+    private final SchemaCheck schemaCheck;
     private final StartCheck check;
 
     NodeStart(CorrosionOptions options, SnapshotPolicy policy, Host host, @Nullable SeedRegistry registry) {
@@ -55,6 +59,7 @@ final class NodeStart {
                 ClusterBinding.of(options, () -> ClusterTransport.seeds(options).get());
         this.seeds = new SeedResolver(
                 options.cluster().bootstrap(), registry, host.names(), host.newExecutor("seeds", 1, 1));
+        this.schemaCheck = new SchemaCheck(options, host, binding, seeds, registry);
         this.check = StartCheck.run(
                 options.database(),
                 registry != null || !options.cluster().bootstrap().isEmpty(),
@@ -102,8 +107,12 @@ final class NodeStart {
         Replica replica = new Replica(host::newActorId, options.keepIdentity());
         Database database = host.openDatabase(options, replica);
         try {
-            StartupState state = Futures.join(database.writeInternal(connection ->
-                    StartupState.load(connection, replica, options, host.clock(), seeds.listsHolders(), check)));
+            ProposedSchema schema = new ProposedSchema(
+                    options.schema(), options.application(), host.clock().instant());
+            Optional<Admission> undecided =
+                    check.damage().isPresent() ? Optional.empty() : schemaCheck.run(schema, database, replica);
+            StartupState state = Futures.join(database.writeInternal(connection -> StartupState.load(
+                    connection, replica, options, host.clock(), seeds.listsHolders(), check, schema, undecided)));
             if (state.damage().isPresent() && (state.joining() || state.healing())) {
                 throw new CorrosionException("its first copy is incomplete");
             }
@@ -139,6 +148,8 @@ final class NodeStart {
         Subscriptions subscriptions = NodeSubscriptions.open(context);
         try {
             CorrosionNode node = new CorrosionNode(context, seeds, subscriptions, state, policy);
+            state.undecided()
+                    .ifPresent(admission -> node.parts().antiEntropy().tables().admitLate(admission, node::leave));
             node.start(state);
             // Until this node is a member in SQL, the views would take its instances for those of an unknown node.
             context.host().await(node.parts().membership().started(), Duration.ofSeconds(5));

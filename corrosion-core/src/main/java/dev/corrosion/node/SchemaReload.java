@@ -4,6 +4,7 @@ import dev.corrosion.CorrosionOptions.SchemaSource;
 import dev.corrosion.SchemaPlan;
 import dev.corrosion.crdt.ReplicatedTable;
 import dev.corrosion.node.runtime.NodeContext;
+import dev.corrosion.schema.ProposedSchema;
 import dev.corrosion.schema.SchemaMigration;
 import java.time.Duration;
 import java.util.List;
@@ -26,19 +27,17 @@ final class SchemaReload {
         this.context = parts.context();
     }
 
-    /** Completes after the commit. Then {@link #finish} must be called. */
+    /** May wait for the answers of members. Completes after the commit. Then {@link #finish} must be called. */
     CompletableFuture<SchemaPlan> submit(List<SchemaSource> schema, boolean allowDestructive) {
+        ProposedSchema proposed = new ProposedSchema(
+                schema, context.options().application(), context.clock().instant());
+        parts.antiEntropy().tables().requireAdmission(proposed);
         AtomicReference<SchemaPlan> plan = new AtomicReference<>();
         return parts.replication()
                 .writer()
                 .writeAlone(
                         connection -> plan.set(SchemaMigration.reload(
-                                connection,
-                                context.replica().schema(),
-                                schema,
-                                allowDestructive,
-                                context.options().application(),
-                                context.clock().instant())),
+                                connection, context.replica().schema(), proposed, allowDestructive)),
                         () -> committed(schema),
                         TIMEOUT)
                 .thenApply(written -> Objects.requireNonNull(plan.get()));

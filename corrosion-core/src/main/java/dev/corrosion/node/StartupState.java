@@ -18,7 +18,10 @@ import dev.corrosion.node.runtime.MemberView;
 import dev.corrosion.node.runtime.NodeContext;
 import dev.corrosion.node.tombstones.HorizonAlignment;
 import dev.corrosion.protocol.membership.MemberRecord;
+import dev.corrosion.schema.Admission;
+import dev.corrosion.schema.ProposedSchema;
 import dev.corrosion.schema.SchemaMigration;
+import dev.corrosion.schema.UnadmittedTables;
 import dev.corrosion.sql.InsertStatement;
 import dev.corrosion.sql.PlainSql;
 import dev.corrosion.sync.InitialSync;
@@ -41,6 +44,7 @@ import org.slf4j.LoggerFactory;
  * @param healing whether it takes the place of a damaged database, and has not healed yet
  * @param damage see {@link StartCheck#damage}
  * @param lostWrites see {@link StartCheck#hasLostWrites}
+ * @param undecided the admission of its tables, if the running node has to decide it
  */
 record StartupState(
         Ledger ledger,
@@ -52,7 +56,8 @@ record StartupState(
         SyncStateMachine.Memory memory,
         boolean healing,
         Optional<String> damage,
-        boolean lostWrites) {
+        boolean lostWrites,
+        Optional<Admission> undecided) {
 
     private static final Logger log = LoggerFactory.getLogger(StartupState.class);
 
@@ -67,7 +72,9 @@ record StartupState(
             CorrosionOptions options,
             Clock clock,
             boolean named,
-            StartCheck check)
+            StartCheck check,
+            ProposedSchema schema,
+            Optional<Admission> unanswered)
             throws SQLException {
         boolean isNew =
                 PlainSql.number(connection, "SELECT count(*) FROM sqlite_schema WHERE name = '__corrosion_heads'") == 0;
@@ -76,15 +83,16 @@ record StartupState(
         MemberStore.remember(connection, check.members(), clock.millis());
         // Rows of a table that becomes replicated are changes of this actor, so this is a recorded transaction.
         replica.recorder().begin(clock.instant());
-        SchemaMigration.apply(
-                connection,
-                replica.schema(),
-                options.schema(),
-                options.allowDestructiveSchema(),
-                options.application(),
-                clock.instant());
-        long version = replica.recorder().finish().version();
+        UnadmittedTables.withdraw(connection, replica.schema(), schema);
         boolean expectsPeers = healing || !options.cluster().bootstrap().isEmpty();
+        Optional<Admission> undecided = unanswered.filter(admission -> expectsPeers);
+        if (undecided.isPresent()) {
+            UnadmittedTables.mark(connection, undecided.get().news());
+        } else {
+            UnadmittedTables.admit(connection);
+        }
+        SchemaMigration.apply(connection, replica.schema(), schema, options.allowDestructiveSchema());
+        long version = replica.recorder().finish().version();
         if (!expectsPeers) {
             SyncMarks.clearJoining(connection);
         } else {
@@ -133,7 +141,8 @@ record StartupState(
                 SyncMarks.load(connection, others, replica.own().isCopy()),
                 healing,
                 check.damage(),
-                check.hasLostWrites());
+                check.hasLostWrites(),
+                undecided);
     }
 
     /** Records which database this is, so that a backup of it is not restored into another one. */

@@ -1,6 +1,8 @@
 package dev.corrosion.protocol;
 
+import dev.corrosion.feature.Feature;
 import dev.corrosion.protocol.message.Message;
+import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -11,7 +13,31 @@ import java.util.List;
  * @param digest hash of all declarations that the sender knows
  * @param declarations these, if the receiver is known to have another digest
  */
-public record KnownTables(List<Long> own, long digest, List<TableDeclaration> declarations) implements Message {
+public record KnownTables(List<Long> own, long digest, List<TableDeclaration> declarations, Joining joining)
+        implements Message {
+
+    /**
+     * What concerns the admission of a schema; see {@link Feature#ADMISSION}.
+     *
+     * @param isNew whether the sender lacks its first copy, and so may not know the tables of the cluster
+     * @param isInquiry whether the sender asks for the members. It then does not tell its present schema
+     * @param proposed declarations of the sender that the cluster has not admitted yet. Nobody stores them
+     * @param members the present members, in the answer to an inquiry
+     */
+    public record Joining(
+            boolean isNew, boolean isInquiry, List<TableDeclaration> proposed, List<InetSocketAddress> members) {
+
+        public static final Joining NONE = new Joining(false, false, List.of(), List.of());
+
+        public static final Joining INQUIRY = new Joining(false, true, List.of(), List.of());
+
+        public Joining {
+            proposed = List.copyOf(proposed);
+            members = List.copyOf(members);
+        }
+    }
+
+    public static final int MAX_MEMBERS = 4096;
 
     public static final int MAX_DECLARATIONS = 10_000;
 
@@ -23,15 +49,44 @@ public record KnownTables(List<Long> own, long digest, List<TableDeclaration> de
         declarations = List.copyOf(declarations);
     }
 
+    public KnownTables(List<Long> own, long digest, List<TableDeclaration> declarations) {
+        this(own, digest, declarations, Joining.NONE);
+    }
+
     void write(ByteWriter out) {
         out.list(own, out::fixed64);
         out.fixed64(digest);
+        write(out, declarations);
+        if (!joining.equals(Joining.NONE)) {
+            out.field(Feature.ADMISSION, field -> {
+                field.bool(joining.isNew());
+                field.bool(joining.isInquiry());
+                write(field, joining.proposed());
+                field.list(joining.members(), field::address);
+            });
+        }
+    }
+
+    private static void write(ByteWriter out, List<TableDeclaration> declarations) {
         out.list(declarations, declaration -> out.blob(declaration.bytes()));
     }
 
     static KnownTables read(ByteReader in) {
         List<Long> own = in.repeat(within(in.count(Long.BYTES), MAX_DECLARATIONS), in::fixed64);
         long digest = in.fixed64();
+        List<TableDeclaration> declarations = declarations(in);
+        ByteReader field = in.field(Feature.ADMISSION);
+        Joining joining = field == null
+                ? Joining.NONE
+                : new Joining(
+                        field.bool(),
+                        field.bool(),
+                        declarations(field),
+                        field.repeat(within(field.count(1), MAX_MEMBERS), field::address));
+        return new KnownTables(own, digest, declarations, joining);
+    }
+
+    private static List<TableDeclaration> declarations(ByteReader in) {
         List<TableDeclaration> declarations = new ArrayList<>();
         int size = 0;
         for (int i = within(in.count(1), MAX_DECLARATIONS); i > 0; i--) {
@@ -39,7 +94,7 @@ public record KnownTables(List<Long> own, long digest, List<TableDeclaration> de
             size = within(size + bytes.length, MAX_BYTES);
             declarations.add(TableDeclaration.of(bytes));
         }
-        return new KnownTables(own, digest, declarations);
+        return declarations;
     }
 
     private static int within(int size, int bound) {

@@ -9,6 +9,7 @@ import java.nio.ByteBuffer;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -33,7 +34,7 @@ public final class ClusterTables {
 
     private static final Logger log = LoggerFactory.getLogger(ClusterTables.class);
 
-    static final ClusterTables NONE = new ClusterTables(List.of(), Set.of());
+    public static final ClusterTables NONE = new ClusterTables(List.of(), Set.of());
 
     private static final String TABLE = PresentSchema.INTERNAL + "_declaration";
 
@@ -109,6 +110,11 @@ public final class ClusterTables {
         return new ClusterTables(all, own);
     }
 
+    /** Reads them from any database. */
+    public static ClusterTables readIfPresent(Connection connection) throws SQLException {
+        return TableColumns.read(connection, TABLE).columns().isEmpty() ? NONE : read(connection);
+    }
+
     void write(Connection connection) throws SQLException {
         PlainSql.execute(connection, "DELETE FROM " + TABLE);
         String insert = "INSERT INTO " + TABLE + " VALUES (?, ?, ?)";
@@ -117,13 +123,22 @@ public final class ClusterTables {
         }
     }
 
-    ClusterTables plus(List<TableDeclaration> more) {
+    public ClusterTables plus(List<TableDeclaration> more) {
         return more.isEmpty()
                 ? this
                 : new ClusterTables(
                         Stream.concat(declarations.values().stream(), more.stream())
                                 .toList(),
                         own);
+    }
+
+    public ClusterTables without(Collection<TableDeclaration> some) {
+        if (some.isEmpty()) {
+            return this;
+        }
+        Map<Long, TableDeclaration> rest = new LinkedHashMap<>(declarations);
+        some.forEach(one -> rest.remove(one.id()));
+        return new ClusterTables(List.copyOf(rest.values()), own);
     }
 
     /** Adds the present schema of this node. */
@@ -181,6 +196,11 @@ public final class ClusterTables {
     /** Returns the ids of this node's present schema. */
     public List<Long> own() {
         return List.copyOf(own);
+    }
+
+    /** Returns the declarations of this node's present schema. */
+    public List<TableDeclaration> ownDeclarations() {
+        return own.stream().flatMap(id -> find(id).stream()).toList();
     }
 
     public long digest() {

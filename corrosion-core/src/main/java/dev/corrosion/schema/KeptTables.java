@@ -12,7 +12,6 @@ import dev.corrosion.sql.SqlNames;
 import dev.corrosion.sql.TableColumn;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -81,22 +80,12 @@ public final class KeptTables {
     }
 
     /** Adds the schema that has just been applied. */
-    void declare(DeclaredSchema schema, Map<String, TableOrigin> origins, Instant now) throws SQLException {
+    void declare(ProposedSchema schema) throws SQLException {
         ClusterTables.createTable(connection);
         ClusterTables before = ClusterTables.read(connection);
         boolean clustered = InsertStatement.isClustered(connection);
-        long since = Math.max(now.toEpochMilli(), 1);
-        ClusterTables known = (clustered ? before : ClusterTables.NONE)
-                .declaring(schema.tables().stream()
-                        .flatMap(table -> TableShapes.of(table).stream())
-                        .map(shape -> new TableDeclaration(
-                                application
-                                        + origins.getOrDefault(SqlNames.lower(shape.name()), TableOrigin.APPLICATION)
-                                                .suffix,
-                                shape,
-                                since))
-                        .toList());
-        known = known.plus(unannounced(known, since));
+        ClusterTables known = (clustered ? before : ClusterTables.NONE).declaring(schema.declarations);
+        known = known.plus(unannounced(known, schema.since));
         if (!known.isSameAs(before)) {
             known.write(connection);
         }

@@ -101,36 +101,35 @@ public final class SchemaMigration {
             boolean allowDestructive,
             String application,
             Instant now) {
-        return migrate(connection, replication, sources, allowDestructive, application, now, false);
+        return apply(connection, replication, new ProposedSchema(sources, application, now), allowDestructive);
+    }
+
+    /** Applies a schema that has been read already. */
+    public static SchemaPlan apply(
+            Connection connection, SchemaChanges replication, ProposedSchema schema, boolean allowDestructive) {
+        return migrate(connection, replication, schema, allowDestructive, false);
     }
 
     /** Like {@link #apply}, for a node that serves clients: it fails if rows of its tables do not fit any more. */
     public static SchemaPlan reload(
-            Connection connection,
-            SchemaChanges replication,
-            List<SchemaSource> sources,
-            boolean allowDestructive,
-            String application,
-            Instant now) {
-        return migrate(connection, replication, sources, allowDestructive, application, now, true);
+            Connection connection, SchemaChanges replication, ProposedSchema schema, boolean allowDestructive) {
+        return migrate(connection, replication, schema, allowDestructive, true);
     }
 
     private static SchemaPlan migrate(
             Connection connection,
             SchemaChanges replication,
-            List<SchemaSource> sources,
+            ProposedSchema schema,
             boolean allowDestructive,
-            String application,
-            Instant now,
             boolean serving) {
-        DeclaredSchema declared = DeclaredSchema.read(sources);
+        DeclaredSchema declared = schema.declared;
         try {
             boolean mayHide = !serving && InsertStatement.isClustered(connection);
             SchemaMemory memory = SchemaMemory.read(connection);
             PresentSchema present = PresentSchema.read(connection);
             Set<String> replicated =
                     replication.tables().stream().map(ReplicatedTable::name).collect(Collectors.toSet());
-            SchemaFaults faults = new SchemaFaults(sources);
+            SchemaFaults faults = new SchemaFaults(schema.sources);
             List<PlannedStep> steps = new SchemaPlanner(
                             connection, declared, present, memory, replicated, allowDestructive, faults)
                     .plan(mayHide);
@@ -152,7 +151,7 @@ public final class SchemaMigration {
             replication.retryHidden();
             memory.update(
                     connection, declared, PresentSchema.read(connection), allowDestructive && declared.hasOwnTables());
-            new KeptTables(connection, replication, application).declare(declared, TableOrigin.read(sources), now);
+            new KeptTables(connection, replication, schema.application).declare(schema);
             return asPlan(steps);
         } catch (SQLException e) {
             throw new SchemaException("failed to apply the schema: " + SqlErrors.reason(e), e);

@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
 /** Compares two declarations of a table name. */
 public final class TableConflict {
 
-    private static final int MAX_DESCRIBED = 600;
+    static final int MAX_DESCRIBED = 600;
 
     private TableConflict() {}
 

@@ -86,8 +86,12 @@ public final class SyncStateMachine {
     /** Why the node has not yet healed from earlier damage. */
     private Optional<String> healing = Optional.empty();
 
+    private Optional<String> rejection = Optional.empty();
+    private Optional<String> admissionDelay = Optional.empty();
+
     /** From any phase, the node goes to the first one whose condition holds. */
     private final List<Transition> transitions = List.of(
+            new Transition(Phase.REJECTED, () -> rejection.isPresent(), () -> rejection.orElse("")),
             new Transition(
                     Phase.JOINING,
                     this::isCopyingToHeal,
@@ -181,6 +185,12 @@ public final class SyncStateMachine {
         healing = reason;
     }
 
+    /** Records why the cluster has refused the schema of this node, and why that cannot be decided yet. */
+    public void admission(Optional<String> refusal, Optional<String> delay) {
+        rejection = refusal;
+        admissionDelay = delay;
+    }
+
     /** Removes the votes of the absent members that match. */
     public void dismiss(Predicate<ActorId> members) {
         quorum.dismiss(members);
@@ -271,7 +281,7 @@ public final class SyncStateMachine {
     }
 
     private Optional<String> preparing() {
-        return facts.preparing();
+        return admissionDelay.or(facts::preparing);
     }
 
     private boolean isUnfit() {

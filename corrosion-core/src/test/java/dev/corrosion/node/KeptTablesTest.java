@@ -248,6 +248,10 @@ class KeptTablesTest {
     void reportsConflictAndReplicatesTheRest(String table, String difference, boolean bySnapshot) {
         Corrosion shop = start("shop1", ORDERS + RELEASE_1);
         write(shop, "INSERT INTO orders VALUES ('007', 'tea', 1), ('x', 'tea', 2)", "INSERT INTO t VALUES ('x', 'a')");
+        // Only a later release of an application that shares the table may contradict it.
+        Corrosion sharing = join("billing1", ORDERS, false);
+        awaitRows(shop, "SELECT count(*) FROM __corrosion_declaration", "[3]");
+        cluster.stop(sharing);
 
         Corrosion billing = join("billing", RELEASE_1 + "CREATE TABLE " + table, bySnapshot);
 

@@ -288,6 +288,11 @@ public final class SimulatedNode {
         public void await(Future<?> result, Duration timeout) {} // nor has waiting
 
         @Override
+        public boolean canAwait() {
+            return false;
+        }
+
+        @Override
         public Scheduler subscribers() {
             return Schedulers.fromExecutor(machine.newThread());
         }

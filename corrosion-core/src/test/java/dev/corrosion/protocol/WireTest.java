@@ -216,6 +216,19 @@ class WireTest {
     }
 
     @Test
+    void decodesTablesOfJoiningNode() {
+        TableShape shape = new TableShape("t", List.of(new TableShape.Column("id", "TEXT", 1, "", "", "")), false);
+        KnownTables.Joining joining = new KnownTables.Joining(
+                true,
+                false,
+                List.of(new TableDeclaration("shop", shape, 1)),
+                List.of(new InetSocketAddress(InetAddress.getLoopbackAddress(), 8787)));
+        KnownTables tables = new KnownTables(List.of(1L), 7, List.of(), joining);
+
+        assertThat(Wire.decode(Wire.payload(tables).complete())).isEqualTo(tables);
+    }
+
+    @Test
     void decodesFetchWithBucketSums() {
         Fingerprint horizon = new Fingerprint(5, 6);
         SyncFetch fetch = new SyncFetch(

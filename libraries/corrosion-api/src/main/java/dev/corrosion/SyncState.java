@@ -43,19 +43,21 @@ public record SyncState(
         /** It has caught up since its start, and reaches a majority of the members. */
         CURRENT,
         /** It has evidence that no other node has its database. */
-        STANDALONE
+        STANDALONE,
+        /** Its schema has turned out to contradict the cluster while it joined. It has left, and refuses clients and writes for good. */
+        REJECTED
     }
 
     /** The table of what a node may do in each state. Other classes only read it. */
     public enum Permission {
         /** Answer clients on the ports, and lookups of services. */
-        ANSWER(allBut(Phase.JOINING, Phase.PREPARING)),
+        ANSWER(allBut(Phase.JOINING, Phase.PREPARING, Phase.REJECTED)),
         /** Count on its writes to succeed, and on the changes of others to arrive. */
-        WRITE(allBut(Phase.UNWRITABLE)),
+        WRITE(allBut(Phase.UNWRITABLE, Phase.REJECTED)),
         /** Let the application's runners begin, which would miss hidden rows. */
-        RUN_APPLICATION(allBut(Phase.UNFIT)),
+        RUN_APPLICATION(allBut(Phase.UNFIT, Phase.REJECTED)),
         /** Leave Spring's readiness alone. An application has other work than its node, so only faults that must stop a rollout count. */
-        APPLICATION_READY(allBut(Phase.UNFIT).and(state -> !state.refused && !state.damaged)),
+        APPLICATION_READY(allBut(Phase.UNFIT, Phase.REJECTED).and(state -> !state.refused && !state.damaged)),
         /** Be offered to clients of the node itself, as by {@code /v1/ready}. */
         NODE_READY(APPLICATION_READY.rule.and(ANSWER.rule).and(WRITE.rule)),
         /** Tell clients that a service has no instances, which empties their caches. */
@@ -109,6 +111,18 @@ public record SyncState(
 
     public boolean may(Permission permission) {
         return permission.rule.test(this);
+    }
+
+    /**
+     * Returns this state to someone who waits for another one at the start.
+     *
+     * @throws SchemaException if there will be no other, because the node is {@link Phase#REJECTED}
+     */
+    public SyncState unlessRejected() {
+        if (phase == Phase.REJECTED) {
+            throw new SchemaException(reason);
+        }
+        return this;
     }
 
     /** Returns whether no timeout should end a wait for the data: a copy is running, or the node is about to begin as the first one. */

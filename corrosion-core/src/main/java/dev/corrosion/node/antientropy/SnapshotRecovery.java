@@ -11,6 +11,7 @@ import dev.corrosion.node.snapshot.LocalChangesTransfer;
 import dev.corrosion.node.snapshot.SnapshotInstall;
 import dev.corrosion.node.tombstones.HorizonAlignment;
 import dev.corrosion.schema.ClusterTables;
+import dev.corrosion.schema.UnadmittedTables;
 import dev.corrosion.store.sqlite.SqlErrors;
 import dev.corrosion.subscription.Subscriptions;
 import java.io.IOException;
@@ -109,6 +110,7 @@ final class SnapshotRecovery implements SnapshotInstall.Listener {
     @Override
     public void copyOwnState(Connection database, Connection snapshot) throws SQLException {
         SyncMarks.copy(database, snapshot);
+        UnadmittedTables.copy(database, snapshot);
     }
 
     @Override

@@ -213,6 +213,14 @@ public final class SyncProgress {
         });
     }
 
+    /** See {@link SyncStateMachine#admission}. Any thread. */
+    void admission(Optional<String> refusal, Optional<String> delay) {
+        context.loop().execute(() -> {
+            machine.admission(refusal, delay);
+            update();
+        });
+    }
+
     /** Decides anew, because the seed nodes may have changed. Any thread. */
     public void refresh() {
         context.loop().execute(this::update);
@@ -380,8 +388,10 @@ public final class SyncProgress {
         if (next.equals(state)) {
             return;
         }
-        boolean givesUp =
-                state.phase() == SyncState.Phase.JOINING && next.phase() != SyncState.Phase.JOINING && !next.synced();
+        boolean givesUp = next.phase() != SyncState.Phase.REJECTED
+                && state.phase() == SyncState.Phase.JOINING
+                && next.phase() != SyncState.Phase.JOINING
+                && !next.synced();
         if (givesUp && next.first()) {
             log.info("No other node of this cluster is ready, so this node begins with the data that it has");
         } else if (givesUp) {

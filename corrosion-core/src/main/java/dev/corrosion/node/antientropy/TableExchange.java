@@ -1,6 +1,8 @@
 package dev.corrosion.node.antientropy;
 
 import dev.corrosion.ActorId;
+import dev.corrosion.SchemaException;
+import dev.corrosion.SyncState;
 import dev.corrosion.feature.Feature;
 import dev.corrosion.internal.QueuedLog;
 import dev.corrosion.node.replication.PriorityTables;
@@ -14,10 +16,13 @@ import dev.corrosion.protocol.ProtocolException;
 import dev.corrosion.protocol.TableDeclaration;
 import dev.corrosion.protocol.Wire;
 import dev.corrosion.protocol.membership.MemberRecord;
+import dev.corrosion.schema.Admission;
 import dev.corrosion.schema.ClusterTables;
 import dev.corrosion.schema.KeptTables;
+import dev.corrosion.schema.ProposedSchema;
 import dev.corrosion.schema.TableConflict;
 import dev.corrosion.schema.TableOrigin;
+import dev.corrosion.schema.UnadmittedTables;
 import dev.corrosion.sql.SqlNames;
 import dev.corrosion.store.WriteTask;
 import dev.corrosion.store.sqlite.DatabaseClosedException;
@@ -66,7 +71,11 @@ public final class TableExchange {
     private final Subscriptions subscriptions;
     private final PriorityTables priority;
     private final RateLimitedLog warnings;
+    private final SyncProgress progress;
     private volatile ClusterTables known;
+
+    /** What peers are told: {@link #known} without the own declarations that are not admitted yet. */
+    private volatile ClusterTables shared;
 
     /** The {@link #state} at the last exchange with each peer. Guarded by this, like all fields below. */
     private final Map<ActorId, Long> told = new HashMap<>();
@@ -88,12 +97,17 @@ public final class TableExchange {
 
     private List<String> logged = List.of();
 
+    private LateAdmission late = new LateAdmission(null, ClusterTables.NONE);
+    private Runnable leave = () -> {};
+
     TableExchange(
             NodeContext context,
             MemberView members,
             WriteGuard guard,
             Subscriptions subscriptions,
-            PriorityTables priority) {
+            PriorityTables priority,
+            SyncProgress progress) {
+        this.progress = progress;
         this.context = context;
         this.members = members;
         this.guard = guard;
@@ -101,6 +115,7 @@ public final class TableExchange {
         this.priority = priority;
         this.warnings = new RateLimitedLog(log, RateLimitedLog.MAX_WARNINGS, context.loop()::now);
         this.known = context.database().read(ClusterTables::read);
+        this.shared = known;
         priority.set(known.withPriority());
         subscriptions.libraryTables(known.ofLibraries());
         members.addListener(this::memberChanged);
@@ -110,14 +125,101 @@ public final class TableExchange {
         if (!after.isPresent() || (before != null && before.startedAt() != after.startedAt())) {
             told.remove(after.id());
             schemas.remove(after.id());
+            late.gone(after.id());
+            decide(List.of());
         }
     }
 
-    /** Completes when the tables that a linked peer knows exist here. Does not fail: without them, changes are parked. */
+    /**
+     * Decides the admission of this node's tables while it joins. Call it before the node starts.
+     *
+     * @param onRefusal leaves the cluster
+     */
+    public synchronized void admitLate(Admission admission, Runnable onRefusal) {
+        late = new LateAdmission(admission, known);
+        leave = onRefusal;
+        shared = known.without(late.withheld());
+        progress.states()
+                .filter(state -> state.may(SyncState.Permission.ANSWER))
+                .next()
+                .subscribe(state -> admitOwn());
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored") // a mark that stays only makes the next start ask again
+    private synchronized void admitOwn() {
+        if (late.close()) {
+            shared = known;
+            state++;
+            context.database().writeInternal(UnadmittedTables::admit);
+            context.loop().execute(this::meetNeighbours);
+        }
+    }
+
+    /** Returns false if the schema of this node is refused. */
+    @SuppressWarnings("FutureReturnValueIgnored") // a survey does not fail
+    private synchronized boolean decide(List<TableDeclaration> news) {
+        if (late.isOpen() && progress.state().may(SyncState.Permission.ANSWER)) {
+            admitOwn();
+        }
+        if (!late.isOpen()) {
+            return true;
+        }
+        shared = known.without(late.withheld());
+        ClusterTables cluster = shared.plus(news);
+        if (late.refuses(cluster)) {
+            guard.refuseOwn(late.refusal().orElseThrow());
+            leave.run();
+        } else if (late.beginsSurvey(cluster)) {
+            TableSurvey survey = new TableSurvey(context.transport(), guard, cluster.digest());
+            survey.ask(presentMembers(), () -> false)
+                    .thenRun(() -> context.loop().execute(() -> surveyed(survey)));
+        }
+        progress.admission(late.refusal(), late.delay(cluster));
+        return late.refusal().isEmpty();
+    }
+
+    private synchronized void surveyed(TableSurvey survey) {
+        late.surveyed(survey.running());
+        decide(survey.accepted());
+    }
+
+    private List<InetSocketAddress> presentMembers() {
+        return members.members().stream()
+                .filter(MemberRecord::isPresent)
+                .map(MemberRecord::address)
+                .limit(KnownTables.MAX_MEMBERS)
+                .toList();
+    }
+
+    /**
+     * Checks a schema that is to be applied while the node runs. May wait for the answers of members.
+     *
+     * @throws SchemaException if it is refused
+     */
+    public void requireAdmission(ProposedSchema schema) {
+        ClusterTables cluster = shared;
+        Admission admission = new Admission(schema, cluster.ownDeclarations());
+        TableSurvey survey = new TableSurvey(context.transport(), guard, cluster.digest());
+        if (!SchemaInquiry.isAdmitted(admission, cluster, survey)) {
+            context.host()
+                    .await(
+                            survey.ask(presentMembers(), () -> SchemaInquiry.isAdmitted(admission, cluster, survey)),
+                            TableSurvey.PATIENCE);
+            SchemaInquiry.require(admission, cluster.plus(survey.accepted()), survey.running());
+        }
+    }
+
+    /**
+     * Completes when the tables that a linked peer knows exist here. Does not fail: without them, changes are parked. Never completes if
+     * the schema of this node is refused, so that it fetches no rows.
+     */
     CompletableFuture<Void> meet(ActorId peer, InetSocketAddress address) {
         long before;
         synchronized (this) {
             before = state;
+            if (late.refusal().isPresent()) {
+                return new CompletableFuture<>();
+            }
             if (told.getOrDefault(peer, -1L) == before) {
                 return CompletableFuture.completedFuture(null);
             }
@@ -127,7 +229,7 @@ public final class TableExchange {
         }
         return ask(address, false)
                 .thenAccept(theirs -> {
-                    if (theirs.digest() == known.digest()) {
+                    if (theirs.digest() == shared.digest()) {
                         met(peer, before);
                     } else {
                         offer(peer, address);
@@ -153,7 +255,7 @@ public final class TableExchange {
                 return;
             }
             before = state;
-            sent = known.digest();
+            sent = shared.digest();
         }
         ask(address, true).whenComplete((theirs, failure) -> {
             if (failure == null) {
@@ -186,19 +288,34 @@ public final class TableExchange {
 
     /** Completes with the answer of the peer, when its declarations are stored. */
     private CompletableFuture<KnownTables> ask(InetSocketAddress address, boolean withDeclarations) {
-        return SingleReplyExchange.ask(context.transport(), address, message(withDeclarations))
+        return SingleReplyExchange.ask(context.transport(), address, message(withDeclarations, false))
                 .thenCompose(answer -> {
                     if (!(answer.message() instanceof KnownTables theirs)) {
                         throw new ProtocolException(
                                 "not a reply: " + answer.message().getClass().getSimpleName());
                     }
-                    return take(answer.from(), theirs).thenApply(done -> theirs);
+                    return take(answer.from(), theirs)
+                            .thenCompose(done -> isRefused()
+                                    ? new CompletableFuture<KnownTables>()
+                                    : CompletableFuture.completedFuture(theirs));
                 });
     }
 
-    private KnownTables message(boolean withDeclarations) {
-        ClusterTables now = known;
-        return new KnownTables(now.own(), now.digest(), withDeclarations ? now.all() : List.of());
+    private synchronized boolean isRefused() {
+        return late.refusal().isPresent();
+    }
+
+    private synchronized KnownTables message(boolean withDeclarations, boolean withMembers) {
+        ClusterTables now = shared;
+        return new KnownTables(
+                now.own(),
+                now.digest(),
+                withDeclarations ? now.all() : List.of(),
+                new KnownTables.Joining(
+                        late.isOpen() || progress.state().phase() == SyncState.Phase.JOINING,
+                        false,
+                        isRefused() ? List.of() : late.withheld(),
+                        withMembers ? presentMembers() : List.of()));
     }
 
     /** Answers a request, and an offer once it is stored. Does not block. */
@@ -214,7 +331,9 @@ public final class TableExchange {
             if (isOffer) {
                 release(from.actorId());
             }
-            responder.sendLast(Wire.encode(message(theirs.digest() != known.digest()), from.software()));
+            KnownTables answer =
+                    message(theirs.digest() != shared.digest(), theirs.joining().isInquiry());
+            responder.sendLast(Wire.encode(answer, from.software()));
         });
     }
 
@@ -228,15 +347,33 @@ public final class TableExchange {
     }
 
     private CompletableFuture<?> take(Peer from, KnownTables theirs) {
-        if (members.find(from.actorId()).filter(MemberRecord::isPresent).isPresent()
-                && note(from.actorId(), theirs.own())) {
+        if (theirs.joining().isInquiry()) {
+            return CompletableFuture.completedFuture(null);
+        }
+        boolean isMember =
+                members.find(from.actorId()).filter(MemberRecord::isPresent).isPresent();
+        if (isMember && note(from.actorId(), theirs.own())) {
             logConflicts();
         }
-        List<TableDeclaration> news = theirs.declarations().stream()
-                .filter(one -> !known.has(one)
-                        && guard.mayWrite(from.credentials(), one.shape().name()))
+        List<TableDeclaration> news = accepted(from, theirs.declarations()).stream()
+                .filter(one -> !known.has(one))
                 .toList();
+        synchronized (this) {
+            late.heard(
+                    from.actorId(),
+                    theirs.declarations(),
+                    isMember ? accepted(from, theirs.joining().proposed()) : List.of());
+            if (!decide(news)) {
+                return CompletableFuture.completedFuture(null);
+            }
+        }
         return news.isEmpty() ? CompletableFuture.completedFuture(null) : learn(news);
+    }
+
+    private List<TableDeclaration> accepted(Peer from, List<TableDeclaration> declarations) {
+        return declarations.stream()
+                .filter(one -> guard.mayWrite(from.credentials(), one.shape().name()))
+                .toList();
     }
 
     /** Returns whether no other peer has this schema. */
@@ -331,6 +468,7 @@ public final class TableExchange {
                 return;
             }
             known = now;
+            shared = now.without(late.withheld());
             priority.set(now.withPriority());
             subscriptions.libraryTables(now.ofLibraries());
             state++;

@@ -117,10 +117,10 @@ public final class SeedResolver implements AutoCloseable {
                 .toList();
     }
 
-    /** Resolves all seed nodes and passes the addresses on; names that cannot be resolved are left out. */
-    public void resolve(Consumer<List<InetSocketAddress>> consumer) {
+    /** Resolves all seed nodes and passes the addresses on; names that cannot be resolved are left out. Returns whether it does. */
+    public boolean resolve(Consumer<List<InetSocketAddress>> consumer) {
         if ((seeds.isEmpty() && registry == null) || !running.compareAndSet(false, true)) {
-            return;
+            return false;
         }
         try {
             executor.execute(() -> {
@@ -130,8 +130,10 @@ public final class SeedResolver implements AutoCloseable {
                     running.set(false);
                 }
             });
+            return true;
         } catch (RejectedExecutionException e) {
             log.debug("Skipped the lookup of seed nodes, because the node is closing");
+            return false;
         }
     }
 
@@ -217,7 +219,7 @@ public final class SeedResolver implements AutoCloseable {
     }
 
     /** Returns whether this node may look for members at an address at which none is present. */
-    boolean mayContact(InetSocketAddress address) {
+    public boolean mayContact(InetSocketAddress address) {
         return registry == null || listsHolders() || found.addresses().contains(address);
     }
 

@@ -58,6 +58,11 @@ public interface Host {
     /** Waits until a result is there, whatever it is, but not longer than this. Called by threads of the application. */
     void await(Future<?> result, Duration timeout);
 
+    /** Returns false if {@link #await} returns at once, as in virtual time. */
+    default boolean canAwait() {
+        return true;
+    }
+
     /** Returns the scheduler on which subscribers are called. They may block. */
     Scheduler subscribers();
 

@@ -47,6 +47,7 @@ public final class WriteGuard {
     private final Supplier<Credentials> own;
     private final NodeCounters counters;
     private final LongSupplier nanoTime;
+    private volatile @Nullable String refusal;
 
     /** Time of the last report. Guarded by itself. */
     private final Map<Offence, Long> reported = BoundedMap.fifo(MAX_REPORTED);
@@ -163,12 +164,20 @@ public final class WriteGuard {
                 table);
     }
 
+    /** Makes all further writes of this node fail, because its schema was refused. */
+    public void refuseOwn(String reason) {
+        refusal = reason;
+    }
+
     /**
      * Requires that this node may write to all of the tables.
      *
      * @throws WriteException if it may not write to one of them
      */
     public void requireOwn(Collection<String> tables) {
+        if (refusal != null && !tables.isEmpty()) {
+            throw new WriteException(refusal + " -- nothing was written", -1, null);
+        }
         Optional<String> forbidden = rules.isEmpty() ? Optional.empty() : forbidden(own.get(), tables);
         if (forbidden.isPresent()) {
             throw new WriteException(

@@ -49,6 +49,7 @@ final class LocalNodes implements SeedRegistry {
     private final OwnDirectory ownership;
     private final String group;
     private final Path database;
+    private final StartTurn turn;
     private @Nullable Entry entry;
 
     /**
@@ -60,6 +61,7 @@ final class LocalNodes implements SeedRegistry {
         this.group =
                 UUID.nameUUIDFromBytes(group.getBytes(StandardCharsets.UTF_8)).toString();
         this.database = database.toAbsolutePath().normalize();
+        this.turn = new StartTurn(this.directory.resolve(this.group + ".turn"));
         this.ownership = new OwnDirectory(directory);
         try {
             ownership.claim();
@@ -99,6 +101,16 @@ final class LocalNodes implements SeedRegistry {
                         e.toString());
             }
         }
+    }
+
+    @Override
+    public void awaitTurn() {
+        turn.await();
+    }
+
+    @Override
+    public void endTurn() {
+        turn.end();
     }
 
     @Override

@@ -77,7 +77,7 @@ public final class NodeReadiness implements ApplicationRunner, Ordered {
                 .filter(node -> node instanceof RestartableCorrosion own && own.isRunning())
                 .toList();
         await(nodes, NodeReadiness::hasAnswer, FIRST_ANSWER);
-        await(nodes, state -> state.may(SyncState.Permission.RUN_APPLICATION), null);
+        await(nodes, state -> state.unlessRejected().may(SyncState.Permission.RUN_APPLICATION), null);
         context.getBeanProvider(GatedAvailability.class).ifAvailable(bean -> bean.refuseWhile(this::isWithheld));
         withheld = !holds(nodes, NodeReadiness::mayServe);
         following.update(changes(nodes, NodeReadiness::mayServe)

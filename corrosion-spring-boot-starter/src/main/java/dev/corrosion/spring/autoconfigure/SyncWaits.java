@@ -2,6 +2,7 @@ package dev.corrosion.spring.autoconfigure;
 
 import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionException;
+import dev.corrosion.SchemaException;
 import dev.corrosion.SyncState;
 import dev.corrosion.internal.Pool;
 import java.time.Duration;
@@ -28,6 +29,7 @@ final class SyncWaits {
 
     static Flux<Boolean> outcomes(Corrosion node, Predicate<SyncState> wanted, Duration timeout) {
         return node.syncStates()
+                .map(SyncState::unlessRejected)
                 .map(state ->
                         wanted.test(state) ? Step.REACHED : state.waitEndsByItself() ? Step.ADVANCING : Step.WAITING)
                 .distinctUntilChanged()
@@ -48,6 +50,9 @@ final class SyncWaits {
             Thread.currentThread().interrupt();
             throw new CorrosionException("Interrupted while waiting for the data of the cluster", e);
         } catch (ExecutionException e) {
+            if (e.getCause() instanceof SchemaException refusal) {
+                throw refusal;
+            }
             throw new CorrosionException("Failed to wait for the data of the cluster: " + e.getMessage(), e);
         }
     }

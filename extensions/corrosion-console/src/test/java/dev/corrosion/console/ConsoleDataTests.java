@@ -81,7 +81,6 @@ class ConsoleDataTests {
     void showsConflictAndNoServicesOnNodeThatOnlyKeepsThem() {
         try (Corrosion other = Corrosion.open(CorrosionOptions.builder()
                 .database(directory.resolve("other.db"))
-                .application("billing")
                 .schema("CREATE TABLE services (id TEXT PRIMARY KEY); CREATE TABLE orders (id TEXT PRIMARY KEY)")
                 .host("127.0.0.1")
                 .port(0)
@@ -92,7 +91,7 @@ class ConsoleDataTests {
 
             Map<String, Object> page = ask("GET", "node", "");
 
-            assertThat(page.get("attention")).asString().contains("application billing has the key (id TEXT)");
+            assertThat(page.get("attention")).asString().contains("has the key (id TEXT)");
             assertThat(page).containsEntry("views", List.of("listeners"));
         }
     }

@@ -17,7 +17,7 @@ public enum BackupStep {
     /** Returns the step of a node that has found the backup due for this long. */
     public static BackupStep of(SyncState state, Duration waited) {
         return switch (state.phase()) {
-            case JOINING, PREPARING, UNCONNECTED -> WAIT;
+            case JOINING, PREPARING, UNCONNECTED, REJECTED -> WAIT;
             case STALE, ISOLATED, UNFIT, UNWRITABLE -> waited.compareTo(PATIENCE) < 0 ? WAIT : WRITE;
             case CURRENT, STANDALONE -> WRITE_AND_DELETE_OLD;
         };

@@ -13,6 +13,15 @@ public interface SeedRegistry extends AutoCloseable {
     /** Lists this node until {@link #close}. */
     void register(InetSocketAddress address);
 
+    /**
+     * Lets nodes with new tables start one after the other, so that the later one finds the earlier one. Blocks for a limited time. The
+     * turn lasts until {@link #endTurn}.
+     */
+    default void awaitTurn() {}
+
+    /** Ends the turn of this node, if it has one. */
+    default void endTurn() {}
+
     /** Returns the addresses of the other nodes. May block. */
     List<InetSocketAddress> addresses();
 

@@ -249,6 +249,7 @@ public final class NamedNode {
     private Mono<Boolean> await(Corrosion node, Predicate<SyncState> condition) {
         record Progress(boolean isMet, boolean endsByItself) {}
         return node.syncStates()
+                .map(SyncState::unlessRejected)
                 .map(state -> new Progress(condition.test(state), state.waitEndsByItself()))
                 .distinctUntilChanged()
                 .concatWith(Mono.error(() -> new CorrosionException("the node is closed")))
