@@ -48,8 +48,8 @@ spec:
               value: "8090"           # the actuator, on a port that no gateway or Ingress routes
             - name: SPRING_CLOUD_SERVICEREGISTRY_AUTOREGISTRATION_REGISTERMANAGEMENT
               value: "false"          # nor is that port a service
-            - name: CORROSION_CLUSTER_BOOTSTRAP
-              value: corrosion
+            - name: CORROSION_CLUSTER_BOOTSTRAP   # all pods, and by name those with volumes: no empty cluster begins without them
+              value: corrosion,stock-0.corrosion,stock-1.corrosion,stock-2.corrosion
             - name: CORROSION_CLUSTER_ID
               valueFrom:
                 configMapKeyRef:
@@ -80,7 +80,7 @@ spec:
               path: /actuator/health/liveness
               port: management
             periodSeconds: 1
-            failureThreshold: 120     # seconds; with corrosion.database.name, more than its first copy takes
+            failureThreshold: 120     # seconds; more than the first copy takes, if a bean runs SQL or you use corrosion.database.name
           livenessProbe:
             httpGet:
               path: /actuator/health/liveness

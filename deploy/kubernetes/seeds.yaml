@@ -1,5 +1,6 @@
 # All applications and agents of a namespace share these Services. Delete them only with the last of them.
 # Seed nodes: the name resolves to all pods with a node, also to those that are still starting.
+# Each pod of a StatefulSet also gets a name of its own below it, such as stock-0.corrosion.
 apiVersion: v1
 kind: Service
 metadata:

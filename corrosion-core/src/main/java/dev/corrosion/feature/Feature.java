@@ -96,6 +96,9 @@ public record Feature(int number) {
     /** Adds to the hand-over whether a node may still have versions for its peer, and that a stopping node fetches them. */
     public static final Feature STAYING = new Feature(17);
 
+    /** Adds whether a node has evidence that its copy is that of the cluster, or has merely stopped waiting for it. */
+    public static final Feature CONFIRMED_PHASE = new Feature(18);
+
     /** Adds to the exchange of table declarations what is needed to refuse a schema that contradicts the cluster. */
     public static final Feature ADMISSION = new Feature(19);
 
@@ -118,6 +121,7 @@ public record Feature(int number) {
             PEER_LOOKUPS,
             UNRELATED_VERSIONS,
             STAYING,
+            CONFIRMED_PHASE,
             ADMISSION);
 
     /** Highest feature number. */

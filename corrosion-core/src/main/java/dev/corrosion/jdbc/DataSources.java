@@ -43,6 +43,7 @@ public final class DataSources implements AutoCloseable {
     private final JdbcReaderPool readers;
     private final Semaphore connections = new Semaphore(MAX_CONNECTIONS, true);
     private final Runnable onRead;
+    private final Runnable awaitData;
     private final Scheduler timer = Pool.scheduler("corrosion-jdbc", 1);
     private volatile boolean closed;
 
@@ -53,6 +54,7 @@ public final class DataSources implements AutoCloseable {
      * @param timeouts apply to the calls of the template
      * @param transactions runs transactions on the same database
      * @param onRead called before each read
+     * @param awaitData blocks until the node has its data, or throws a {@link CorrosionException}
      */
     public DataSources(
             Database database,
@@ -60,8 +62,10 @@ public final class DataSources implements AutoCloseable {
             TransactionRunner transactions,
             RunningTransaction running,
             Runnable onRead,
+            Runnable awaitData,
             PriorityChanges priority) {
         this.onRead = onRead;
+        this.awaitData = awaitData;
         this.timeouts = timeouts;
         this.transactions = transactions;
         this.writer = new SharedWriter(database, running, priority, timer);
@@ -148,6 +152,15 @@ public final class DataSources implements AutoCloseable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw SqlExceptions.unavailable("interrupted while waiting for a connection");
+        }
+    }
+
+    /** Call it before a statement of the application borrows the writer, which the node needs to get its data. */
+    void awaitData() throws SQLException {
+        try {
+            awaitData.run();
+        } catch (CorrosionException e) {
+            throw SqlExceptions.unavailable(String.valueOf(e.getMessage()));
         }
     }
 

@@ -287,6 +287,7 @@ final class JdbcConnection extends ProxyHandler {
         if (autoCommit) {
             throw new SQLException("a savepoint cannot be set in autocommit mode", "25000");
         }
+        node.awaitData();
         JdbcSavepoint savepoint = new JdbcSavepoint(begun(waitFor(0)), savepoints++, name);
         run(savepoint.transaction(), "SAVEPOINT " + savepoint.sqlName(), null);
         return savepoint;

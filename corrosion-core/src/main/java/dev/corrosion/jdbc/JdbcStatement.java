@@ -193,6 +193,7 @@ final class JdbcStatement extends ProxyHandler {
 
     /** Executes the prepared SQL, or that of the first argument. */
     private StatementExecution execute(@Nullable Object[] args, StatementExecution.Kind kind) throws SQLException {
+        awaitData();
         closeResults();
         keys = new GeneratedKeys(args.length > 1 ? GeneratedKeys.wanted(args[1]) : wantedKeys);
         JdbcSql sql = prepared == null || args.length > 0 ? textOf(args) : prepared;
@@ -200,6 +201,12 @@ final class JdbcStatement extends ProxyHandler {
         started.run(parameters.bind(sql), kind, keys);
         execution = started;
         return started;
+    }
+
+    private void awaitData() throws SQLException {
+        if (traced) {
+            connection.node().awaitData();
+        }
     }
 
     private JdbcSql textOf(@Nullable Object[] args) throws SQLException {
@@ -221,6 +228,7 @@ final class JdbcStatement extends ProxyHandler {
     }
 
     private long[] executeBatch() throws SQLException {
+        awaitData();
         closeResults();
         keys = new GeneratedKeys(wantedKeys);
         List<StatementExecution.BoundStatement> steps = List.copyOf(batch);

@@ -178,6 +178,7 @@ final class JoinedTransaction implements OpenTransaction {
         if (!open) {
             throw SqlExceptions.closed("transaction");
         }
+        node.awaitData();
         requireWanted(limits);
         return connection.borrowForTemplate(timeout, limits);
     }

@@ -61,7 +61,6 @@ import dev.corrosion.sql.MemberQueries;
 import dev.corrosion.sql.Untraced;
 import dev.corrosion.store.Database;
 import dev.corrosion.store.DatabaseOptions;
-import dev.corrosion.store.sqlite.Statements;
 import dev.corrosion.subscription.Subscriptions;
 import java.net.InetAddress;
 import java.nio.file.Path;
@@ -107,6 +106,7 @@ final class CorrosionNode implements Corrosion, StoppableNode, SpooledRows.Sourc
     private final DataSources dataSources;
     private final NodeParts parts;
     private final NodeOperations operations;
+    private final NodeQueries queries;
     private final AtomicBoolean closed = new AtomicBoolean();
 
     static CorrosionNode open(CorrosionOptions options, SnapshotPolicy policy, Host host) {
@@ -173,6 +173,7 @@ final class CorrosionNode implements Corrosion, StoppableNode, SpooledRows.Sourc
                 replication.writer()::writeAlone,
                 replication.writer(),
                 replication::beforeRead,
+                antiEntropy.progress().gate()::pass,
                 replication.priorityChanges());
         ClockSkew clocks = new ClockSkew(context, membership);
         this.parts = new NodeParts(
@@ -194,6 +195,7 @@ final class CorrosionNode implements Corrosion, StoppableNode, SpooledRows.Sourc
                 new Healing(context, antiEntropy, horizons, this::carriedOver),
                 new PeerLookups(context, membership, replication, antiEntropy, subscriptions),
                 new HandOver(context, membership, seeds, antiEntropy.client(), replication.writer()));
+        this.queries = new NodeQueries(parts, this::requireOpen);
         this.operations = new NodeOperations(
                 parts,
                 new TableStatistics(context, horizons::horizon, readers),
@@ -260,11 +262,16 @@ final class CorrosionNode implements Corrosion, StoppableNode, SpooledRows.Sourc
 
     @Override
     public WriteResult write(Statement... statements) {
-        return Futures.join(submit(List.of(statements)));
+        antiEntropy.progress().gate().pass();
+        return Futures.join(queue(List.of(statements)));
     }
 
     @Override
-    public CompletableFuture<WriteResult> submit(List<Statement> statements) {
+    public @Nullable CompletableFuture<WriteResult> submit(List<Statement> statements) {
+        return antiEntropy.progress().gate().isOpen() ? queue(statements) : null;
+    }
+
+    CompletableFuture<WriteResult> queue(List<Statement> statements) {
         requireOpen();
         if (statements.isEmpty()) {
             throw new WriteException("a transaction needs at least one statement", -1, null);
@@ -351,14 +358,7 @@ final class CorrosionNode implements Corrosion, StoppableNode, SpooledRows.Sourc
 
     @Override
     public List<Row> query(Statement statement) {
-        requireOpen();
-        if (MemberQueries.is(statement)) {
-            return membership.rows().query(statement);
-        }
-        replication.beforeRead();
-        boolean traced = Untraced.isApplication();
-        return context.database()
-                .read(connection -> Statements.query(connection, statement, Integer.MAX_VALUE, traced));
+        return queries.query(statement);
     }
 
     @Override
@@ -373,18 +373,12 @@ final class CorrosionNode implements Corrosion, StoppableNode, SpooledRows.Sourc
 
     @Override
     public void forEachRow(Statement statement, Consumer<Row> action) {
-        requireOpen();
-        replication.beforeRead();
-        boolean traced = Untraced.isApplication();
-        context.database().read(connection -> {
-            Statements.forEachRow(connection, statement, traced, action);
-            return true;
-        });
+        queries.forEachRow(statement, action);
     }
 
     @Override
     public Flux<SubscriptionEvent> subscribe(Statement statement, SubscriptionOptions subscribed) {
-        return replication.acknowledgements().after(subscribed.after(), subscriptions.subscribe(statement, subscribed));
+        return queries.subscribe(statement, subscribed);
     }
 
     @Override
@@ -406,13 +400,7 @@ final class CorrosionNode implements Corrosion, StoppableNode, SpooledRows.Sourc
 
     @Override
     public Flux<List<Row>> live(Statement statement) {
-        if (!MemberQueries.is(statement)) {
-            return subscriptions.live(statement);
-        }
-        return Flux.defer(() -> {
-            requireOpen();
-            return membership.rows().live(statement, context.host().subscribers());
-        });
+        return queries.live(statement);
     }
 
     @Override
@@ -507,6 +495,11 @@ final class CorrosionNode implements Corrosion, StoppableNode, SpooledRows.Sourc
     @Override
     public void moveTo(InetAddress address) {
         context.transport().moveTo(address);
+    }
+
+    @Override
+    public boolean requiresData() {
+        return antiEntropy.progress().isStrict();
     }
 
     @Override

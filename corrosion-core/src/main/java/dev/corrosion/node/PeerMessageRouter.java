@@ -117,6 +117,7 @@ final class PeerMessageRouter implements TransportListener {
     @Override
     public void onLinked(Peer peer, InetSocketAddress at) {
         parts.membership().connectivity().linked(peer, at);
+        parts.membership().seeds().linked(peer.actorId(), at);
         parts.membership().submit(new SwimEvent.Linked(peer.actorId()));
         parts.antiEntropy().linked(peer.actorId());
     }

@@ -41,6 +41,7 @@ import org.slf4j.LoggerFactory;
  *
  * @param runs the members, and this node under its previous identity
  * @param unfinished previous identity, if the ledger lacks some of the versions that it had used
+ * @param confirmed see {@link SyncMarks#isConfirmed}
  * @param healing whether it takes the place of a damaged database, and has not healed yet
  * @param damage see {@link StartCheck#damage}
  * @param lostWrites see {@link StartCheck#hasLostWrites}
@@ -53,6 +54,7 @@ record StartupState(
         @Nullable PreviousIdentity unfinished,
         HorizonAlignment.State tombstones,
         boolean joining,
+        boolean confirmed,
         SyncStateMachine.Memory memory,
         boolean healing,
         Optional<String> damage,
@@ -95,6 +97,7 @@ record StartupState(
         long version = replica.recorder().finish().version();
         if (!expectsPeers) {
             SyncMarks.clearJoining(connection);
+            SyncMarks.confirm(connection); // the operator says that this node is the first
         } else {
             SyncMarks.setJoiningIfNew(connection);
         }
@@ -138,6 +141,7 @@ record StartupState(
                 previous,
                 HorizonAlignment.State.load(connection, replica, ledger, clock),
                 SyncMarks.isJoining(connection),
+                SyncMarks.isConfirmed(connection),
                 SyncMarks.load(connection, others, replica.own().isCopy()),
                 healing,
                 check.damage(),
@@ -157,7 +161,8 @@ record StartupState(
                 healing ? Optional.of(Healing.reason(context.database().file())) : Optional.empty();
         Optional<String> waiting =
                 damage.map(text -> DamageWatch.reason(context.database().file(), text));
-        return new SyncProgress(context, view, applier, start(context.self()), memory, reason, waiting, lostWrites);
+        return new SyncProgress(
+                context, view, applier, start(context.self()), confirmed, memory, reason, waiting, lostWrites);
     }
 
     /** Returns what the database has had of a cluster. */

@@ -35,6 +35,10 @@ import org.jspecify.annotations.Nullable;
 /** Encodes and decodes the messages of anti-entropy: the type, then the fields. */
 final class SyncCodec {
 
+    /** The index of a phase is its code on the wire. */
+    private static final List<SyncPhase> PHASES =
+            List.of(SyncPhase.COMPLETE, SyncPhase.COPYING, SyncPhase.SEARCHING, SyncPhase.SEEDS_ANSWERED);
+
     private SyncCodec() {}
 
     static void write(ByteWriter out, SyncMessage message) {
@@ -47,6 +51,7 @@ final class SyncCodec {
             writeConsistent(out, equal.consistent());
             writePhase(out, equal.phase());
             writeQuorum(out, equal.quorum());
+            writeConfirmed(out, equal.phase(), equal.confirmed());
         } else if (message instanceof RowsIncomplete question) {
             RowsCodec.write(out, question);
         } else if (message instanceof RowsConfirmed answer) {
@@ -76,6 +81,7 @@ final class SyncCodec {
             writeConsistent(out, holds.consistent());
             writePhase(out, holds.phase());
             writeQuorum(out, holds.quorum());
+            writeConfirmed(out, holds.phase(), holds.confirmed());
         } else if (message instanceof SyncFetch fetch) {
             out.type(MessageType.SYNC_FETCH);
             out.list(fetch.wanted(), wanted -> {
@@ -116,15 +122,13 @@ final class SyncCodec {
     static SyncMessage read(MessageType type, ByteReader in) {
         return switch (type) {
             case SYNC_DIGEST -> new SyncDigest(readFingerprint(in), readFingerprint(in));
-            case SYNC_EQUAL -> new SyncEqual(readConsistent(in), readPhase(in), readQuorum(in));
+            case SYNC_EQUAL -> readEqual(in);
             case ROWS_INCOMPLETE -> RowsCodec.readQuestion(in);
             case ROWS_CONFIRMED -> RowsCodec.readAnswer(in);
             case SYNC_BUCKETS -> new SyncBuckets(in.list(Long.BYTES, in::fixed64), readFingerprint(in));
             case SYNC_REQUEST -> readRequest(in);
             case HORIZON_MISMATCH -> new HorizonMismatch(readHorizon(in), in.bool());
-            case SYNC_HOLDS ->
-                new SyncHolds(
-                        readHolds(in), in.number(), readEpoch(in), readConsistent(in), readPhase(in), readQuorum(in));
+            case SYNC_HOLDS -> readAnswer(in, readHolds(in), in.number(), readEpoch(in));
             case SYNC_FETCH -> readFetch(in);
             case SNAPSHOT_REQUEST -> new SnapshotRequest(in.text(), in.number());
             case SNAPSHOT_PENDING -> new SnapshotPending();
@@ -132,6 +136,36 @@ final class SyncCodec {
             case SNAPSHOT_CHUNK -> new SnapshotChunk((int) Math.min(Integer.MAX_VALUE, in.number()), in.blob());
             default -> VerifyCodec.read(type, in);
         };
+    }
+
+    private static SyncEqual readEqual(ByteReader in) {
+        boolean consistent = readConsistent(in);
+        SyncPhase phase = readPhase(in);
+        QuorumView quorum = readQuorum(in);
+        return new SyncEqual(consistent, phase, readConfirmed(in, phase), quorum);
+    }
+
+    private static SyncHolds readAnswer(
+            ByteReader in, Map<ActorId, ActorVersions> holds, long databaseBytes, @Nullable Epoch epoch) {
+        SyncEqual state = readEqual(in);
+        return new SyncHolds(
+                holds, databaseBytes, epoch, state.consistent(), state.phase(), state.confirmed(), state.quorum());
+    }
+
+    private static void writeConfirmed(ByteWriter out, SyncPhase phase, SyncPhase confirmed) {
+        if (confirmed != phase) {
+            out.field(Feature.CONFIRMED_PHASE, field -> field.varint(PHASES.indexOf(confirmed)));
+        }
+    }
+
+    /** An unknown phase is no evidence of anything. */
+    private static SyncPhase readConfirmed(ByteReader in, SyncPhase phase) {
+        ByteReader field = in.field(Feature.CONFIRMED_PHASE);
+        if (field == null) {
+            return phase;
+        }
+        long code = field.number();
+        return code < PHASES.size() ? PHASES.get((int) code) : SyncPhase.SEARCHING;
     }
 
     private static void writeConsistent(ByteWriter out, boolean consistent) {

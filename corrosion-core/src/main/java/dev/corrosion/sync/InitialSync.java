@@ -21,6 +21,9 @@ import org.jspecify.annotations.Nullable;
  * goal, since it would move for as long as anybody writes. A source is a peer that is {@link SyncPhase#COMPLETE}. If
  * there is none, new nodes begin a cluster together once all seed nodes are among them, or the timeout is over.
  *
+ * <p>A {@linkplain #strict strict} wait accepts only evidence, and its caller tells it the confirmed phases of the peers. No timeout
+ * ends it for a new node. Such a node begins a cluster only if it is a seed node, all seed nodes have answered, and no member has data.
+ *
  * <p>With a list of {@link ReadyNodes}, the wait only ends when the node has caught up with a peer in service, or when no node is ready.
  * Otherwise starting nodes that reach only each other would replace the cluster in a rollout.
  *
@@ -33,6 +36,12 @@ public final class InitialSync {
 
     /** Time for which a new node looks for a source if there are signs that a cluster exists. */
     public static final Duration SOURCE_TIMEOUT = Duration.ofSeconds(30);
+
+    /**
+     * Time for which a seed node waits to be found before it begins a cluster. It may have lost its disk, and then knows none of
+     * the members. They look for it, but may have to wait for a handshake to time out, and for the pause after that.
+     */
+    private static final Duration TIME_TO_BE_FOUND = Duration.ofSeconds(10);
 
     /**
      * Number of sources to compare with. A single source may lag, or may be an empty node whose software does not
@@ -61,6 +70,7 @@ public final class InitialSync {
      * @param snapshot whether a snapshot is being fetched or installed
      * @param expectsRows whether rows of applied versions are about to become visible
      * @param seedMayRun whether a seed node has answered a probe, or has not been probed yet
+     * @param hasContact whether a member has given a sign of life since the start
      */
     public record Facts(
             Set<ActorId> members,
@@ -69,7 +79,9 @@ public final class InitialSync {
             boolean snapshot,
             boolean expectsRows,
             ReadyNodes ready,
-            boolean seedMayRun) {}
+            boolean seedMayRun,
+            boolean hasContact,
+            SeedAnswers seeds) {}
 
     private record Goal(SyncPhase phase, boolean inService, Map<ActorId, RangeSet> missing) {
         boolean isSource() {
@@ -79,6 +91,8 @@ public final class InitialSync {
 
     private final Start start;
     private final @Nullable Duration timeout;
+    private final boolean strict;
+    private final long startedAt;
     private final Map<ActorId, Goal> goals = new LinkedHashMap<>();
 
     /** Peers with a goal that may have missed deletions, so that no versions can be fetched from them for now. */
@@ -97,11 +111,27 @@ public final class InitialSync {
 
     private boolean lacksReadyNode;
     private boolean first;
+
+    /** Whether all that keeps this node from beginning a cluster is time, or a comparison. */
+    private boolean mayBegin;
+
+    private boolean seedsAnswered;
     private boolean available;
     private boolean synced;
 
     /** @param timeout how long to look for a source if the node was told to wait until it is synced; otherwise null */
     public InitialSync(Start start, @Nullable Duration timeout, long now) {
+        this(start, timeout, false, now);
+    }
+
+    /** @param timeout how long a node that has the data of an earlier run waits for a member that answers, but does not compare */
+    static InitialSync strict(Start start, Duration timeout, long now) {
+        return new InitialSync(start, timeout, true, now);
+    }
+
+    private InitialSync(Start start, @Nullable Duration timeout, boolean strict, long now) {
+        this.strict = strict;
+        this.startedAt = now;
         this.start = start;
         this.timeout = timeout;
         this.since = now;
@@ -121,7 +151,7 @@ public final class InitialSync {
         if (known != null && known.phase() == phase && !awaited) {
             // The peer no longer has versions of actors that the cluster has forgotten.
             VersionSets.subtract(known.missing(), VersionSets.minus(known.missing(), lacking));
-        } else if (sources().size() < SOURCES || (known != null && known.isSource()) || awaited) {
+        } else if (!hasEnoughSources() || (known != null && known.isSource()) || awaited) {
             goals.put(peer, new Goal(phase, inService, new TreeMap<>(lacking)));
         }
         metSource |= phase == SyncPhase.COMPLETE;
@@ -176,6 +206,8 @@ public final class InitialSync {
                 && facts.ready() != ReadyNodes.NOT_CONFIGURED
                 && !mayBeFirst
                 && goals.values().stream().noneMatch(Goal::inService);
+        mayBegin = false;
+        seedsAnswered = facts.hasAllSeeds() && !facts.seeds().includesSelf();
         if (lacksReadyNode) {
             refused = facts.ready() == ReadyNodes.REFUSING
                     || (refusedByReadyNode && (facts.ready().isNone() || facts.ready() == ReadyNodes.NONE_UNCONFIRMED));
@@ -192,19 +224,50 @@ public final class InitialSync {
                 && facts.refused()
                 && sources == 0
                 && (waiting || refused || now - since < SOURCE_TIMEOUT.toNanos());
-        boolean expired = !copying && !refused && start != Start.HEALING && isExpired(facts, hasCluster, now - since);
+        boolean expired = !copying
+                && !refused
+                && start != Start.HEALING
+                && (strict && start == Start.JOINING
+                        ? !waiting || begins(facts, comparedAll, now)
+                        : isExpired(facts, hasCluster, now - since));
         if (sources > 0) {
             synced = !copying
-                    && (sources >= SOURCES
+                    && (hasEnoughSources()
                             || comparedAll
-                            || start == Start.MEMBER
+                            || (start == Start.MEMBER && (!strict || hasSourceInService()))
                             || now - since >= SEARCH_TIMEOUT.toNanos());
         } else if (comparedAll && !goals.isEmpty() && start != Start.HEALING) {
-            synced = !copying && (start != Start.JOINING || expired || (!hasCluster && facts.hasAllSeeds()));
+            synced = !copying && (start != Start.JOINING || expired || (!strict && !hasCluster && facts.hasAllSeeds()));
         }
-        first = !synced && (waiting ? mayBeFirst : first);
+        // Where the platform lists no ready node with data, the seed nodes are still starting, however long that takes.
+        boolean awaitsSeeds = needsEvidence() && !expired && !metSource && facts.ready() == ReadyNodes.SOME;
+        first = !synced && (waiting ? mayBeFirst || awaitsSeeds : first);
         waiting &= !synced && !expired;
         available = !waiting && !(start != Start.MEMBER && facts.snapshot());
+    }
+
+    private boolean begins(Facts facts, boolean comparedAll, long now) {
+        boolean areSeedsOfEachOther = seedsAnswered
+                && comparedAll
+                && goals.values().stream().allMatch(goal -> goal.phase() == SyncPhase.SEEDS_ANSWERED);
+        mayBegin = (facts.seeds().permitBeginning() || areSeedsOfEachOther)
+                && !metSource
+                && !facts.refused()
+                && !isPeerCopying();
+        return mayBegin && comparedAll && (facts.ready().isNone() || hasListened(now));
+    }
+
+    private boolean hasListened(long now) {
+        return now - startedAt >= TIME_TO_BE_FOUND.toNanos();
+    }
+
+    /** Sources that have just restarted may all be out of date. */
+    private boolean hasEnoughSources() {
+        return sources().size() >= SOURCES && (!strict || hasSourceInService());
+    }
+
+    private boolean hasSourceInService() {
+        return sources().stream().anyMatch(Goal::inService);
     }
 
     /**
@@ -213,14 +276,21 @@ public final class InitialSync {
      */
     private boolean isExpired(Facts facts, boolean hasCluster, long elapsed) {
         if (timeout != null) {
-            return elapsed >= patience(facts.ready(), timeout.toNanos()) && !(hasCluster && start != Start.MEMBER);
+            return elapsed >= patience(facts, timeout.toNanos()) && !(hasCluster && start != Start.MEMBER);
         }
         boolean seedIsSlow = facts.seedMayRun() && facts.members().isEmpty();
         return elapsed >= (hasCluster || seedIsSlow ? SOURCE_TIMEOUT : SEARCH_TIMEOUT).toNanos();
     }
 
-    private static long patience(ReadyNodes ready, long timeoutNanos) {
-        return switch (ready) {
+    private long patience(Facts facts, long timeoutNanos) {
+        if (strict && facts.ready() == ReadyNodes.NOT_CONFIGURED && !facts.hasContact()) {
+            if (start == Start.ALONE && facts.seeds().permitBeginning()) {
+                return 0; // it is its only seed node, and has never had a member
+            }
+            boolean seedIsSlow = facts.seedMayRun() && !facts.refused();
+            return seedIsSlow ? timeoutNanos : Math.min(timeoutNanos, SEARCH_TIMEOUT.toNanos());
+        }
+        return switch (facts.ready()) {
             case ALONE -> 0;
             case NONE -> SEARCH_TIMEOUT.toNanos();
             default -> timeoutNanos;
@@ -256,6 +326,34 @@ public final class InitialSync {
             return SyncPhase.COPYING;
         }
         return start == Start.ALONE || !waiting ? SyncPhase.COMPLETE : SyncPhase.SEARCHING;
+    }
+
+    /** Returns the phase that a strict wait tells others. */
+    SyncPhase confirmedPhase() {
+        return phase() == SyncPhase.SEARCHING && seedsAnswered ? SyncPhase.SEEDS_ANSWERED : phase();
+    }
+
+    /** Returns whether this is the strict wait of a new node, and is not over. */
+    boolean needsEvidence() {
+        return strict && waiting && start == Start.JOINING;
+    }
+
+    /** Returns whether the node will begin a cluster in a moment, unless a member with data appears. */
+    boolean isAboutToBegin(long now) {
+        return needsEvidence() && mayBegin && !hasListened(now);
+    }
+
+    /** Returns whether only comparisons with further members keep the node from beginning a cluster. */
+    boolean mustAskAll(long now) {
+        return needsEvidence() && mayBegin && hasListened(now);
+    }
+
+    boolean isStrict() {
+        return strict;
+    }
+
+    boolean hasLostSource() {
+        return phase() == SyncPhase.COPYING;
     }
 
     boolean hasCompared(ActorId member) {

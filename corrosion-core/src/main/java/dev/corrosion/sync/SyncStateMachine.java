@@ -10,6 +10,7 @@ import dev.corrosion.protocol.sync.SyncPhase;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
@@ -27,10 +28,6 @@ import org.jspecify.annotations.Nullable;
 public final class SyncStateMachine {
     /** Absent members that a comparison names. */
     private static final int MAX_TOLD = 1000;
-
-    private static final String REFUSED =
-            "a seed node refuses it. Compare their corrosion.cluster.id and corrosion.security.*. If you have replaced the secret,"
-                    + " restore the old one, and rotate it in three rounds with corrosion.security.accepted-secrets";
 
     /** What the seed nodes say about other nodes with this database. */
     public enum Others {
@@ -74,10 +71,20 @@ public final class SyncStateMachine {
             Optional<String> hidden,
             Optional<String> unwritable) {}
 
+    /**
+     * How a node waits at its start.
+     *
+     * @param timeout see {@link InitialSync}
+     * @param strict whether the wait accepts only evidence, which needs a timeout
+     * @param confirmed whether the database has had evidence that it is a copy of the cluster's data, or needs none
+     */
+    public record Wait(InitialSync.Start start, @Nullable Duration timeout, boolean strict, boolean confirmed) {}
+
     private record Transition(Phase to, BooleanSupplier condition, Supplier<String> reason) {}
 
     private final Duration retention;
     private final InitialSync initial;
+    private final boolean strict;
     private final Quorum quorum = new Quorum();
 
     /** Why the files of the running node cannot be used. */
@@ -114,6 +121,12 @@ public final class SyncStateMachine {
             new Transition(Phase.UNCONNECTED, this::isUnconnected, this::missingEvidence),
             new Transition(Phase.STALE, () -> true, this::missingEvidence));
 
+    /**
+     * The strict wait of a node that serves without evidence. Others may wait for this node to get that evidence, or to begin the
+     * cluster. Null once it is over.
+     */
+    private @Nullable InitialSync confirmation;
+
     /** Begins anew whenever the node regains the majority, or can write again. */
     private InitialSync catchUp;
 
@@ -129,19 +142,17 @@ public final class SyncStateMachine {
     /** Whether the node was current when the last other member left, and has met none since. */
     private boolean isLast;
 
-    /**
-     * @param timeout see {@link InitialSync}
-     * @param retention time after which members are forgotten
-     */
-    public SyncStateMachine(
-            InitialSync.Start start,
-            @Nullable Duration timeout,
-            Duration retention,
-            Memory memory,
-            Facts facts,
-            long now) {
+    /** @param retention time after which members are forgotten */
+    public SyncStateMachine(Wait wait, Duration retention, Memory memory, Facts facts, long now) {
         this.retention = retention;
-        this.initial = new InitialSync(start, timeout, now);
+        this.strict = wait.strict();
+        InitialSync.Start byEvidence = wait.confirmed() || wait.start() == InitialSync.Start.HEALING
+                ? wait.start()
+                : InitialSync.Start.JOINING;
+        this.initial = strict
+                ? InitialSync.strict(byEvidence, Objects.requireNonNull(wait.timeout()), now)
+                : new InitialSync(wait.start(), wait.timeout(), now);
+        this.confirmation = strict || wait.confirmed() ? null : InitialSync.strict(byEvidence, Duration.ZERO, now);
         this.catchUp = new InitialSync(InitialSync.Start.ALONE, null, now);
         this.facts = facts;
         this.updatedAt = now;
@@ -217,8 +228,11 @@ public final class SyncStateMachine {
     }
 
     /** See {@link InitialSync#compared}. */
-    public void compared(ActorId peer, SyncPhase phase, boolean inService, Map<ActorId, RangeSet> lacking) {
-        pending().forEach(sync -> sync.compared(peer, phase, inService, lacking));
+    public void compared(
+            ActorId peer, SyncPhase phase, SyncPhase confirmed, boolean inService, Map<ActorId, RangeSet> lacking) {
+        for (InitialSync sync : pending()) {
+            sync.compared(peer, sync.isStrict() ? confirmed : phase, inService, lacking);
+        }
     }
 
     /** See {@link InitialSync#mismatched}. */
@@ -232,13 +246,19 @@ public final class SyncStateMachine {
     }
 
     private List<InitialSync> pending() {
-        return Stream.of(initial, catchUp).filter(sync -> !sync.isSynced()).toList();
+        return Stream.concat(Stream.of(initial, catchUp), Stream.ofNullable(confirmation))
+                .filter(sync -> !sync.isSynced())
+                .toList();
     }
 
     /** Recomputes the state from the given facts. */
     public void update(Facts known, long now) {
         facts = known;
         initial.update(facts.sync(), now);
+        if (confirmation != null) {
+            confirmation.update(facts.sync(), now);
+            confirmation = confirmation.phase() == SyncPhase.COMPLETE ? null : confirmation;
+        }
         if (canCatchUp()) {
             catchUp.update(facts.sync(), now);
         } else {
@@ -264,7 +284,7 @@ public final class SyncStateMachine {
                 taken.reason().get(),
                 initial.isRefused() && taken.to() != Phase.STANDALONE,
                 repair().isPresent(),
-                initial.isFirst());
+                initial.isFirst() || initial.isAboutToBegin(updatedAt));
     }
 
     private Optional<String> repair() {
@@ -332,40 +352,12 @@ public final class SyncStateMachine {
     }
 
     private String joiningActivity() {
-        if (initial.isRefused()) {
-            return REFUSED;
-        } else if (facts.snapshot().isPresent()) {
-            return facts.snapshot().get();
-        } else if (initial.isCopying()) {
-            return initial.blockedBy()
-                    .map(peer -> "it needs transactions of member " + peer.shortId()
-                            + ", which may have missed deletions and sends no changes until its data has been merged with"
-                            + " that of the cluster. If that lasts, read the health and the log of that member")
-                    .orElseGet(() -> "it is fetching transactions, " + initial.missing() + " are left");
-        } else if (initial.lacksReadyNode()) {
-            return switch (facts.sync().ready()) {
-                case UNKNOWN ->
-                    "it cannot tell whether other nodes are ready, because DNS has not resolved " + facts.seeds();
-                case NONE_UNCONFIRMED ->
-                    "it has not reached all nodes, and waits until DNS has confirmed that none of them is ready";
-                default ->
-                    "DNS lists ready nodes, and it has reached none of them. If that lasts for 30 s, allow UDP between the nodes";
-            };
-        } else if (initial.phase() == SyncPhase.COPYING) {
-            return "it is waiting for a member to complete its copy. If all members with data are lost for good, restart it";
-        } else if (initial.isPeerCopying()) {
-            return "the members that it reaches have lost the source of their copy. If all members with data are lost for"
-                    + " good, restart the others";
-        } else if (facts.sync().refused()) {
-            return REFUSED;
-        }
-        return "it is looking for a member with data"
-                + (facts.seeds().isEmpty() ? "" : " at the seed nodes " + facts.seeds());
+        return WaitReasons.of(initial, facts);
     }
 
     private String missingEvidence() {
         if (initial.isRefused()) {
-            return "this node is not synced yet: " + REFUSED;
+            return "this node is not synced yet: " + WaitReasons.REFUSED;
         } else if (quorum.hasMajority() || (quorum.votes() == 1 && !hasNoMembers())) {
             return "this node is catching up with the other members";
         } else if (!hasNoMembers()) {
@@ -390,6 +382,38 @@ public final class SyncStateMachine {
     /** Returns the phase of the first copy, which this node tells others. A damaged node is no source for them. */
     public SyncPhase phase() {
         return damage.isPresent() ? SyncPhase.COPYING : initial.phase();
+    }
+
+    /** Returns the phase that this node tells those that accept only evidence. */
+    public SyncPhase confirmedPhase() {
+        InitialSync deciding = strict ? initial : confirmation;
+        return deciding == null || damage.isPresent() ? phase() : deciding.confirmedPhase();
+    }
+
+    /** Returns whether the node has evidence that its database is a copy of the cluster's data, or that the cluster has none. */
+    public boolean isConfirmed() {
+        return strict ? hasFirstCopy() : confirmation == null;
+    }
+
+    /** See {@link InitialSync#hasMetCluster}. */
+    public boolean hasMetCluster() {
+        return initial.hasMetCluster();
+    }
+
+    /** Returns the members whose answers this node still needs before it begins a cluster. */
+    public List<ActorId> unasked() {
+        InitialSync deciding = strict ? initial : confirmation;
+        return deciding == null || !deciding.mustAskAll(updatedAt)
+                ? List.of()
+                : facts.sync().members().stream()
+                        .filter(member -> !deciding.hasCompared(member))
+                        .sorted()
+                        .toList();
+    }
+
+    /** Returns whether the wait is coming to an end by itself: data arrives, or the node is about to begin a cluster. */
+    public boolean isAdvancing() {
+        return (initial.isCopying() && damage.isEmpty()) || initial.isAboutToBegin(updatedAt);
     }
 
     /** Returns the number of versions that a joining node still needs; 0 for any other. */

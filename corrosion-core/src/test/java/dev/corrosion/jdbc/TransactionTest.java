@@ -278,6 +278,7 @@ class TransactionTest {
                         (body, timeout) -> CompletableFuture.failedFuture(refusal),
                         TestNode.NEVER_RUNNING,
                         () -> {},
+                        () -> {},
                         TestNode.NO_PRIORITY);
                 Connection connection = refusing.create(PATIENT).getConnection()) {
             assertThatThrownBy(() -> execute(connection, "DELETE FROM todo"))

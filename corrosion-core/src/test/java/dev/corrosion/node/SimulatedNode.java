@@ -23,6 +23,7 @@ import dev.corrosion.node.runtime.Host;
 import dev.corrosion.node.runtime.Incidents;
 import dev.corrosion.node.runtime.NameLookup;
 import dev.corrosion.node.snapshot.SnapshotPolicy;
+import dev.corrosion.sql.Untraced;
 import dev.corrosion.store.ConnectionSetup;
 import dev.corrosion.store.Database;
 import dev.corrosion.store.ThreadActivity;
@@ -125,7 +126,7 @@ public final class SimulatedNode {
     }
 
     public CompletableFuture<WriteResult> write(List<Statement> statements) {
-        return node.submit(statements);
+        return node.queue(statements);
     }
 
     /** Reloads the schema, and allows destructive steps. */
@@ -140,11 +141,11 @@ public final class SimulatedNode {
     }
 
     public List<Row> query(Statement statement) {
-        return node.query(statement);
+        return Untraced.query(node, statement); // a wait for the data would stop the simulation
     }
 
     public Flux<SubscriptionEvent> subscribe(String sql) {
-        return node.subscribe(Statement.of(sql));
+        return Untraced.call(() -> node.subscribe(Statement.of(sql)));
     }
 
     public Flux<SubscriptionEvent> subscribe(Statement statement, SubscriptionOptions options) {

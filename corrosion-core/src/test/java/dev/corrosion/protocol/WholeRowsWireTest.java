@@ -39,17 +39,19 @@ class WholeRowsWireTest {
     void reachNodesWithTheFeature() {
         for (Message message : List.of(
                 changes(true),
-                new SyncEqual(false, SyncPhase.COPYING, QuorumView.UNKNOWN),
+                new SyncEqual(false, SyncPhase.COPYING, SyncPhase.COPYING, QuorumView.UNKNOWN),
                 new SyncHolds(
                         Map.of(),
                         7,
                         null,
                         false,
                         SyncPhase.SEARCHING,
+                        SyncPhase.SEEDS_ANSWERED,
                         new QuorumView(true, List.of(new ActorId(new UUID(1, 2))))),
                 new SyncEqual(
                         true,
                         SyncPhase.COMPLETE,
+                        SyncPhase.SEARCHING,
                         new QuorumView(
                                 true,
                                 List.of(new ActorId(new UUID(1, 2))),
@@ -64,7 +66,7 @@ class WholeRowsWireTest {
     @Test
     void addNoBytesForEarlierReleasesOrInTheUsualCase() {
         assertThat(Wire.encode(changes(true))).isEqualTo(Wire.encode(changes(false), Software.current()));
-        assertThat(Wire.encode(new SyncEqual(false, SyncPhase.COPYING, QuorumView.UNKNOWN)))
+        assertThat(Wire.encode(new SyncEqual(false, SyncPhase.COPYING, SyncPhase.COPYING, QuorumView.UNKNOWN)))
                 .isEqualTo(Wire.encode(new SyncEqual(), Software.current()));
     }
 

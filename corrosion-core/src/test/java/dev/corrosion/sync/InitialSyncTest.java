@@ -16,8 +16,8 @@ import org.junit.jupiter.api.Test;
 class InitialSyncTest {
 
     private static final long HOUR = Duration.ofHours(1).toNanos();
-    private static final InitialSync.Facts REFUSED =
-            new InitialSync.Facts(Set.of(), false, true, false, false, ReadyNodes.NOT_CONFIGURED, false);
+    private static final InitialSync.Facts REFUSED = new InitialSync.Facts(
+            Set.of(), false, true, false, false, ReadyNodes.NOT_CONFIGURED, false, false, SeedAnswers.UNKNOWN);
 
     @Test
     void onlyFormerMemberAnswersWhileItIsRefused() {
@@ -43,7 +43,16 @@ class InitialSyncTest {
     private static boolean isRefusedAfterGivingUp(long refusedAt) {
         InitialSync sync = new InitialSync(InitialSync.Start.JOINING, null, 0);
         sync.update(
-                new InitialSync.Facts(Set.of(), false, false, false, false, ReadyNodes.NOT_CONFIGURED, false),
+                new InitialSync.Facts(
+                        Set.of(),
+                        false,
+                        false,
+                        false,
+                        false,
+                        ReadyNodes.NOT_CONFIGURED,
+                        false,
+                        false,
+                        SeedAnswers.UNKNOWN),
                 InitialSync.SEARCH_TIMEOUT.toNanos());
         assertThat(sync.isAvailable()).isTrue();
         sync.update(REFUSED, refusedAt);
@@ -55,8 +64,8 @@ class InitialSyncTest {
     @Test
     void newNodesThatAreRefusedDoNotBeginAClusterOfTheirOwn() {
         ActorId peer = new ActorId(new UUID(1, 1));
-        InitialSync.Facts facts =
-                new InitialSync.Facts(Set.of(peer), false, true, false, false, ReadyNodes.NOT_CONFIGURED, false);
+        InitialSync.Facts facts = new InitialSync.Facts(
+                Set.of(peer), false, true, false, false, ReadyNodes.NOT_CONFIGURED, false, false, SeedAnswers.UNKNOWN);
         InitialSync sync = new InitialSync(InitialSync.Start.JOINING, null, 0);
         sync.compared(peer, SyncPhase.SEARCHING, false, Map.of());
         sync.update(facts, HOUR);
@@ -73,7 +82,15 @@ class InitialSyncTest {
         ActorId current = new ActorId(new UUID(2, 2));
         RangeSet versions = RangeSet.EMPTY.plus(1, 2);
         InitialSync.Facts facts = new InitialSync.Facts(
-                Set.of(away, current), true, false, false, false, ReadyNodes.NOT_CONFIGURED, false);
+                Set.of(away, current),
+                true,
+                false,
+                false,
+                false,
+                ReadyNodes.NOT_CONFIGURED,
+                false,
+                false,
+                SeedAnswers.UNKNOWN);
         InitialSync sync = new InitialSync(InitialSync.Start.JOINING, null, 0);
         sync.compared(away, SyncPhase.COMPLETE, true, Map.of(away, versions));
         sync.compared(current, SyncPhase.COMPLETE, true, Map.of(current, versions));
@@ -98,8 +115,16 @@ class InitialSyncTest {
         ActorId empty = new ActorId(new UUID(1, 1));
         ActorId full = new ActorId(new UUID(2, 2));
         RangeSet versions = RangeSet.EMPTY.plus(1, 9);
-        InitialSync.Facts facts =
-                new InitialSync.Facts(Set.of(empty, full), true, false, false, false, ReadyNodes.NOT_CONFIGURED, false);
+        InitialSync.Facts facts = new InitialSync.Facts(
+                Set.of(empty, full),
+                true,
+                false,
+                false,
+                false,
+                ReadyNodes.NOT_CONFIGURED,
+                false,
+                false,
+                SeedAnswers.UNKNOWN);
         InitialSync sync = new InitialSync(InitialSync.Start.JOINING, null, 0);
         sync.compared(empty, SyncPhase.COMPLETE, false, Map.of());
         sync.update(facts, 1);

@@ -2,6 +2,7 @@ package dev.corrosion.discovery;
 
 import dev.corrosion.Internal;
 import dev.corrosion.client.catalog.CatalogViews;
+import dev.corrosion.internal.BuiltInSchemas;
 import dev.corrosion.spring.CorrosionSchema;
 import java.util.Locale;
 
@@ -177,7 +178,7 @@ public final class CatalogTables {
             CatalogViews.HEALTHY.indent(4).strip());
 
     /** Schema to contribute to the node. */
-    public static final CorrosionSchema SCHEMA = new CorrosionSchema("corrosion-discovery", TABLES + VIEWS);
+    public static final CorrosionSchema SCHEMA = new CorrosionSchema(BuiltInSchemas.DISCOVERY, TABLES + VIEWS);
 
     private CatalogTables() {}
 }

@@ -49,6 +49,7 @@ final class LedgerComparison {
      * @param epoch its epoch of tombstone collection, if this node is new
      * @param consistent whether it has everything that its versions depend on
      * @param phase whether it has received the data of the cluster itself
+     * @param confirmed see {@link SyncHolds#confirmed}
      * @param quorum whether it has a majority
      */
     record Found(
@@ -58,6 +59,7 @@ final class LedgerComparison {
             @Nullable Epoch epoch,
             boolean consistent,
             SyncPhase phase,
+            SyncPhase confirmed,
             QuorumView quorum) {}
 
     /** The tombstone horizons differ and must be aligned before anything else can be compared. */
@@ -123,8 +125,8 @@ final class LedgerComparison {
 
     private CompletableFuture<Found> answered(Message answer, Function<ActorId, ActorVersions> theirs) {
         if (answer instanceof SyncEqual equal) {
-            return CompletableFuture.completedFuture(
-                    new Found(Map.of(), theirs, 0, null, equal.consistent(), equal.phase(), equal.quorum()));
+            return CompletableFuture.completedFuture(new Found(
+                    Map.of(), theirs, 0, null, equal.consistent(), equal.phase(), equal.confirmed(), equal.quorum()));
         }
         if (answer instanceof SyncHolds found) {
             return CompletableFuture.completedFuture(new Found(
@@ -134,6 +136,7 @@ final class LedgerComparison {
                     found.epoch(),
                     found.consistent(),
                     found.phase(),
+                    found.confirmed(),
                     found.quorum()));
         }
         if (answer instanceof HorizonMismatch collected) {

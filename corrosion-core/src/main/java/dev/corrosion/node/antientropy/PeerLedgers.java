@@ -61,13 +61,18 @@ public final class PeerLedgers {
         });
     }
 
-    /** Asks like a new node whether a member has the cluster's data. Only an answer under the member's own horizon tells that. */
-    public CompletableFuture<Boolean> isSource(MemberRecord member) {
+    /**
+     * Asks like a new node whether a member has the cluster's data. Only an answer under the member's own horizon tells that.
+     *
+     * @param strict whether the member must have evidence of it
+     */
+    public CompletableFuture<Boolean> isSource(MemberRecord member, boolean strict) {
         return askAsNew(member, Horizon.NONE)
                 .thenCompose(answer -> answer instanceof HorizonMismatch other
                         ? askAsNew(member, other.horizon())
                         : CompletableFuture.completedFuture(answer))
-                .thenApply(answer -> answer instanceof SyncHolds holds && holds.phase() == SyncPhase.COMPLETE);
+                .thenApply(answer -> answer instanceof SyncHolds holds
+                        && (strict ? holds.confirmed() : holds.phase()) == SyncPhase.COMPLETE);
     }
 
     private CompletableFuture<Message> askAsNew(MemberRecord member, Horizon collected) {

@@ -364,7 +364,12 @@ public final class SyncClient {
         if (askedAt != null) {
             progress.heard(found.quorum().heard(), askedAt);
         }
-        progress.compared(compare.peer(), found.phase(), tellsQuorum ? found.quorum() : QuorumView.UNKNOWN, lacking);
+        progress.compared(
+                compare.peer(),
+                found.phase(),
+                found.confirmed(),
+                tellsQuorum ? found.quorum() : QuorumView.UNKNOWN,
+                lacking);
         horizons.compared();
         if (found.epoch() != null) {
             horizons.offered(found.epoch());

@@ -21,6 +21,9 @@ public final class SyncMarks {
     /** Exists from the creation of the database until the first copy is complete, so that a restart does not serve a part of it. */
     private static final String JOINING = "joining";
 
+    /** Exists until the node has evidence that its copy is that of the cluster. A node that stops waiting has none. */
+    private static final String UNCONFIRMED = "unconfirmed";
+
     private static final String ALONE = "alone_millis";
     private static final String ABSENT = "absent ";
     private static final String REFUSED = "refused";
@@ -32,6 +35,9 @@ public final class SyncMarks {
         if (!InsertStatement.isClustered(connection)) {
             PlainSql.update(connection, PUT, JOINING, 1);
         }
+        if (isJoining(connection)) {
+            PlainSql.update(connection, PUT, UNCONFIRMED, 1);
+        }
     }
 
     public static boolean isJoining(Connection connection) throws SQLException {
@@ -41,6 +47,15 @@ public final class SyncMarks {
     /** Removes the mark, and returns whether there was one. */
     public static boolean clearJoining(Connection connection) throws SQLException {
         return PlainSql.update(connection, "DELETE FROM __corrosion_meta WHERE name = ?", JOINING) > 0;
+    }
+
+    public static boolean isConfirmed(Connection connection) throws SQLException {
+        return PlainSql.number(connection, GET, UNCONFIRMED) == 0;
+    }
+
+    /** Records the evidence, and returns whether it is new. */
+    public static boolean confirm(Connection connection) throws SQLException {
+        return PlainSql.update(connection, "DELETE FROM __corrosion_meta WHERE name = ?", UNCONFIRMED) > 0;
     }
 
     /**
@@ -70,8 +85,8 @@ public final class SyncMarks {
 
     /** Replaces the entries of a peer's snapshot with those of the database whose content it is going to replace. */
     static void copy(Connection database, Connection snapshot) throws SQLException {
-        String entries = " FROM __corrosion_meta WHERE name IN ('" + JOINING + "', '" + ALONE + "', '" + REFUSED
-                + "') OR name GLOB '" + ABSENT + "*'";
+        String entries = " FROM __corrosion_meta WHERE name IN ('" + JOINING + "', '" + UNCONFIRMED + "', '" + ALONE
+                + "', '" + REFUSED + "') OR name GLOB '" + ABSENT + "*'";
         PlainSql.execute(snapshot, "DELETE" + entries);
         for (String name : PlainSql.texts(database, "SELECT name" + entries)) {
             PlainSql.update(snapshot, PUT, name, PlainSql.number(database, GET, name));

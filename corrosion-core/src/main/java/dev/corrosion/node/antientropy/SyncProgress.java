@@ -1,20 +1,25 @@
 package dev.corrosion.node.antientropy;
 
 import dev.corrosion.ActorId;
+import dev.corrosion.CorrosionOptions;
 import dev.corrosion.Member;
 import dev.corrosion.NodeActivity;
 import dev.corrosion.SyncState;
 import dev.corrosion.crdt.HiddenTable;
+import dev.corrosion.internal.BuiltInSchemas;
 import dev.corrosion.internal.QueuedLog;
 import dev.corrosion.ledger.RangeSet;
 import dev.corrosion.node.replication.Applier;
 import dev.corrosion.node.runtime.MemberView;
 import dev.corrosion.node.runtime.Neighbourhood;
 import dev.corrosion.node.runtime.NodeContext;
+import dev.corrosion.node.runtime.SeedView;
 import dev.corrosion.protocol.membership.MemberRecord;
 import dev.corrosion.protocol.sync.QuorumView;
 import dev.corrosion.protocol.sync.SyncPhase;
+import dev.corrosion.store.WriteTask;
 import dev.corrosion.sync.InitialSync;
+import dev.corrosion.sync.SeedAnswers;
 import dev.corrosion.sync.SyncStateMachine;
 import dev.corrosion.sync.SyncStateMachine.Memory;
 import java.net.InetSocketAddress;
@@ -49,18 +54,24 @@ public final class SyncProgress {
     /** Slow ticks after which a node repeats that it waits for an operator. */
     private static final int REMINDER_TICKS = 60;
 
+    /** Members that a node asks each second before it begins a cluster, so that many seed nodes do not all link to all members. */
+    private static final int MAX_ASKED = 32;
+
     private record DatedView(QuorumView quorum, long at) {}
 
     private final NodeContext context;
     private final MemberView members;
     private final Applier applier;
     private final SyncStateMachine machine;
+    private final boolean strict;
+    private final DataGate gate;
     private final Sinks.Many<SyncState> states = Sinks.many().replay().latest();
     private final AtomicLong completed = new AtomicLong();
     private final AtomicLong failed = new AtomicLong();
     private volatile @Nullable Instant last;
     private volatile SyncState state;
     private volatile SyncPhase phase;
+    private volatile SyncPhase confirmedPhase;
     private volatile boolean closed;
     private volatile DatedView view = new DatedView(QuorumView.UNKNOWN, 0);
 
@@ -72,6 +83,7 @@ public final class SyncProgress {
     private boolean announcedWritable = true;
     private boolean storing;
     private boolean marked;
+    private boolean unconfirmed;
     private boolean clearing;
     private boolean ticking;
     private int ticks;
@@ -80,6 +92,7 @@ public final class SyncProgress {
     /**
      * Creates the state.
      *
+     * @param confirmed see {@link SyncMarks#isConfirmed}
      * @param healing why the node is not ready if it takes the place of a damaged one
      * @param damage why it is not ready if it starts with a damaged database
      * @param lostWrites whether the database has lost its last writes, for which the node waits as if it were told to
@@ -89,6 +102,7 @@ public final class SyncProgress {
             MemberView members,
             Applier applier,
             InitialSync.Start start,
+            boolean confirmed,
             Memory memory,
             Optional<String> healing,
             Optional<String> damage,
@@ -99,9 +113,18 @@ public final class SyncProgress {
         this.marked = start == InitialSync.Start.JOINING || start == InitialSync.Start.HEALING;
         this.stored = memory;
         this.storedAbsent = Set.copyOf(memory.absent());
+        this.unconfirmed = !confirmed;
+        CorrosionOptions options = context.options();
+        SeedView seeds = members.seeds();
+        this.strict =
+                options.waitForSync() != null && seeds.areConfigured() && !BuiltInSchemas.hasOnlyDiscovery(options);
+        // A new named database waits for its holders without a limit, which is too long for a statement.
+        Duration ofNamed = seeds.areHolders() ? options.queryTimeout() : null;
+        this.gate = new DataGate(
+                strict ? options.waitForSync() : ofNamed, context.host().subscribers());
+        Duration timeout = timeout(memory, lostWrites && start == InitialSync.Start.MEMBER);
         this.machine = new SyncStateMachine(
-                start,
-                timeout(memory, lostWrites && start == InitialSync.Start.MEMBER),
+                new SyncStateMachine.Wait(start, timeout, strict, confirmed || !seeds.areConfigured()),
                 context.options().membership().retention(),
                 memory,
                 facts(Set.of(), Optional.empty()),
@@ -109,6 +132,7 @@ public final class SyncProgress {
         machine.healing(healing);
         machine.damaged(damage);
         this.phase = machine.phase();
+        this.confirmedPhase = machine.confirmedPhase();
         this.state = machine.state();
         states.tryEmitNext(state).orThrow();
         if (state.stopsRollout()) {
@@ -168,7 +192,8 @@ public final class SyncProgress {
     }
 
     /** Records a comparison, with the versions that the peer has and this node lacks. On the event loop. */
-    void compared(ActorId peer, SyncPhase reached, QuorumView theirs, Map<ActorId, RangeSet> lacking) {
+    void compared(
+            ActorId peer, SyncPhase reached, SyncPhase confirmed, QuorumView theirs, Map<ActorId, RangeSet> lacking) {
         last = context.clock().instant();
 
         machine.told(new QuorumView(
@@ -178,7 +203,8 @@ public final class SyncProgress {
                         .toList(),
                 Map.of(),
                 theirs.votes()));
-        machine.compared(peer, reached, theirs.current() || members.seeds().isListedAsReady(peer), lacking);
+        machine.compared(
+                peer, reached, confirmed, theirs.current() || members.seeds().isListedAsReady(peer), lacking);
         update();
         completed.incrementAndGet();
     }
@@ -239,6 +265,10 @@ public final class SyncProgress {
         applier.holdBack().copying(machine.isJoining(), client.isCopying(), advanced);
         view = new DatedView(machine.view(this::isKnown), now);
         storeUnlessDeferrable();
+        if (unconfirmed && machine.isConfirmed()) {
+            unconfirmed = false;
+            retry(SyncMarks::confirm, () -> {});
+        }
         if (marked && machine.hasFirstCopy()) {
             clearMark();
         }
@@ -248,6 +278,7 @@ public final class SyncProgress {
         }
         if (!clearing) {
             publish(machine.state());
+            gate.update(state, machine.isAdvancing(), now);
         }
         if (!ticking && machine.isChanging()) {
             ticking = true;
@@ -256,15 +287,18 @@ public final class SyncProgress {
     }
 
     private SyncStateMachine.Facts facts(Set<ActorId> present, Optional<String> snapshot) {
+        boolean waits = client != null && (unconfirmed || machine.isJoining());
         return new SyncStateMachine.Facts(
                 new InitialSync.Facts(
                         present,
-                        marked && members.seeds().areAllPresent(),
+                        (marked || unconfirmed) && members.seeds().areAllPresent(),
                         members.seeds().isRefused(),
                         snapshot.isPresent(),
                         applier.holdBack().expectsRows(),
                         members.seeds().readyNodes(),
-                        members.seeds().mayRun()),
+                        members.seeds().mayRun(),
+                        waits && members.seeds().hasContact(),
+                        waits ? members.seeds().answers() : SeedAnswers.UNKNOWN),
                 members.seeds().others(),
                 context.options().cluster().bootstrap(),
                 snapshot,
@@ -311,17 +345,19 @@ public final class SyncProgress {
     private void clearMark() {
         marked = false;
         clearing = true;
-        deleteMark();
+        retry(SyncMarks::clearJoining, () -> {
+            clearing = false;
+            update();
+        });
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // both outcomes are handled
-    private void deleteMark() {
-        context.database().writeInternal(SyncMarks::clearJoining).whenComplete((cleared, failure) -> context.loop()
+    private void retry(WriteTask<Boolean> write, Runnable afterAttempt) {
+        context.database().writeInternal(write).whenComplete((done, failure) -> context.loop()
                 .execute(() -> {
-                    clearing = false;
-                    update();
+                    afterAttempt.run();
                     if (failure != null && !closed) {
-                        context.loop().schedule(SLOW_TICK, this::deleteMark);
+                        context.loop().schedule(SLOW_TICK, () -> retry(write, afterAttempt));
                     }
                 }));
     }
@@ -345,9 +381,11 @@ public final class SyncProgress {
     }
 
     private void slowTick() {
-        members.seeds().tick(state.phase() == SyncState.Phase.JOINING);
+        members.seeds().tick(state.phase() == SyncState.Phase.JOINING, machine.isConfirmed());
         dismissReplaced();
         update();
+        machine.unasked().stream().limit(MAX_ASKED).forEach(Objects.requireNonNull(client)::lacking);
+        seekSeeds();
         store();
         notReadyTicks = state.stopsRollout() && !state.copying() ? notReadyTicks + 1 : 0;
         if (notReadyTicks == REMINDER_TICKS) {
@@ -355,6 +393,16 @@ public final class SyncProgress {
             logNotReady(state);
         }
         context.loop().scheduleTick(SLOW_TICK, this::slowTick);
+    }
+
+    /** In a large cluster, one node does it for all, since more would flood a link that has just been repaired. */
+    private void seekSeeds() {
+        ActorId coordinator = members.neighbourhood().coordinator();
+        if (machine.isConfirmed()
+                && machine.hasMetCluster()
+                && (coordinator == null || coordinator.equals(context.self()))) {
+            members.seeds().seekIfAllAbsent();
+        }
     }
 
     private void tick() {
@@ -385,6 +433,7 @@ public final class SyncProgress {
 
     private void publish(SyncState next) {
         phase = machine.phase();
+        confirmedPhase = machine.confirmedPhase();
         if (next.equals(state)) {
             return;
         }
@@ -394,6 +443,10 @@ public final class SyncProgress {
                 && !next.synced();
         if (givesUp && next.first()) {
             log.info("No other node of this cluster is ready, so this node begins with the data that it has");
+        } else if (givesUp && strict) {
+            log.info(
+                    "No other node with data has answered (seed nodes {}), so this node begins with the data that it has",
+                    context.options().cluster().bootstrap());
         } else if (givesUp) {
             log.warn(
                     "No member has supplied the data of the cluster in time (seed nodes {}). This node now answers with the"
@@ -419,6 +472,7 @@ public final class SyncProgress {
     /** Completes {@link #states}. Any thread. */
     void close() {
         closed = true;
+        gate.close();
         synchronized (states) {
             states.emitComplete(Sinks.EmitFailureHandler.FAIL_FAST);
         }
@@ -426,6 +480,19 @@ public final class SyncProgress {
 
     SyncPhase phase() {
         return phase;
+    }
+
+    SyncPhase confirmedPhase() {
+        return confirmedPhase;
+    }
+
+    /** Returns whether this node accepts only evidence as the end of its wait for the data. */
+    public boolean isStrict() {
+        return strict;
+    }
+
+    public DataGate gate() {
+        return gate;
     }
 
     QuorumView view() {

@@ -160,14 +160,16 @@ public final class SyncServer implements AutoCloseable {
     /** Adds the phase of this node before its ledger was read, and whether it was consistent before and after. */
     private SyncMessage withState(Supplier<SyncMessage> comparison) {
         SyncPhase reached = progress.phase();
+        SyncPhase confirmed = progress.confirmedPhase();
         QuorumView quorum = progress.view();
         boolean before = holdBack.isConsistent();
         SyncMessage answer = comparison.get();
         boolean consistent = before && holdBack.isConsistent();
         if (answer instanceof SyncHolds holds) {
-            return new SyncHolds(holds.holds(), holds.databaseBytes(), holds.epoch(), consistent, reached, quorum);
+            return new SyncHolds(
+                    holds.holds(), holds.databaseBytes(), holds.epoch(), consistent, reached, confirmed, quorum);
         }
-        return answer instanceof SyncEqual ? new SyncEqual(consistent, reached, quorum) : answer;
+        return answer instanceof SyncEqual ? new SyncEqual(consistent, reached, confirmed, quorum) : answer;
     }
 
     /** Adds the epoch for a node that has nothing of others yet. */

@@ -142,6 +142,7 @@ final class VersionSource implements StreamedResponse.Source {
             holds.put(context.self(), own);
         }
         long databaseBytes = large ? DatabaseSize.of(context.database()).bytes() : 0;
-        return new SyncHolds(holds, databaseBytes, null, consistent, SyncPhase.COMPLETE, QuorumView.COMPLETE);
+        return new SyncHolds(
+                holds, databaseBytes, null, consistent, SyncPhase.COMPLETE, SyncPhase.COMPLETE, QuorumView.COMPLETE);
     }
 }

@@ -240,7 +240,7 @@ public final class DamageWatch implements AutoCloseable {
             antiEntropy
                     .client()
                     .ledgers()
-                    .isSource(member)
+                    .isSource(member, antiEntropy.progress().isStrict())
                     .thenAcceptAsync(
                             healthy -> {
                                 if (healthy && !healable.isDone()) {

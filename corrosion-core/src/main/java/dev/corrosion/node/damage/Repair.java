@@ -177,7 +177,7 @@ final class Repair {
     static String adviceInCluster(Path file) {
         return "Start the members that are stopped. If all are lost or damaged, keep them running with their files and add a node, either"
                 + " from the newest backup ('corrosion restore BACKUP --directory NEW_DIRECTORY"
-                + DatabaseNames.option(file) + "') or empty and without"
-                + " corrosion.readiness.wait-for=synced. The damaged nodes then add all the rows that they can read";
+                + DatabaseNames.option(file) + "'), or empty and without seed nodes. Name an empty one"
+                + " in corrosion.cluster.bootstrap of a damaged node, and restart that. The damaged nodes then add all the rows that they can read";
     }
 }

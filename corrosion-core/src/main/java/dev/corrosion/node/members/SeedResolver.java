@@ -47,15 +47,17 @@ public final class SeedResolver implements AutoCloseable {
      * Result of the last lookup.
      *
      * @param addresses the seed nodes and some of the ready ones
+     * @param byName the addresses of each seed node that could be resolved
      * @param unknown names of seed nodes that could not be resolved
      * @param dnsAnswers whether a name of seed nodes was resolved after that of the ready nodes, or there is none
      */
     record Found(
             List<InetSocketAddress> addresses,
+            List<List<InetSocketAddress>> byName,
             List<String> unknown,
             List<InetSocketAddress> ready,
             boolean dnsAnswers) {
-        static final Found NOTHING = new Found(List.of(), List.of(), List.of(), false);
+        static final Found NOTHING = new Found(List.of(), List.of(), List.of(), List.of(), false);
     }
 
     private final List<HostAndPort> seeds;
@@ -101,19 +103,26 @@ public final class SeedResolver implements AutoCloseable {
                 .toList();
     }
 
-    /** Returns whether the platform keeps the only name of seed nodes, as it does that of the ready nodes. */
-    private static boolean isOfPlatform(List<HostAndPort> seeds, Optional<HostAndPort> readyNodes) {
-        return readyNodes.isPresent()
-                && seeds.size() == 1
-                && !isFixed(seeds.get(0).host());
+    /**
+     * Returns the name that lists all nodes, if the platform keeps it, as it does that of the ready nodes. It is the only name of seed
+     * nodes, or the others are names of single pods below it.
+     */
+    private static Optional<String> service(List<HostAndPort> seeds, Optional<HostAndPort> readyNodes) {
+        return seeds.stream()
+                .map(HostAndPort::host)
+                .filter(name -> readyNodes.isPresent() && !isFixed(name))
+                .filter(name -> seeds.stream()
+                        .allMatch(
+                                seed -> seed.host().equals(name) || seed.host().endsWith("." + name)))
+                .findFirst();
     }
 
     /** Returns a lookup for each seed node. */
     static List<Supplier<List<InetSocketAddress>>> lookUps(List<String> bootstrap, NameLookup names) {
         List<HostAndPort> seeds = parse(bootstrap);
-        boolean ofPlatform = isOfPlatform(seeds, readyNodes(bootstrap));
+        Optional<String> service = service(seeds, readyNodes(bootstrap));
         return seeds.stream()
-                .<Supplier<List<InetSocketAddress>>>map(seed -> () -> lookUp(names, seed, ofPlatform))
+                .<Supplier<List<InetSocketAddress>>>map(seed -> () -> lookUp(names, seed, service))
                 .toList();
     }
 
@@ -169,10 +178,11 @@ public final class SeedResolver implements AutoCloseable {
         includesReadyNodes = included;
     }
 
-    /** Returns whether the last lookup has all nodes: the platform keeps the only name of seed nodes, and the answer was not cut. */
+    /** Returns whether the last lookup has all nodes: the platform keeps a name for them, and the answer was not cut. */
     boolean listsAllNodes() {
-        return isOfPlatform(seeds, readyNodes)
-                && found.unknown().isEmpty()
+        return service(seeds, readyNodes)
+                        .filter(name -> !found.unknown().contains(name))
+                        .isPresent()
                 && found.addresses().size() < UNCUT_ANSWER;
     }
 
@@ -231,6 +241,11 @@ public final class SeedResolver implements AutoCloseable {
         return seeds.isEmpty();
     }
 
+    /** Returns whether a registry takes the place of configured seed nodes, as in development mode and for named databases. */
+    boolean hasRegistry() {
+        return registry != null;
+    }
+
     /** Returns whether the seed nodes are the holders of a named database. */
     public boolean listsHolders() {
         return registry != null && registry.listsHolders();
@@ -272,13 +287,15 @@ public final class SeedResolver implements AutoCloseable {
         List<String> unknown = new ArrayList<>();
         List<InetSocketAddress> ready = readyNodes
                 .filter(name -> includesReadyNodes)
-                .map(name -> lookUp(names, name, true))
+                .map(name -> lookUp(names, name, Optional.of(name.host())))
                 .orElse(List.of());
         ready.stream().limit(MAX_ADDRESSES / 2).forEach(addresses::add);
+        List<List<InetSocketAddress>> byName = new ArrayList<>();
         boolean nameResolved = false;
         for (HostAndPort seed : seeds) {
-            List<InetSocketAddress> resolved = lookUp(names, seed, isOfPlatform(seeds, readyNodes));
+            List<InetSocketAddress> resolved = lookUp(names, seed, service(seeds, readyNodes));
             addresses.addAll(resolved);
+            byName.add(resolved);
             if (resolved.isEmpty()) {
                 unknown.add(seed.host());
             } else if (isFixed(seed.host())) {
@@ -296,6 +313,7 @@ public final class SeedResolver implements AutoCloseable {
                 .forEach(name -> log.info("Resolved: bootstrap name {}", name));
         found = new Found(
                 addresses.stream().limit(MAX_ADDRESSES).toList(),
+                byName.stream().filter(resolved -> !resolved.isEmpty()).toList(),
                 List.copyOf(unknown),
                 ready,
                 nameResolved || unknown.isEmpty());
@@ -303,10 +321,17 @@ public final class SeedResolver implements AutoCloseable {
         return found.addresses();
     }
 
-    private static List<InetSocketAddress> lookUp(NameLookup names, HostAndPort name, boolean ofPlatform) {
+    private static List<InetSocketAddress> lookUp(NameLookup names, HostAndPort name, Optional<String> service) {
+        String host = name.host();
         int port = name.port().orElse(CorrosionOptions.DEFAULT_PORT);
         try {
-            return ofPlatform ? names.resolveService(name.host(), port) : names.resolve(name.host(), port);
+            if (service.isEmpty()) {
+                return names.resolve(host, port);
+            }
+            int podLength = host.length() - service.get().length() - 1;
+            return podLength < 0
+                    ? names.resolveService(host, port)
+                    : names.resolvePod(host.substring(0, podLength), service.get(), port);
         } catch (UnknownHostException e) {
             return List.of();
         }

@@ -8,6 +8,7 @@ import dev.corrosion.node.runtime.NodeContext;
 import dev.corrosion.node.runtime.SeedView;
 import dev.corrosion.protocol.membership.MemberRecord;
 import dev.corrosion.sync.ReadyNodes;
+import dev.corrosion.sync.SeedAnswers;
 import dev.corrosion.sync.SyncStateMachine;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -24,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Follows the names of the seed nodes, and of the ready nodes if the platform has such a name. Passes their addresses to membership,
- * and concludes {@link ReadyNodes} from them. On the event loop, except for {@link #rejoin}.
+ * and concludes {@link ReadyNodes} from them. On the event loop, except for {@link #rejoin} and {@link #linked}.
  */
 final class SeedWatch implements SeedView {
 
@@ -43,7 +44,11 @@ final class SeedWatch implements SeedView {
     /** Further nodes that refuse this one do not prolong its wait. */
     private static final int MAX_REFUSERS = 8;
 
+    /** Time for which a node that serves without evidence looks up its seed nodes each second. Membership goes on at its own pace. */
+    private static final long EAGER_LOOKUPS = Duration.ofMinutes(2).toNanos();
+
     private final NodeContext context;
+    private final SeedRollCall rollCall;
     private final SeedResolver resolver;
     private final MemberList members;
     private final ConnectivityWarnings connectivity;
@@ -78,6 +83,7 @@ final class SeedWatch implements SeedView {
             List<MemberRecord> remembered,
             boolean isNew) {
         this.context = context;
+        this.rollCall = new SeedRollCall(context, members);
         this.resolver = resolver;
         this.members = members;
         this.connectivity = connectivity;
@@ -110,6 +116,7 @@ final class SeedWatch implements SeedView {
     private void resolved(SeedResolver.Found result) {
         boolean hasNews = !found.addresses().containsAll(result.addresses());
         found = result;
+        rollCall.resolved(result);
         strangers.seedsResolved(found.addresses());
         if (rejoins.getAndSet(false) || hasNews) {
             swim.accept(new SwimEvent.SeedsResolved(found.addresses()));
@@ -168,7 +175,7 @@ final class SeedWatch implements SeedView {
     }
 
     @Override
-    public void tick(boolean isJoining) {
+    public void tick(boolean isJoining, boolean confirmed) {
         if (joining) {
             joinedAt = context.loop().now();
         }
@@ -178,6 +185,7 @@ final class SeedWatch implements SeedView {
         boolean settling = context.loop().now() - joinedAt < 2 * LISTED_WITHIN.toNanos();
         if (resolver.hasNames()
                 && (joining
+                        || (!confirmed && context.loop().now() - joinedAt < EAGER_LOOKUPS)
                         || (hasReadyName
                                 && settling
                                 && (!sawSome || unheard().findAny().isPresent())))) {
@@ -189,7 +197,47 @@ final class SeedWatch implements SeedView {
                 : hasReadyName && ready().isEmpty() ? unreached().toList() : ready();
         if (!awaited.isEmpty() && awaited.stream().noneMatch(members::isPresentAt)) {
             swim.accept(new SwimEvent.SeedsResolved(List.of(awaited.get(turn++ % awaited.size()))));
+        } else if (joining && !confirmed && hasContact()) {
+            List<InetSocketAddress> silent = rollCall.silent();
+            if (!silent.isEmpty()) {
+                swim.accept(new SwimEvent.SeedsResolved(List.of(silent.get(turn++ % silent.size()))));
+            }
         }
+        if (areConfigured() && (joining || !confirmed)) {
+            rollCall.probeLocalAddresses();
+        }
+    }
+
+    @Override
+    public void seekIfAllAbsent() {
+        if (areConfigured() && rollCall.areAllAbsent()) {
+            rejoin();
+        }
+    }
+
+    @Override
+    public void linked(ActorId peer, InetSocketAddress at) {
+        context.loop().execute(() -> rollCall.linked(peer, at));
+    }
+
+    @Override
+    public SeedAnswers answers() {
+        return rollCall.answers();
+    }
+
+    @Override
+    public boolean areConfigured() {
+        return !resolver.hasRegistry() && !resolver.isEmpty();
+    }
+
+    @Override
+    public boolean areHolders() {
+        return resolver.listsHolders();
+    }
+
+    @Override
+    public boolean hasContact() {
+        return members.records().stream().anyMatch(MemberRecord::isPresentInThisRun);
     }
 
     @Override

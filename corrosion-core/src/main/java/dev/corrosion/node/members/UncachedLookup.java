@@ -3,6 +3,8 @@ package dev.corrosion.node.members;
 import dev.corrosion.node.runtime.NameLookup;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.NetworkInterface;
+import java.net.SocketException;
 import java.net.UnknownHostException;
 import java.util.ArrayList;
 import java.util.List;
@@ -44,6 +46,23 @@ public final class UncachedLookup implements NameLookup {
     @Override
     public List<InetSocketAddress> resolveService(String host, int port) throws UnknownHostException {
         return resolve(host, PodDomains.complete(host, settings.get()), port);
+    }
+
+    @Override
+    public List<InetSocketAddress> resolvePod(String pod, String service, int port) throws UnknownHostException {
+        List<String> candidates = PodDomains.complete(service, settings.get()).stream()
+                .map(name -> pod + "." + name)
+                .toList();
+        return resolve(pod + "." + service, candidates, port);
+    }
+
+    @Override
+    public boolean isLocal(InetAddress address) {
+        try {
+            return address.isLoopbackAddress() || NetworkInterface.getByInetAddress(address) != null;
+        } catch (SocketException e) {
+            return false; // the node then names this seed node as missing
+        }
     }
 
     private List<InetSocketAddress> resolve(String host, List<String> candidates, int port)

@@ -2,7 +2,9 @@ package dev.corrosion.node.runtime;
 
 import dev.corrosion.ActorId;
 import dev.corrosion.sync.ReadyNodes;
+import dev.corrosion.sync.SeedAnswers;
 import dev.corrosion.sync.SyncStateMachine;
+import java.net.InetSocketAddress;
 import java.util.Optional;
 
 /** What the seed nodes say about the cluster. On the event loop. */
@@ -22,6 +24,20 @@ public interface SeedView {
     /** Returns whether a seed node has answered a probe in the first seconds, or this node has been too slow to find out. */
     boolean mayRun();
 
+    /** Records that a node has answered at an address. Any thread. */
+    void linked(ActorId peer, InetSocketAddress at);
+
+    SeedAnswers answers();
+
+    /** Returns whether there are seed nodes, and they come from the configuration instead of a registry. */
+    boolean areConfigured();
+
+    /** Returns whether the seed nodes are the holders of a named database. */
+    boolean areHolders();
+
+    /** Returns whether a member has given a sign of life since this node started. */
+    boolean hasContact();
+
     ReadyNodes readyNodes();
 
     boolean isListedAsReady(ActorId member);
@@ -30,6 +46,10 @@ public interface SeedView {
      * Keeps this view current. Called each second.
      *
      * @param joining whether this node is waiting for the data of its cluster
+     * @param confirmed see {@link SyncStateMachine#isConfirmed}
      */
-    void tick(boolean joining);
+    void tick(boolean joining, boolean confirmed);
+
+    /** Looks for the seed nodes if none of them is a member. One that has lost its disk would otherwise begin another cluster. */
+    void seekIfAllAbsent();
 }

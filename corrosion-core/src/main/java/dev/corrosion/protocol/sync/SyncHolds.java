@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param consistent false if the sender has applied versions without others that they depend on, so that rows in
  *     them may lack values
  * @param phase whether the sender has received the data of the cluster itself
+ * @param confirmed the same, if neither a timeout nor the copy of a node that has stopped waiting counts
  * @param quorum whether the sender has a majority
  */
 public record SyncHolds(
@@ -25,6 +26,7 @@ public record SyncHolds(
         @Nullable Epoch epoch,
         boolean consistent,
         SyncPhase phase,
+        SyncPhase confirmed,
         QuorumView quorum)
         implements SyncMessage {
 
@@ -34,7 +36,7 @@ public record SyncHolds(
 
     /** Creates the answer of a complete and consistent node. */
     public SyncHolds(Map<ActorId, ActorVersions> holds, long databaseBytes, @Nullable Epoch epoch) {
-        this(holds, databaseBytes, epoch, true, SyncPhase.COMPLETE, QuorumView.COMPLETE);
+        this(holds, databaseBytes, epoch, true, SyncPhase.COMPLETE, SyncPhase.COMPLETE, QuorumView.COMPLETE);
     }
 
     /** Creates an answer without an epoch. */

@@ -7,5 +7,10 @@ public enum SyncPhase {
     /** It is new, and has met a member with data. */
     COPYING,
     /** It is new, and knows of no member with data. */
-    SEARCHING
+    SEARCHING,
+    /**
+     * It is searching, and all its seed nodes have answered, but it is not among them. Only a confirmed phase has this value. If
+     * all members report it, they are each other's seed nodes.
+     */
+    SEEDS_ANSWERED
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.corrosion.Member;
 import dev.corrosion.SyncState;
+import dev.corrosion.internal.BuiltInSchemas;
 import dev.corrosion.internal.NodeInternals;
 import dev.corrosion.node.runtime.NameLookup;
 import dev.corrosion.simulation.simulator.Crowd;
@@ -14,8 +15,11 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -54,6 +58,51 @@ class ReadyNodesTest {
     private void stayUnready(Machine... starting) {
         Stream.of(starting).forEach(Machine::start);
         crowd.hold("are not ready", List.of(starting), pod -> !Pods.isReady(pod), Duration.ofSeconds(70));
+    }
+
+    private static Machine withOnlyDiscovery(Machine pod) {
+        pod.schemaName = BuiltInSchemas.DISCOVERY;
+        return pod;
+    }
+
+    @Test
+    void emptyPodWaitsForOneThatHasNotStartedWithoutATimeout() {
+        Machine slow = pods.create(GOOD);
+        Machine empty = pods.create(GOOD);
+
+        stayUnready(empty);
+        assertThat(Pods.state(empty).waitEndsByItself()).isTrue();
+        assertThat(Pods.state(empty).reason()).contains(":" + slow.address.getPort());
+        becomeReady(5, slow);
+        assertThat(Pods.isReady(empty)).isTrue();
+    }
+
+    @Test
+    void podsWithoutVolumesWaitForThePodThatTheirSeedNodesName() throws IOException {
+        NameLookup dns = pods.world.names;
+        AtomicReference<@Nullable Machine> stateful =
+                new AtomicReference<>(pods.deploy(1, GOOD).get(0));
+        Machine old = Objects.requireNonNull(stateful.getAndSet(null));
+        pods.world.names = (name, port) -> {
+            Machine pod = stateful.get();
+            return name.equals("stock-0.all") && pod != null ? List.of(pod.address) : dns.resolve(name, port);
+        };
+        pods.delete(old);
+        pods.clearCache();
+        Machine[] empty = {pods.create(GOOD), withOnlyDiscovery(pods.create(GOOD))};
+        Stream.of(empty).forEach(pod -> pod.seeds = List.of("all", "stock-0.all", "ready=ready"));
+
+        empty[1].start();
+        stayUnready(empty[0]);
+        assertThat(Pods.isReady(empty[1])).isTrue();
+        assertThat(Pods.state(empty[0]).reason()).contains("stock-0.all");
+        assertThat(Pods.state(empty[0]).waitEndsByItself()).isTrue();
+
+        Machine returned = pods.recreate(old);
+        stateful.set(returned);
+        returned.start();
+        crowd.await("are ready", List.of(empty), Pods::isReady, Duration.ofSeconds(10));
+        assertThat(Crowd.count(empty[0], "note")).isOne();
     }
 
     @Test
@@ -95,9 +144,9 @@ class ReadyNodesTest {
     }
 
     @Test
-    void emptyPodBesideOneThatNeverStartsOutlastsItsTimeout() {
+    void emptyPodWithOnlyDiscoveryOutlastsItsTimeoutBesideOneThatNeverStarts() {
         pods.create(GOOD);
-        Machine empty = pods.create(GOOD);
+        Machine empty = withOnlyDiscovery(pods.create(GOOD));
         empty.start();
         pods.world.run(Duration.ofSeconds(1));
 
@@ -187,7 +236,7 @@ class ReadyNodesTest {
         stayUnready(wrong);
         wrong.crash(1);
         pods.delete(old);
-        Machine slow = pods.create(GOOD);
+        Machine slow = withOnlyDiscovery(pods.create(GOOD));
 
         stayUnready(wrong);
         becomeReady(80, slow);
@@ -205,9 +254,9 @@ class ReadyNodesTest {
     }
 
     @Test
-    void wrongPodThatWinsAFirstDeploymentDoesNotStopTheOthers() {
-        Machine good = pods.create(GOOD);
-        pods.create(WRONG).start();
+    void wrongPodThatWinsAFirstDeploymentDoesNotStopOthersWithOnlyDiscovery() {
+        Machine good = withOnlyDiscovery(pods.create(GOOD));
+        withOnlyDiscovery(pods.create(WRONG)).start();
         pods.world.run(Duration.ofSeconds(15));
 
         becomeReady(80, good);

@@ -127,10 +127,10 @@ class RolloutTest {
     }
 
     @Test
-    void newNodesBeginClusterWithoutWaiting() {
+    void newNodesBeginClusterBeforeTheirTimeout() {
         world.machines.forEach(machine -> machine.waitForSync = TIMEOUT);
         world.machines.forEach(Machine::start);
-        world.run(Duration.ofSeconds(3));
+        world.run(Duration.ofSeconds(12));
         assertThat(world.machines).allMatch(machine -> sync(machine).synced() && isAvailable(machine));
     }
 
@@ -248,6 +248,8 @@ class RolloutTest {
         Machine joining = machine(2);
         partial.seeds = List.of();
         fill(List.of(machine(0)));
+        machine(0).crash(1);
+        machine(0).start(); // with its seed nodes, so that it finds the other
         world.separate(machine(0), joining);
         partial.start();
         assertThat(world.runUntil(
@@ -298,7 +300,10 @@ class RolloutTest {
 
     /** Starts nodes, and gives them rows that take more than two seconds to copy. */
     private void fill(List<Machine> machines) {
+        List<String> seeds = machines.get(0).seeds;
+        machines.get(0).seeds = List.of(); // the other seed nodes do not all run
         machines.forEach(Machine::start);
+        machines.get(0).seeds = seeds;
         world.run(Duration.ofSeconds(6));
         Random random = new Random(1);
         byte[] value = new byte[20_000];

@@ -65,6 +65,8 @@ class SameHistoryTest {
             selectMethod(RolledBackDiskTest.class, "crashAndAbsenceKeepTheIdentity"),
             selectMethod(DuplicateIdentityTest.class, "updatesAndDeletionsWithTheSameNumbersReachAllNodes"),
             selectIteration(selectMethod(RolloutTest.class, "replacedNodesAreAvailableWithAllRowsOnly", "long"), 0),
+            selectMethod(
+                    FirstCopyFaultsTest.class, "readyNodesHaveTheRowsFromBeforeTheirFirstStart", Path.class.getName()),
             selectMethod(RowExpiryTest.class, "oneNodeDeletesAndAnotherTakesOver"),
             selectMethod(NamedDatabaseTest.class, "scalingFromTwoToOneDoesNotStopExpiry"),
             selectMethod(TableMoveTest.class, "waitsForAnInstanceThatIgnores"),

@@ -57,6 +57,9 @@ public final class Machine {
     /** Schema with which its node starts. */
     public String schema = World.SCHEMA;
 
+    /** Name of that schema, by which a node tells whether it serves only discovery. */
+    public String schemaName = "schema";
+
     public boolean allowDestructive;
 
     public @Nullable Duration waitForSync;

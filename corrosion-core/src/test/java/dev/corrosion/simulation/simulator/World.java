@@ -126,7 +126,7 @@ public final class World {
                 .map(seed -> "127.0.0.1:" + seed.address.getPort())
                 .toList();
         return machine.options()
-                .schema(machine.schema)
+                .schema(machine.schemaName, machine.schema)
                 .region(namesRegions ? "region" + links.regionOf(machine.address) : "")
                 .bootstrap(Objects.requireNonNullElse(machine.seeds, seeds))
                 .membership(membership)

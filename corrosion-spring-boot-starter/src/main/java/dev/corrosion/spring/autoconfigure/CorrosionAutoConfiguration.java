@@ -103,6 +103,7 @@ public final class CorrosionAutoConfiguration {
             ObjectProvider<SslBundles> bundles,
             ObjectProvider<CorrosionSchema> contributedSchema,
             ObjectProvider<CorrosionOptionsCustomizer> customizers,
+            ObjectProvider<ImportedConfig> config,
             ObjectProvider<DefaultOpener> openers) {
         PropertyNames.warnOfUnknown(environment);
         // An application that opens the node or finds its seed nodes itself has a cluster of its own.
@@ -115,6 +116,7 @@ public final class CorrosionAutoConfiguration {
                 bundles,
                 contributedSchema,
                 customizers,
+                config.getIfAvailable() != null ? OptionsFactory.Use.READS_CONFIG : OptionsFactory.Use.ORDINARY,
                 opener != null ? opener.development()::complete : CorrosionOptions.Builder::build);
     }
 
@@ -126,6 +128,7 @@ public final class CorrosionAutoConfiguration {
             ObjectProvider<SslBundles> bundles,
             ObjectProvider<CorrosionSchema> contributedSchema,
             ObjectProvider<CorrosionOptionsCustomizer> customizers,
+            OptionsFactory.Use use,
             Function<CorrosionOptions.Builder, CorrosionOptions> build) {
         String bundle = properties.security().bundle();
         if (bundle != null && !TrainingRun.isActive()) {
@@ -148,6 +151,7 @@ public final class CorrosionAutoConfiguration {
                                 ? TestIsolation.confine(
                                         customizers.orderedStream().toList(), properties, seeds)
                                 : customizers.orderedStream(),
+                        isolated ? OptionsFactory.Use.TEST : use,
                         build);
     }
 
@@ -173,6 +177,7 @@ public final class CorrosionAutoConfiguration {
                 bundles,
                 contributedSchema,
                 customizers,
+                OptionsFactory.Use.ORDINARY,
                 CorrosionOptions.Builder::build);
         DatabaseLayout layout = database.layout(properties.schema().locations(), resources);
         NamedDatabases databases = named.getIfAvailable(() -> new NamedDatabases(corrosion));
@@ -281,7 +286,6 @@ public final class CorrosionAutoConfiguration {
 
     @Bean
     @ConditionalOnMissingBean
-    @ConditionalOnSetting("corrosion.readiness.wait-for")
     ReadinessGate corrosionReadinessGate(
             Corrosion corrosion,
             ObjectProvider<CorrosionOptions> options,

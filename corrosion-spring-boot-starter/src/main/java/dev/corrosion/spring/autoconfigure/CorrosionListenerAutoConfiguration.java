@@ -1,6 +1,7 @@
 package dev.corrosion.spring.autoconfigure;
 
 import dev.corrosion.delivery.DeliveryTables;
+import dev.corrosion.internal.BuiltInSchemas;
 import dev.corrosion.spring.CorrosionSchema;
 import dev.corrosion.spring.CorrosionTemplate;
 import dev.corrosion.spring.listener.CorrosionListenerPostProcessor;
@@ -42,7 +43,7 @@ public final class CorrosionListenerAutoConfiguration {
     @ConditionalOnLocalNode
     @Conditional(OnSharedListenerCondition.class)
     CorrosionSchema corrosionDeliverySchema() {
-        return new CorrosionSchema("corrosion-deliveries", DeliveryTables.SCHEMA);
+        return new CorrosionSchema(BuiltInSchemas.DELIVERIES, DeliveryTables.SCHEMA);
     }
 
     @Bean

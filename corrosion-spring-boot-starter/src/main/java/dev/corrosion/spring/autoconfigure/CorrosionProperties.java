@@ -518,15 +518,17 @@ public record CorrosionProperties(
     /**
      * Condition for accepting traffic.
      *
-     * @param waitFor What the application waits for at its start, before it accepts traffic.
-     * @param timeout Maximum time to wait for the condition in wait-for. The time in which the node is copying data
-     *     does not count.
+     * @param waitFor What the application waits for at its start, before it accepts traffic. The default is synced
+     *     if the application declares tables or imports its configuration from Corrosion, and nothing otherwise.
+     * @param timeout Maximum time for which SQL and the start wait for the condition in wait-for. The time in which the
+     *     node is copying data does not count.
      * @param failOnTimeout Whether the application fails to start if the condition in wait-for is not met within
-     *     corrosion.readiness.timeout. If false, the application then accepts traffic with the data that it has. A node
-     *     that is its own only seed node never fails in this way.
+     *     corrosion.readiness.timeout. If false, a new node that waits for the data stays unready, unless it uses
+     *     only discovery. Any other node accepts traffic with the data that it has. A node that is its own only seed node
+     *     never fails in this way.
      */
     public record Readiness(
-            @DefaultValue("nothing") WaitFor waitFor,
+            @Nullable WaitFor waitFor,
             @DefaultValue("30s") Duration timeout,
             @DefaultValue("false") boolean failOnTimeout) {
 

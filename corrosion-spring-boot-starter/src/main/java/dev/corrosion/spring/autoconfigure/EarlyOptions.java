@@ -2,6 +2,7 @@ package dev.corrosion.spring.autoconfigure;
 
 import dev.corrosion.CorrosionOptions;
 import dev.corrosion.Internal;
+import dev.corrosion.internal.BuiltInSchemas;
 import dev.corrosion.spring.CorrosionSchema;
 import dev.corrosion.spring.autoconfigure.databases.DatabaseProperties;
 import dev.corrosion.spring.autoconfigure.settings.SchemaFiles;
@@ -57,6 +58,9 @@ public final class EarlyOptions {
                         new SchemaFiles(new PathMatchingResourcePatternResolver(resources)),
                         Stream.of(schema),
                         Stream.of(builder -> builder.allowDestructiveSchema(false)),
+                        schema.name().equals(BuiltInSchemas.CONFIG)
+                                ? OptionsFactory.Use.READS_CONFIG
+                                : OptionsFactory.Use.ORDINARY,
                         CorrosionOptions.Builder::build);
         return DatabaseProperties.of(binder)
                 .layout(properties.schema().locations(), new PathMatchingResourcePatternResolver(resources))

@@ -66,8 +66,8 @@ final class NamedDatabases implements AutoCloseable {
         DatabaseLayout layout = named.layout(properties.schema().locations(), context);
         boolean isTest = TestIsolation.of(context.getEnvironment()).isPresent();
         CorrosionProperties.Readiness readiness = properties.readiness();
-        boolean failsAlone =
-                readiness.failOnTimeout() && readiness.waitFor() != CorrosionProperties.Readiness.WaitFor.NOTHING;
+        boolean failsAlone = readiness.failOnTimeout()
+                && ReadinessGate.condition(readiness, global) != CorrosionProperties.Readiness.WaitFor.NOTHING;
         NamedDatabases databases =
                 new NamedDatabases(global, database -> finishCalls(context.getBeanFactory(), database));
         try {

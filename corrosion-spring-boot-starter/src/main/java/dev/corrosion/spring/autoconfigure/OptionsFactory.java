@@ -3,6 +3,7 @@ package dev.corrosion.spring.autoconfigure;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.CorrosionOptions;
 import dev.corrosion.IpNetwork;
+import dev.corrosion.internal.BuiltInSchemas;
 import dev.corrosion.internal.DatabaseNames;
 import dev.corrosion.internal.ReadyNodesName;
 import dev.corrosion.spring.CorrosionSchema;
@@ -19,6 +20,13 @@ import org.springframework.boot.ssl.SslBundles;
 
 /** Creates the options of the node from the properties and the beans that extend them. */
 final class OptionsFactory {
+
+    /** What decides, beside the schema, whether the node waits for its data by default. */
+    enum Use {
+        ORDINARY,
+        READS_CONFIG,
+        TEST
+    }
 
     private final CorrosionProperties properties;
     private final @Nullable String applicationName;
@@ -60,6 +68,7 @@ final class OptionsFactory {
             SchemaFiles files,
             Stream<CorrosionSchema> contributed,
             Stream<CorrosionOptionsCustomizer> customizers,
+            Use use,
             Function<CorrosionOptions.Builder, CorrosionOptions> build) {
 
         CorrosionProperties.Cluster cluster = properties.cluster();
@@ -98,6 +107,9 @@ final class OptionsFactory {
                             .map(CorrosionProperties.WriteRule::rule)
                             .toList());
             customizers.forEach(customizer -> customizer.customize(options));
+            if (waitsByDefault(options.build(), use)) {
+                options.waitForSync(properties.readiness().timeout());
+            }
             CorrosionOptions configured =
                     TrainingRun.confine(options, DatabaseNames.GLOBAL).build();
             if (configured.secured() || !configured.cluster().bootstrap().isEmpty()) {
@@ -107,6 +119,13 @@ final class OptionsFactory {
         } catch (IllegalArgumentException e) {
             throw new CorrosionException("Invalid configuration properties: " + e.getMessage(), e);
         }
+    }
+
+    private boolean waitsByDefault(CorrosionOptions options, Use use) {
+        return properties.readiness().waitFor() == null
+                && options.waitForSync() == null
+                && !options.cluster().bootstrap().isEmpty()
+                && (use == Use.READS_CONFIG || (use == Use.ORDINARY && BuiltInSchemas.hasOwnTables(options)));
     }
 
     private List<String> seeds() {

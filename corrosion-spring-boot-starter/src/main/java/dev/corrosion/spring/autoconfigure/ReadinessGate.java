@@ -18,8 +18,8 @@ import org.springframework.boot.ApplicationRunner;
 import org.springframework.core.Ordered;
 
 /**
- * Delays the readiness of the application until the node has joined the cluster or caught up, or the timeout expires
- * while no data arrives.
+ * Delays the readiness of the application until the node has joined the cluster or caught up. Unless the node requires
+ * the data, the wait also ends when the timeout expires while no data arrives.
  * It is the first application runner, and Spring Boot accepts traffic only after all runners have completed. Until then
  * the readiness probe fails, the service is not registered, and no other runner reads outdated data.
  */
@@ -37,6 +37,15 @@ final class ReadinessGate implements ApplicationRunner, Ordered {
         this.readiness = readiness;
     }
 
+    /** Returns the condition that applies. By default it follows from the options of the node. */
+    static WaitFor condition(CorrosionProperties.Readiness readiness, Corrosion node) {
+        WaitFor explicit = readiness.waitFor();
+        if (explicit != null) {
+            return explicit;
+        }
+        return NodeInternals.of(node).requiresData() ? WaitFor.SYNCED : WaitFor.NOTHING;
+    }
+
     @Override
     public int getOrder() {
         return Ordered.HIGHEST_PRECEDENCE;
@@ -45,7 +54,7 @@ final class ReadinessGate implements ApplicationRunner, Ordered {
     /** @throws NotReadyException if the timeout expires and the node {@linkplain #mustFail must fail} then */
     @Override
     public void run(ApplicationArguments arguments) {
-        if (readiness.waitFor() == WaitFor.NOTHING) {
+        if (condition(readiness, corrosion) == WaitFor.NOTHING) {
             return;
         }
         log.info(
@@ -54,6 +63,9 @@ final class ReadinessGate implements ApplicationRunner, Ordered {
         if (bootstrap.isEmpty()) {
             // Others come to this node, so it must not fail without them. It waits briefly for those of its last run.
             awaitAvailable();
+        } else if (readiness.waitFor() != WaitFor.JOINED
+                && NodeInternals.of(corrosion).requiresData()) {
+            awaitRequiredData();
         } else if (!(readiness.waitFor() == WaitFor.JOINED ? awaitMember() : awaitData())) {
             timedOut(describe(corrosion.status()));
         }
@@ -75,8 +87,25 @@ final class ReadinessGate implements ApplicationRunner, Ordered {
         return isOver.test(corrosion.syncState());
     }
 
-    private void awaitAvailable() {
-        SyncWaits.await(corrosion
+    /** The node itself decides when it may serve. Only a start that must fail also insists on a member, if the node has an old copy. */
+    private void awaitRequiredData() {
+        Predicate<SyncState> isOver = state ->
+                state.may(SyncState.Permission.STOP_WAITING) || (state.may(SyncState.Permission.ANSWER) && !mustFail());
+        if (SyncWaits.await(corrosion, isOver, readiness.timeout()) || isOver.test(corrosion.syncState())) {
+            return;
+        }
+        String state = describe(corrosion.status());
+        if (mustFail()) {
+            throw new NotReadyException(state);
+        }
+        log.warn("{}. The application stays unready until the node has the data", state);
+        if (!awaitAvailable()) {
+            throw new NotReadyException("The Corrosion node was closed before it had the data of its cluster");
+        }
+    }
+
+    private boolean awaitAvailable() {
+        return SyncWaits.await(corrosion
                 .syncStates()
                 .any(state -> state.unavailable().isEmpty())
                 .flux());

@@ -221,6 +221,7 @@ class CorrosionAutoConfigurationTests {
                         new SchemaFiles(new PathMatchingResourcePatternResolver()),
                         contributed,
                         Stream.empty(),
+                        OptionsFactory.Use.ORDINARY,
                         CorrosionOptions.Builder::build);
     }
 

@@ -2,6 +2,7 @@ package dev.corrosion.config;
 
 import dev.corrosion.Row;
 import dev.corrosion.Statement;
+import dev.corrosion.internal.BuiltInSchemas;
 import dev.corrosion.spring.CorrosionSchema;
 import dev.corrosion.sql.FixedQuery;
 import java.util.Objects;
@@ -10,7 +11,7 @@ import java.util.Objects;
 final class ConfigTable {
 
     /** Schema of the table, and of that of {@link RejectionReport}. */
-    static final CorrosionSchema SCHEMA = new CorrosionSchema("corrosion-config", """
+    static final CorrosionSchema SCHEMA = new CorrosionSchema(BuiltInSchemas.CONFIG, """
             -- corrosion:library config config_rejections
             CREATE TABLE config (
                 -- @corrosion latest-write-wins

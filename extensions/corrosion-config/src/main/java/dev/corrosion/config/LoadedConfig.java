@@ -1,6 +1,7 @@
 package dev.corrosion.config;
 
 import dev.corrosion.config.ConfigTable.Entry;
+import dev.corrosion.spring.autoconfigure.ImportedConfig;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -8,7 +9,7 @@ import java.util.Map;
 import java.util.Set;
 
 /** Rows that the start has imported. Not thread-safe. */
-final class LoadedConfig {
+final class LoadedConfig implements ImportedConfig {
 
     final Set<ConfigSelection> selections = new LinkedHashSet<>();
 

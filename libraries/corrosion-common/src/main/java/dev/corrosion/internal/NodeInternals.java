@@ -140,6 +140,11 @@ public interface NodeInternals {
         return true;
     }
 
+    /** Returns whether no timeout lets this node answer before it has had the data of its cluster. Its SQL waits meanwhile. */
+    default boolean requiresData() {
+        return false;
+    }
+
     /**
      * Returns whether this node has no present member, and all its seed nodes resolve to its own address. A name that lists the
      * running nodes then shows that there is no other, whereas silence could also be a firewall. Does not block.

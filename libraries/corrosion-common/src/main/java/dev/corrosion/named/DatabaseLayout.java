@@ -1,6 +1,7 @@
 package dev.corrosion.named;
 
 import dev.corrosion.CorrosionOptions;
+import dev.corrosion.internal.BuiltInSchemas;
 import dev.corrosion.internal.DatabaseNames;
 import dev.corrosion.internal.HostAndPort;
 import java.nio.charset.StandardCharsets;
@@ -15,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 public final class DatabaseLayout {
 
     /** Schema sources that stay in the global database. */
-    private static final Set<String> GLOBAL_SOURCES = Set.of("corrosion-discovery", "corrosion-config");
+    private static final Set<String> GLOBAL_SOURCES = Set.of(BuiltInSchemas.DISCOVERY, BuiltInSchemas.CONFIG);
 
     private final @Nullable String own;
     private final boolean isUsed;

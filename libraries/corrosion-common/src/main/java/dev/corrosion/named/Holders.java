@@ -198,7 +198,7 @@ final class Holders implements SeedRegistry {
         subscriptions.add(followed.members()
                 .subscribe(now -> isAlone = now.stream().noneMatch(Member::isPresent), e -> close(), this::close));
         Flux<?> changes = Flux.merge(
-                global.live(select()),
+                Untraced.live(global, select()),
                 global.syncStates(),
                 followed.syncStates(),
                 followed.members(),

@@ -276,6 +276,11 @@ public final class RestartableCorrosion
     }
 
     @Override
+    public boolean requiresData() {
+        return NodeInternals.of(node).requiresData();
+    }
+
+    @Override
     public boolean isOnlySeed() {
         return NodeInternals.of(node).isOnlySeed();
     }

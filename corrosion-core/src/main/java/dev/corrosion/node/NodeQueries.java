@@ -1,0 +1,72 @@
+package dev.corrosion.node;
+
+import dev.corrosion.Row;
+import dev.corrosion.Statement;
+import dev.corrosion.SubscriptionEvent;
+import dev.corrosion.SubscriptionOptions;
+import dev.corrosion.node.antientropy.DataGate;
+import dev.corrosion.sql.MemberQueries;
+import dev.corrosion.sql.Untraced;
+import dev.corrosion.store.sqlite.Statements;
+import java.util.List;
+import java.util.function.Consumer;
+import reactor.core.publisher.Flux;
+
+/** Runs the queries of a node: those of its members in memory, and the others when the node has the data. */
+final class NodeQueries {
+
+    private final NodeParts parts;
+    private final DataGate gate;
+    private final Runnable requireOpen;
+
+    NodeQueries(NodeParts parts, Runnable requireOpen) {
+        this.parts = parts;
+        this.gate = parts.antiEntropy().progress().gate();
+        this.requireOpen = requireOpen;
+    }
+
+    List<Row> query(Statement statement) {
+        requireOpen.run();
+        if (MemberQueries.is(statement)) {
+            return parts.membership().rows().query(statement);
+        }
+        boolean traced = beforeRead();
+        return parts.context()
+                .database()
+                .read(connection -> Statements.query(connection, statement, Integer.MAX_VALUE, traced));
+    }
+
+    void forEachRow(Statement statement, Consumer<Row> action) {
+        requireOpen.run();
+        boolean traced = beforeRead();
+        parts.context().database().read(connection -> {
+            Statements.forEachRow(connection, statement, traced, action);
+            return true;
+        });
+    }
+
+    /** Returns whether the statement is one of the application. */
+    private boolean beforeRead() {
+        gate.pass();
+        parts.replication().beforeRead();
+        return Untraced.isApplication();
+    }
+
+    Flux<SubscriptionEvent> subscribe(Statement statement, SubscriptionOptions options) {
+        return gate.delay(parts.replication()
+                .acknowledgements()
+                .after(options.after(), parts.subscriptions().subscribe(statement, options)));
+    }
+
+    Flux<List<Row>> live(Statement statement) {
+        if (!MemberQueries.is(statement)) {
+            return gate.delay(parts.subscriptions().live(statement));
+        }
+        return Flux.defer(() -> {
+            requireOpen.run();
+            return parts.membership()
+                    .rows()
+                    .live(statement, parts.context().host().subscribers());
+        });
+    }
+}

@@ -1,0 +1,118 @@
+package dev.corrosion.node.antientropy;
+
+import dev.corrosion.CorrosionException;
+import dev.corrosion.SyncState;
+import dev.corrosion.sql.Untraced;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Scheduler;
+
+/**
+ * Keeps the SQL of the application waiting until the node first answers clients, so that it never sees a part of the rows. The
+ * statements of Corrosion's modules pass, since the node needs some of them to get there.
+ *
+ * <p>The timeout begins with the first call that waits, and all calls share it. Later calls fail at once, and so tie up no threads.
+ */
+public final class DataGate {
+
+    private final Duration timeout;
+    private final Scheduler subscribers;
+
+    /** Completes with false if the node is closed first. */
+    private final CompletableFuture<Boolean> opened = new CompletableFuture<>();
+
+    /** The present wait of the calls, which completes with the reason for their failure, or with null. */
+    private final AtomicReference<CompletableFuture<@Nullable String>> wait =
+            new AtomicReference<>(new CompletableFuture<>());
+
+    private volatile boolean called;
+
+    /** On the event loop. */
+    private @Nullable Long since;
+
+    /** @param timeout null if no SQL has to wait */
+    DataGate(@Nullable Duration timeout, Scheduler subscribers) {
+        this.timeout = timeout == null ? Duration.ZERO : timeout;
+        this.subscribers = subscribers;
+        if (timeout == null) {
+            end(true);
+        }
+    }
+
+    /**
+     * On the event loop.
+     *
+     * @param advancing whether the node's wait is coming to an end by itself, so that the timeout begins anew
+     */
+    void update(SyncState state, boolean advancing, long now) {
+        if (opened.isDone()) {
+            return;
+        }
+        if (state.may(SyncState.Permission.ANSWER)) {
+            end(true);
+        } else if (advancing || !called) {
+            since = null;
+            wait.updateAndGet(present -> present.isDone() && !opened.isDone() ? new CompletableFuture<>() : present);
+        } else if (since == null) {
+            since = now;
+        } else if (now - since >= timeout.toNanos()) {
+            String failure = "SQL has waited " + timeout.toMillis()
+                    + " ms for the data of the cluster (corrosion.readiness.timeout), but " + state.reason();
+            CompletableFuture<@Nullable String> ending = wait.getAndSet(CompletableFuture.completedFuture(failure));
+            ending.complete(failure);
+        }
+    }
+
+    void close() {
+        end(false);
+    }
+
+    private void end(boolean hasData) {
+        opened.complete(hasData);
+        wait.get().complete(null);
+    }
+
+    /** Returns whether {@link #pass} would return at once. */
+    public boolean isOpen() {
+        return opened.getNow(false) || !Untraced.isApplication();
+    }
+
+    /**
+     * Blocks until the caller may run SQL.
+     *
+     * @throws CorrosionException after the timeout, on an interrupt, or if the node is closed
+     */
+    public void pass() {
+        if (isOpen()) {
+            return;
+        }
+        called = true;
+        try {
+            CompletableFuture<@Nullable String> present = wait.get();
+            String failure = opened.isDone() ? null : present.get();
+            if (!opened.getNow(false)) {
+                throw new CorrosionException(failure == null ? "the node is closed" : failure);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new CorrosionException("interrupted while waiting for the data of the cluster", e);
+        } catch (ExecutionException e) {
+            throw new IllegalStateException("a wait is never completed with an exception", e);
+        }
+    }
+
+    /** Delays a live query. It has no timeout, since an error would end it for good, although the data may still come. */
+    public <T> Flux<T> delay(Flux<T> results) {
+        return isOpen()
+                ? results
+                : Mono.fromFuture(opened, true)
+                        .filter(hasData -> hasData)
+                        .publishOn(subscribers)
+                        .flatMapMany(hasData -> results);
+    }
+}
