@@ -94,13 +94,12 @@ def ecs(folder):
     namespace, secret = page.find(r"create-private-dns-namespace --name (\S+)"), page.secret()
     ttl, negative_ttl = int(page.find(r"Type=A,TTL=(\d+)")), int(page.find(r"SOA=\{TTL=(\d+)"))
     strict = json.loads(page.block('FAILONTIMEOUT", "value": "true"'))
-    lists_unhealthy = False  # at first the worse case, in which no name resolves before a task is healthy
     registration_seconds = 10
 
     def lookup(name):
         tasks = [task for task in list(Application.running)
                  if name == f"{task.service}.{namespace}" and time.monotonic() - task.started > registration_seconds]
-        listed = [task for task in tasks if task.healthy] or (tasks if lists_unhealthy else [])
+        listed = [task for task in tasks if task.healthy] or tasks
         return [task.host.address for task in random.sample(listed, min(8, len(listed)))]
 
     def start(name, *changes, firewall=False):
@@ -117,11 +116,11 @@ def ecs(folder):
 
     serve_dns(cached(lookup, ttl, negative_ttl), ttl)
     await_health([start(name) for name in APPLICATIONS])
-    works(page, "all start at once, and no name resolves", store=True)
+    works(page, "all start at once", store=True)
 
-    lists_unhealthy = True
-    cut_off = start("orders", strict, firewall=True)
-    Application.running.remove(cut_off)  # it is never listed, since its service has a healthy task
+    cut_off, waiting = start("orders", strict, firewall=True), start("stock", firewall=True)
+    Application.running.remove(cut_off)  # these are never listed, since their services have healthy tasks
+    Application.running.remove(waiting)
     with callers(page, running("gateway")[0]):
         await_health([start("stock", strict)])
         works(page, "stock is scaled up")
@@ -135,6 +134,10 @@ def ecs(folder):
     Application.running.append(cut_off)
     assert cut_off.ended() == 1 and page.find(r"`(has not received the data[^`]*)`") in cut_off.text(), f"see {cut_off.log}"
     print("a task whose UDP port is blocked exits")
+    Application.running.append(waiting)
+    assert "stays unready" in waiting.text() and page.find(r"`(waits for the seed node)`") in waiting.text(), f"see {waiting.log}"
+    assert not waiting.healthy, f"see {waiting.log}"
+    print("without fail-on-timeout, such a task with tables stays unhealthy")
 
     remove(Application.running)
     await_health([start(name, strict) for name in APPLICATIONS])
@@ -208,7 +211,7 @@ def agent(folder):
     common = {"PATH": os.environ["PATH"], "XDG_CACHE_HOME": "/dev/null"}
     host = Host("host-1", next(ADDRESSES))
     serve_dns(lambda name: [host.address] if name == "host-1.example.com" else [], ttl=300)
-    environment = {**common, **secrets, "CORROSION_READINESS_TIMEOUT": "1s"}
+    environment = {**common, **secrets, "CORROSION_CLUSTER_BOOTSTRAP": ""}  # the second seed node does not exist
     await_health([Application(folder, "agent", host, [*user(61234), *shlex.split(service["ExecStart"])], environment,
                               ["curl", "-fs", "localhost:8788/v1/ready"], int(service["TimeoutStopSec"]), service["WorkingDirectory"])])
 

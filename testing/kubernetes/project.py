@@ -73,7 +73,8 @@ def build(folder):
         write_project(folder / name, starter)
         subprocess.run(["./mvnw", "-B", "-q", "-f", folder / name, "package", *repositories], cwd=ROOT, check=True)
     for manifest in ROOT.glob("deploy/kubernetes/*"):  # two cores carry no more pods
-        write(folder / "node" / manifest.relative_to(ROOT), manifest.read_text("utf-8").replace("replicas: 3", "replicas: 2"))
+        text = manifest.read_text("utf-8").replace("replicas: 3", "replicas: 2").replace(",stock-2.corrosion", "")
+        write(folder / "node" / manifest.relative_to(ROOT), text)
 
 
 if __name__ == "__main__":

@@ -177,6 +177,16 @@ def fewer_pods_after_a_stop_of_all(pods):
     require_all_rows(pods, *SERVICES)
 
 
+def pods_without_volumes_return_first(pods):
+    scale(pods, 0)
+    sh("kubectl scale deployment/orders --replicas=1")
+    wait_until("the pod waits", lambda: any(pod.running for pod in pods.of("orders")) and "Waiting for the cluster" in sh("kubectl logs deployment/orders"))
+    wait_until("it names the missing pod", lambda: all("stock-0.corrosion" in pod.health() for pod in pods.of("orders")))
+    assert not any(pod.uid in pods.have_been_ready for pod in pods.of("orders")), "a pod is ready without the data"
+    scale(pods, 1)
+    require_all_rows(pods, *SERVICES)
+
+
 def restart_of_all_pods_after_a_rollout(pods):
     scale(pods, 1)
     sh(RESTART)
@@ -212,7 +222,8 @@ def restart_of_the_only_agent(pods):
 @contextmanager
 def first_pods(folder, namespace, wildcard, ready_name="corrosion-ready"):
     """Deploys orders into a new namespace, as on a machine with search domains. Yields its pods when both are ready."""
-    manifests = list(yaml.safe_load_all((MANIFESTS / "application.yaml").read_text().replace("corrosion-ready", ready_name)))
+    without_volumes = re.sub(r",stock-\d\.corrosion", "", (MANIFESTS / "application.yaml").read_text())
+    manifests = list(yaml.safe_load_all(without_volumes.replace("corrosion-ready", ready_name)))
     manifests[0]["spec"]["template"]["spec"]["dnsConfig"] = {"searches": ["office.test", "site.test", "lan.test"]}
 
     def are_ready():
@@ -260,6 +271,7 @@ STEPS = (
     stopped_rollout,
     jobs_without_a_cluster,
     fewer_pods_after_a_stop_of_all,
+    pods_without_volumes_return_first,
     restart_of_all_pods_after_a_rollout,
     only_pod_beside_a_missing_image,
     restart_of_the_only_agent,
