@@ -55,17 +55,21 @@ public final class DataGate {
         }
         if (state.may(SyncState.Permission.ANSWER)) {
             end(true);
+        } else if (state.phase() == SyncState.Phase.REJECTED) {
+            fail(state.reason());
         } else if (advancing || !called) {
             since = null;
             wait.updateAndGet(present -> present.isDone() && !opened.isDone() ? new CompletableFuture<>() : present);
         } else if (since == null) {
             since = now;
         } else if (now - since >= timeout.toNanos()) {
-            String failure = "SQL has waited " + timeout.toMillis()
-                    + " ms for the data of the cluster (corrosion.readiness.timeout), but " + state.reason();
-            CompletableFuture<@Nullable String> ending = wait.getAndSet(CompletableFuture.completedFuture(failure));
-            ending.complete(failure);
+            fail("SQL has waited " + timeout.toMillis()
+                    + " ms for the data of the cluster (corrosion.readiness.timeout), but " + state.reason());
         }
+    }
+
+    private void fail(String reason) {
+        wait.getAndSet(CompletableFuture.completedFuture(reason)).complete(reason);
     }
 
     void close() {

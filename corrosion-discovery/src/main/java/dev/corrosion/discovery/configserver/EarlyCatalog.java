@@ -133,7 +133,7 @@ final class EarlyCatalog {
         }
         String name = text("spring.application.name", "");
         CorrosionOptions options = EarlyOptions.of(
-                binder, name.isEmpty() ? null : name, new DefaultResourceLoader(), CatalogTables.SCHEMA);
+                binder, name.isEmpty() ? null : name, new DefaultResourceLoader(), CatalogTables.SCHEMA, false);
         Duration timeout = binder.bind("corrosion.discovery.config-server.timeout", Duration.class)
                 .orElse(DEFAULT_TIMEOUT);
         if (timeout != null && !EarlyDatabase.fetch(options, timeout)) {

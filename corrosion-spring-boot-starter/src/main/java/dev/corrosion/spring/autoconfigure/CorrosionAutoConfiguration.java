@@ -116,7 +116,9 @@ public final class CorrosionAutoConfiguration {
                 bundles,
                 contributedSchema,
                 customizers,
-                config.getIfAvailable() != null ? OptionsFactory.Use.READS_CONFIG : OptionsFactory.Use.ORDINARY,
+                config.stream().anyMatch(ImportedConfig::isRequired)
+                        ? OptionsFactory.Use.READS_CONFIG
+                        : OptionsFactory.Use.ORDINARY,
                 opener != null ? opener.development()::complete : CorrosionOptions.Builder::build);
     }
 

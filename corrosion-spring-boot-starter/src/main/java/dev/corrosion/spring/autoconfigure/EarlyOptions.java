@@ -2,7 +2,6 @@ package dev.corrosion.spring.autoconfigure;
 
 import dev.corrosion.CorrosionOptions;
 import dev.corrosion.Internal;
-import dev.corrosion.internal.BuiltInSchemas;
 import dev.corrosion.spring.CorrosionSchema;
 import dev.corrosion.spring.autoconfigure.databases.DatabaseProperties;
 import dev.corrosion.spring.autoconfigure.settings.SchemaFiles;
@@ -42,10 +41,15 @@ public final class EarlyOptions {
      *
      * @param applicationName name of the node if {@code corrosion.node.name} is not set
      * @param schema schema to apply in addition to the files of {@code corrosion.schema.locations}
+     * @param requiresConfig see {@link ImportedConfig#isRequired}
      * @throws dev.corrosion.CorrosionException if a property is invalid or a schema file does not exist
      */
     public static CorrosionOptions of(
-            Binder binder, @Nullable String applicationName, ResourceLoader resources, CorrosionSchema schema) {
+            Binder binder,
+            @Nullable String applicationName,
+            ResourceLoader resources,
+            CorrosionSchema schema,
+            boolean requiresConfig) {
         CorrosionProperties properties = properties(binder);
         CorrosionConnectionDetails connection = () -> properties.cluster().bootstrap();
         String bundle = properties.security().bundle();
@@ -58,9 +62,7 @@ public final class EarlyOptions {
                         new SchemaFiles(new PathMatchingResourcePatternResolver(resources)),
                         Stream.of(schema),
                         Stream.of(builder -> builder.allowDestructiveSchema(false)),
-                        schema.name().equals(BuiltInSchemas.CONFIG)
-                                ? OptionsFactory.Use.READS_CONFIG
-                                : OptionsFactory.Use.ORDINARY,
+                        requiresConfig ? OptionsFactory.Use.READS_CONFIG : OptionsFactory.Use.ORDINARY,
                         CorrosionOptions.Builder::build);
         return DatabaseProperties.of(binder)
                 .layout(properties.schema().locations(), new PathMatchingResourcePatternResolver(resources))

@@ -2,6 +2,10 @@ package dev.corrosion.spring.autoconfigure;
 
 import dev.corrosion.Internal;
 
-/** Marks the bean that exists if the application imports its configuration from the table {@code config}. */
+/** The bean that exists if the application imports its configuration from the table {@code config}. */
 @Internal
-public interface ImportedConfig {}
+public interface ImportedConfig {
+
+    /** Returns whether some import is not optional, so that the application must not run without the data. */
+    boolean isRequired();
+}

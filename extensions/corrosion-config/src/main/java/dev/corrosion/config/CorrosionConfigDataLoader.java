@@ -75,6 +75,7 @@ final class CorrosionConfigDataLoader implements ConfigDataLoader<ConfigImport> 
                 .filter(selection::concerns)
                 .toList();
         loaded.selections.add(selection);
+        loaded.required |= !resource.optional;
         loaded.rows.put(resource.namespace, entries);
         log.info("Loaded " + entries.size() + " configuration rows from " + selection);
         return PropertySources.of(selection, entries, new Activation(resource.profiles, binder, log));

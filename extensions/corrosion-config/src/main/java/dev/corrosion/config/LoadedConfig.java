@@ -21,4 +21,11 @@ final class LoadedConfig implements ImportedConfig {
 
     /** Whether the node has been opened to get the rows of its peers. Once is enough for all imports. */
     boolean hasAskedPeers;
+
+    boolean required;
+
+    @Override
+    public boolean isRequired() {
+        return required;
+    }
 }

@@ -104,7 +104,7 @@ record LocalCopy(
         String problem = "no peer has sent its changes in time";
         CorrosionOptions unanswered = null;
         try {
-            CorrosionOptions options = EarlyOptions.of(binder, application, resource.resources, ConfigTable.SCHEMA);
+            CorrosionOptions options = options();
             if (EarlyDatabase.catchUp(options, blank ? timeout : PATIENCE, blank ? NO_LIMIT : timeout)) {
                 return;
             }
@@ -124,7 +124,7 @@ record LocalCopy(
         try {
             DataDirectory.createFor(database);
             Files.writeString(incomplete, "");
-            CorrosionOptions options = EarlyOptions.of(binder, application, resource.resources, ConfigTable.SCHEMA);
+            CorrosionOptions options = options();
             if (!EarlyDatabase.fetch(options, timeout)) {
                 lackFirstCopy(options);
             }
@@ -132,6 +132,10 @@ record LocalCopy(
         } catch (IOException e) {
             throw new CorrosionException("Failed to write or delete " + incomplete + " next to the database: " + e, e);
         }
+    }
+
+    private CorrosionOptions options() {
+        return EarlyOptions.of(binder, application, resource.resources, ConfigTable.SCHEMA, !resource.optional);
     }
 
     private void lackFirstCopy(CorrosionOptions options) {

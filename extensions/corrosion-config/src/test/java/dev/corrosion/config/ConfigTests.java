@@ -13,6 +13,7 @@ import dev.corrosion.http.HttpApi;
 import dev.corrosion.http.HttpApiOptions;
 import dev.corrosion.http.server.HttpServer;
 import dev.corrosion.http.server.HttpServerOptions;
+import dev.corrosion.internal.BuiltInSchemas;
 import dev.corrosion.query.QueryEngine;
 import dev.corrosion.sql.FixedQuery;
 import java.io.IOException;
@@ -21,6 +22,7 @@ import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -331,6 +333,24 @@ class ConfigTests {
         assertThatThrownBy(() -> run("a", soon)).isInstanceOf(NoFirstCopyException.class);
         ConfigurableApplicationContext app = run("b", soon, "--spring.config.import=optional:corrosion:");
         assertThat(app.getEnvironment().getProperty("greeting")).isNull();
+    }
+
+    @Test
+    void nodeThatHasStoppedWaitingSuppliesNoConfiguration() {
+        peer().close();
+        Corrosion empty = Corrosion.open(CorrosionOptions.builder()
+                .database(directory.resolve("empty.db"))
+                .schema(BuiltInSchemas.DISCOVERY, "CREATE TABLE t (id TEXT NOT NULL PRIMARY KEY);")
+                .bootstrap(List.of("127.0.0.1:" + port))
+                .waitForSync(Duration.ofMillis(1))
+                .port(0)
+                .build());
+        open.add(empty);
+        await().until(() -> empty.unavailable().isEmpty());
+        port = empty.status().address().getPort();
+
+        assertThatThrownBy(() -> run("a", "--corrosion.config.first-sync-timeout=1s"))
+                .isInstanceOf(NoFirstCopyException.class);
     }
 
     @Test
