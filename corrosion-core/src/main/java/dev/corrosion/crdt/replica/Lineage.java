@@ -37,7 +37,7 @@ public record Lineage(Map<ActorId, ActorVersions> versions, Horizon horizon, Set
     /** A version of which a record is left, and the time of its transaction. */
     public record Write(long version, long millis) {}
 
-    /** @param members the members that the database remembers */
+    /** Reads the lineage of a database that remembers these members. */
     public static Lineage read(Connection connection, Set<ActorId> members) throws SQLException {
         ActorId self = Identity.current(connection);
         if (self == null) {

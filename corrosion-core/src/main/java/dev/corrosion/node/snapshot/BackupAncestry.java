@@ -50,7 +50,7 @@ public final class BackupAncestry {
         backups.forEach(this::examine);
     }
 
-    /** @param backups the newest first */
+    /** Compares an open database with backups, which are listed with the newest first. */
     static BackupAncestry of(Database database, List<Path> backups) {
         try {
             return new BackupAncestry(database::read, backups);
@@ -59,7 +59,7 @@ public final class BackupAncestry {
         }
     }
 
-    /** @param backups the newest first */
+    /** Compares a backup with others, which are listed with the newest first. */
     public static BackupAncestry of(Path backup, List<Path> backups) {
         try (Connection connection = open(backup)) {
             Descendant file = new Descendant() {
