@@ -52,13 +52,13 @@ def compose(folder):
         return [container.host.address for container in list(Application.running)
                 if name in (container.service, *services[container.service]["networks"]["default"]["aliases"])]
 
-    def start(name, address, anonymous_volume, named_volume_suffix=""):
+    def start(name, address, anonymous_volume, named_volume_suffix="", **changes):
         service = services[name]
         kind, *health_check = service["healthcheck"]["test"]
         assert kind == "CMD"
         volume = {volume["target"]: volume["source"] + named_volume_suffix for volume in service.get("volumes", [])}.get("/data", anonymous_volume)
-        return Application.container(folder, name, Host(f"container-{next(NUMBERS)}", address), service["environment"], health_check,
-                                     int(service["stop_grace_period"].removesuffix("s")), volume, service["mem_limit"])
+        return Application.container(folder, name, Host(f"container-{next(NUMBERS)}", address), service["environment"] | changes,
+                                     health_check, int(service["stop_grace_period"].removesuffix("s")), volume, service["mem_limit"])
 
     serve_dns(lookup, ttl=600)
     await_health([start(name, next(ADDRESSES), f"{name}-1") for name in services])
@@ -77,7 +77,8 @@ def compose(folder):
     addresses = [container.host.address for container in Application.running]
     remove(Application.running)
     moved = dict(zip(services, addresses[1:]))
-    early = [start(name, address, f"{name}-new") for name, address in moved.items() if name != "gateway"]
+    early = [start(name, address, f"{name}-new", CORROSION_READINESS_TIMEOUT="10m")  # no restart policy would start them again
+             for name, address in moved.items() if name != "gateway"]
     wait("the others miss the gateway", lambda: all("gateway cannot be resolved" in container.text() for container in early))
     assert not any(container.check_health() for container in early), "a container is healthy without the data"
     await_health([*early, start("gateway", moved["gateway"], "gateway-new")])
