@@ -254,7 +254,7 @@ final class JdbcConnection extends ProxyHandler {
         try {
             BorrowedConnection running = transaction;
             if (joined == null && !autoCommit && (!completed || running != null)) {
-                joined = new JoinedTransaction(this, readOnly);
+                joined = new JoinedTransaction(this, readOnly, completed);
                 if (running != null) {
                     running.usedByTemplate(0);
                 }

@@ -29,11 +29,13 @@ final class JoinedTransaction implements OpenTransaction {
     private final JdbcConnection connection;
     private final DataSources node;
     private final boolean readOnly;
+    private final boolean ofCallback;
 
     private volatile boolean open = true;
     private volatile boolean outdated;
 
-    JoinedTransaction(JdbcConnection connection, boolean readOnly) {
+    JoinedTransaction(JdbcConnection connection, boolean readOnly, boolean ofCallback) {
+        this.ofCallback = ofCallback;
         this.connection = connection;
         this.node = connection.node();
         this.readOnly = readOnly;
@@ -46,6 +48,11 @@ final class JoinedTransaction implements OpenTransaction {
     @Override
     public boolean isReadOnly() {
         return readOnly;
+    }
+
+    @Override
+    public boolean belongsToCallback() {
+        return ofCallback;
     }
 
     @Override

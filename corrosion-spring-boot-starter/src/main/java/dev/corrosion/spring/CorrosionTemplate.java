@@ -18,6 +18,7 @@ import dev.corrosion.internal.Pool;
 import dev.corrosion.internal.Resumption;
 import dev.corrosion.internal.Threads;
 import dev.corrosion.spring.TransactionParticipation.Joined;
+import dev.corrosion.spring.internal.BoundTransaction;
 import dev.corrosion.spring.internal.ConcurrencyFailures;
 import dev.corrosion.spring.internal.SubscriberErrors;
 import dev.corrosion.spring.observation.CorrosionObservation;
@@ -59,8 +60,9 @@ import reactor.util.context.ContextView;
  * by themselves; they complete when the application begins to stop.
  *
  * <p>A call joins the transaction of the node's DataSource if it is subscribed on the thread of that transaction, or belongs
- * to a chain on which that thread blocks, unless it is a write
- * with an {@link Acknowledgement} or a write in a read-only transaction. Any other write is a transaction of its own. If a
+ * to a chain on which that thread blocks, unless it is a write in a read-only transaction. Two writes are refused, since they
+ * would outlive a rollback: one with an {@link Acknowledgement} in a transaction that may write, and one that is created in a
+ * transaction and subscribed outside of it. Any other write is a transaction of its own. If a
  * transaction conflicts with such a write, it fails with Spring's {@code ConcurrencyFailureException}. Live streams show
  * only what is committed.
  */
@@ -138,10 +140,15 @@ public final class CorrosionTemplate implements AutoCloseable {
 
     /**
      * Executes statements as one atomic transaction and completes when other nodes have stored it on disk or the
-     * timeout expires; see {@link Corrosion#write(Acknowledgement, Statement...)}.
+     * timeout expires; see {@link Corrosion#write(Acknowledgement, Statement...)}. Fails in a transaction that may write.
      */
     public Mono<AcknowledgedWrite> execute(Acknowledgement wanted, Statement... statements) {
-        return write(statements, joined -> separately(joined, () -> corrosion.write(wanted, converted(statements))));
+        return write(statements, joined -> {
+            if (joined != null) {
+                BoundTransaction.requireAcknowledgeable(joined.transaction());
+            }
+            return separately(joined, () -> corrosion.write(wanted, converted(statements)));
+        });
     }
 
     /**
@@ -390,17 +397,15 @@ public final class CorrosionTemplate implements AutoCloseable {
     }
 
     private <T> Mono<T> write(Statement[] statements, Function<@Nullable Joined, T> work) {
-        Joined created = transactions.current();
+        boolean createdInTransaction = transactions.current() != null;
         return this.<T>run((subscriber, joined) -> {
-                    if (created != null && joined == null) {
-                        transactions.escaped(created, List.of(statements));
-                    }
                     Thread origin = Caller.current();
-                    return observations.observed(
-                            CorrosionObservation.WRITE,
-                            List.of(statements),
-                            subscriber,
-                            () -> Caller.withOrigin(origin, () -> work.apply(joined)));
+                    return observations.observed(CorrosionObservation.WRITE, List.of(statements), subscriber, () -> {
+                        if (createdInTransaction && joined == null && statements.length > 0) {
+                            throw TransactionParticipation.escaped(statements[0]);
+                        }
+                        return Caller.withOrigin(origin, () -> work.apply(joined));
+                    });
                 })
                 .onErrorMap(ConstraintViolationException::translate);
     }

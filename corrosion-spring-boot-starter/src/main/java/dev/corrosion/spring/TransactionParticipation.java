@@ -3,52 +3,41 @@ package dev.corrosion.spring;
 import dev.corrosion.Corrosion;
 import dev.corrosion.Row;
 import dev.corrosion.Statement;
+import dev.corrosion.WriteException;
 import dev.corrosion.WriteResult;
 import dev.corrosion.internal.Caller;
 import dev.corrosion.internal.NodeInternals;
 import dev.corrosion.internal.OpenTransaction;
 import dev.corrosion.internal.Texts;
 import dev.corrosion.internal.TransactionHook;
+import dev.corrosion.spring.internal.BoundTransaction;
 import dev.corrosion.spring.internal.ConcurrencyFailures;
 import dev.corrosion.spring.internal.SubscriberErrors;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
-import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Publisher;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-import org.springframework.jdbc.datasource.ConnectionHolder;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
-import org.springframework.util.ClassUtils;
 import reactor.core.Exceptions;
 import reactor.core.publisher.Mono;
 
 /** Runs the calls of a template in the transaction that Spring has bound to the subscribing or the blocked thread. */
 final class TransactionParticipation {
 
-    private static final Logger log = LoggerFactory.getLogger(CorrosionTemplate.class);
-
-    private static final boolean HAS_JDBC = ClassUtils.isPresent(
-            "org.springframework.jdbc.datasource.ConnectionHolder", TransactionParticipation.class.getClassLoader());
-
     static {
-        if (HAS_JDBC) {
+        if (BoundTransaction.HAS_JDBC) {
             TransactionHook.define(SpringJdbc::lastOperator);
         }
     }
 
     private final NodeInternals node;
-    private final AtomicBoolean warned = new AtomicBoolean();
 
     TransactionParticipation(Corrosion corrosion) {
         this.node = NodeInternals.of(corrosion);
@@ -62,6 +51,12 @@ final class TransactionParticipation {
      */
     record Joined(
             OpenTransaction transaction, @Nullable LongSupplier millisLeft, CompletableFuture<Boolean> cancelled) {
+
+        static @Nullable Joined of(@Nullable BoundTransaction bound) {
+            return bound == null
+                    ? null
+                    : new Joined(bound.transaction(), bound.millisLeft(), new CompletableFuture<>());
+        }
 
         WriteResult write(Statement[] statements) {
             return limited(limits -> transaction.write(List.of(statements), limits));
@@ -95,7 +90,7 @@ final class TransactionParticipation {
 
     /** Returns the open transaction of this thread. */
     @Nullable Joined current() {
-        return HAS_JDBC ? SpringJdbc.find(node, SpringJdbc.resources()) : null;
+        return Joined.of(BoundTransaction.current(node));
     }
 
     /**
@@ -127,7 +122,7 @@ final class TransactionParticipation {
         if (transaction == null) {
             return null;
         }
-        Joined blocked = SpringJdbc.find(node, transaction.resources());
+        Joined blocked = Joined.of(BoundTransaction.among(node, transaction.resources()));
         if (blocked == null && !Caller.represent(transaction.caller(), node::callerHasTransaction)) {
             return null;
         }
@@ -175,17 +170,17 @@ final class TransactionParticipation {
         });
     }
 
-    /** Notes a write that was created in a transaction and is subscribed outside of it, which is mostly a mistake. */
-    void escaped(Joined created, List<Statement> statements) {
-        created.transaction().markOutdated();
-        if (!statements.isEmpty() && warned.compareAndSet(false, true)) {
-            log.warn(
-                    "A write of CorrosionTemplate was created in a transaction, but is subscribed after its end or in the"
-                            + " background, as when a @Transactional method returns the Mono. So it is a transaction of"
-                            + " its own. To write several statements atomically, pass them to one execute(statements...), or"
-                            + " call block() on the thread of the method. Further such writes are not logged. Statement: {}",
-                    Texts.oneLine(Texts.shortened(statements.get(0).sql(), 1000)));
-        }
+    /** Returns the refusal of a write that was created in a transaction and is subscribed outside of it. */
+    static WriteException escaped(Statement first) {
+        return new WriteException(
+                "the write was created in a transaction, but is subscribed after its end or in the background, as when a"
+                        + " @Transactional method returns the Mono. So it cannot be part of the transaction; nothing was"
+                        + " written. Call block() on the thread of the method. Or remove @Transactional, and pass the"
+                        + " statements that belong together to one execute(statements...). If the write is meant to be a"
+                        + " transaction of its own, create it outside, as with Mono.defer(() -> execute(...)). Statement: "
+                        + Texts.oneLine(Texts.shortened(first.sql(), 1000)),
+                -1,
+                null);
     }
 
     /** Loaded only with spring-jdbc. */
@@ -198,33 +193,6 @@ final class TransactionParticipation {
                             || TransactionSynchronizationManager.isActualTransactionActive()
                     ? BlockedChain.marked(chain)
                     : chain;
-        }
-
-        static Map<Object, Object> resources() {
-            return TransactionSynchronizationManager.isActualTransactionActive()
-                    ? TransactionSynchronizationManager.getResourceMap()
-                    : Map.of();
-        }
-
-        static @Nullable Joined find(NodeInternals node, Map<Object, Object> resources) {
-            for (Map.Entry<Object, Object> bound : resources.entrySet()) {
-                if (bound.getKey() instanceof DataSource source
-                        && bound.getValue() instanceof ConnectionHolder holder
-                        && holder.getConnectionHandle() != null) {
-                    OpenTransaction transaction;
-                    synchronized (holder) { // for the calls of a zip, a lazy proxy would open two connections
-                        // The holder forgets its connection whenever an operator on another thread releases it.
-                        transaction = node.transaction(source, holder.getConnectionHandle()::getConnection);
-                    }
-                    if (transaction != null) {
-                        return new Joined(
-                                transaction,
-                                holder.hasTimeout() ? holder::getTimeToLiveInMillis : null,
-                                new CompletableFuture<>());
-                    }
-                }
-            }
-            return null;
         }
     }
 }

@@ -127,8 +127,10 @@ class BlockedChainTests extends TransactionFixture {
     @Test
     void aCallThatOutlivesItsBlockIsATransactionOfItsOwn() {
         Sinks.Many<String> ids = Sinks.many().unicast().onBackpressureBuffer();
-        Flux<?> inserts =
-                ids.asFlux().concatMap(id -> DELAY.then(insert(id))).replay().autoConnect();
+        Flux<?> inserts = ids.asFlux()
+                .concatMap(id -> DELAY.flatMap(tick -> insert(id)))
+                .replay()
+                .autoConnect();
         ids.tryEmitNext("a").orThrow();
 
         rolledBack(() -> {
@@ -160,8 +162,10 @@ class BlockedChainTests extends TransactionFixture {
         rolledBack(() -> {
             assertThat(ids()).isEmpty();
             within(PROPAGATION_REQUIRES_NEW, DELAY.then(insert("a"))::block);
-            within(PROPAGATION_NOT_SUPPORTED, DELAY.then(insert("b"))::block);
-            DELAY.then(template.execute(briefly, row("c", 0))).then(insert("d")).block();
+            within(PROPAGATION_NOT_SUPPORTED, () -> DELAY.then(insert("b")).block());
+            within(PROPAGATION_NOT_SUPPORTED, () -> DELAY.then(template.execute(briefly, row("c", 0)))
+                    .block());
+            DELAY.then(insert("d")).block();
         });
 
         assertThat(ids()).isEqualTo("abc");

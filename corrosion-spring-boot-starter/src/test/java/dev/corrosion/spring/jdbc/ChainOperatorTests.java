@@ -105,7 +105,7 @@ class ChainOperatorTests extends TransactionFixture {
     void anAwaitDoesNotHoldUpOtherCalls() {
         Mono<?> awaited = template.await(node.actorId(), 1, FOR_EVER)
                 .doOnSuccess(nothing -> jdbc.sql(INCREMENT).update());
-        Mono<?> write = template.execute(Acknowledgement.byNodes(1).within(Duration.ofMillis(1)), row("a", 0));
+        Mono<?> write = template.queryOne(Long.class, "SELECT 1").map(one -> node.write(row("a", 0)));
 
         rolledBack(() -> {
             REMOTE.then(template.queryOne(Long.class, "SELECT 1"))
@@ -120,7 +120,7 @@ class ChainOperatorTests extends TransactionFixture {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void anAwaitBeforeTheChangeOfThreadDoesNotHoldUpOtherCalls(boolean timed) {
-        Mono<?> write = template.execute(Acknowledgement.byNodes(1).within(Duration.ofMillis(1)), row("a", 0));
+        Mono<?> write = template.queryOne(Long.class, "SELECT 1").map(one -> node.write(row("a", 0)));
         Mono<?> awaited = template.await(node.actorId(), 1, FOR_EVER);
         Mono<?> update = template.execute(INCREMENT);
         Mono<?> chain =
@@ -211,6 +211,8 @@ class ChainOperatorTests extends TransactionFixture {
     @Test
     void anAcknowledgementDoesNotHoldUpOtherCalls() {
         Mono<?> unanswered = template.execute(Acknowledgement.byNodes(1).within(FOR_EVER), row("b", 0));
+
+        transaction.setReadOnly(true);
 
         committed(
                 REMOTE.then(insert("a")).then(Mono.firstWithSignal(unanswered.then(Mono.never()), insert("c")))::block);

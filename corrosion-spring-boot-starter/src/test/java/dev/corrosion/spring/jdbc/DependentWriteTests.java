@@ -47,7 +47,7 @@ class DependentWriteTests extends TransactionFixture {
     void writesOfTheTemplateAndOfJdbcFailAndStoreNothing() {
         committed(() -> {
             insert("a").block();
-            writes.add(inThread(template.execute(row("b", 0), set("a", 1))::block));
+            writes.add(inThread(() -> template.execute(row("b", 0), set("a", 1)).block()));
             writes.add(inThread(jdbc.sql("UPDATE t SET n = 2")::update));
             awaitWaiting(2);
             assertThat(writes).allSatisfy(write -> assertThatThrownBy(write::join)

@@ -94,7 +94,7 @@ class IsolationTests extends TransactionFixture {
         committed(() -> {
             sent.addAll(
                     jdbc.sql("SELECT id FROM t WHERE n = 0").query(String.class).list());
-            beside(insert("c")::block);
+            beside(() -> insert("c").block());
             Mono.delay(REMOTE_CALL).block();
             sent.forEach(id -> template.execute(set(id, 1)).block());
         });
@@ -110,7 +110,7 @@ class IsolationTests extends TransactionFixture {
             assertThat(ids()).isEmpty();
             for (String sql : List.of(
                     "INSERT INTO t VALUES ('a', 0)", "DELETE FROM t", "INSERT INTO numbered VALUES (0, 'unrelated')")) {
-                beside(template.execute(sql).subscribeOn(Schedulers.single())::block);
+                beside(Mono.defer(() -> template.execute(sql)).subscribeOn(Schedulers.single())::block);
             }
             awaitTrials();
             assertThat(others).noneMatch(CompletableFuture::isDone);
@@ -124,8 +124,8 @@ class IsolationTests extends TransactionFixture {
     void aWriteDoesNotPassAnEarlierWriteOfTheSameRow() {
         committed(() -> {
             assertThat(ids()).isEmpty();
-            beside(insert("a")::block);
-            beside(template.execute("DELETE FROM t")::block);
+            beside(() -> insert("a").block());
+            beside(() -> template.execute("DELETE FROM t").block());
             awaitTrials();
         });
         awaitOthers();
@@ -153,7 +153,7 @@ class IsolationTests extends TransactionFixture {
 
         committed(() -> {
             template.execute(set("a", 5)).block();
-            onOtherThread(template.execute("UPDATE t SET n = max(n, 3)")::block);
+            onOtherThread(() -> template.execute("UPDATE t SET n = max(n, 3)").block());
         });
 
         assertThat(n("a")).isEqualTo(5);
@@ -167,7 +167,8 @@ class IsolationTests extends TransactionFixture {
             long read = n("a");
             within(PROPAGATION_REQUIRES_NEW, () -> {
                 insert("b").block();
-                beside(template.execute("UPDATE t SET n = n + 10 WHERE id = 'a'")::block);
+                beside(() -> template.execute("UPDATE t SET n = n + 10 WHERE id = 'a'")
+                        .block());
                 awaitTrials();
             });
             template.execute(set("a", read + 1)).block();
@@ -190,11 +191,11 @@ class IsolationTests extends TransactionFixture {
             assertThat(ids()).isEmpty();
             within(PROPAGATION_REQUIRES_NEW, () -> {
                 insert("a").block();
-                beside(insert("b")::block);
+                beside(() -> insert("b").block());
                 beside(() -> committed(insert("c")::block));
                 Mono.delay(Duration.ofMillis(300)).then(insert("d")).block();
                 awaitOthers();
-                onOtherThread(template.execute("DELETE FROM t")::block); // ends the conflict
+                onOtherThread(() -> template.execute("DELETE FROM t").block()); // ends the conflict
             });
         });
 

@@ -225,14 +225,11 @@ final class MethodRun {
                     insert(current, node::persist);
                 }
             }
-            case ACKNOWLEDGED -> {
-                usingTemplate(current);
-                insert(null, this::acknowledged);
-            }
+            case ACKNOWLEDGED -> insert(null, this::acknowledged);
             case BEAN -> insert(null, node.corrosion::write);
             case BACKGROUND -> {
-                usingTemplate(current);
-                background.add(execute(OracleNode.row("background " + rows++))
+                Statement row = OracleNode.row("background " + rows++);
+                background.add(Mono.defer(() -> execute(row))
                         .subscribeOn(Schedulers.boundedElastic())
                         .toFuture());
             }
@@ -296,7 +293,9 @@ final class MethodRun {
     }
 
     private void acknowledged(Statement statement) {
-        node.template.execute(BRIEFLY, statement).block();
+        within(
+                TransactionDefinition.PROPAGATION_NOT_SUPPORTED,
+                status -> node.template.execute(BRIEFLY, statement).block());
     }
 
     private void insert(Open joined, Consumer<Statement> write) {

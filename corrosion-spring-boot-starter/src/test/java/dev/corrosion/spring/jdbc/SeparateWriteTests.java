@@ -44,7 +44,6 @@ class SeparateWriteTests extends TransactionFixture {
     /** The ways to write without joining. */
     enum Way {
         BEAN,
-        ACKNOWLEDGED,
         REQUIRES_NEW,
         NOT_SUPPORTED,
         OTHER_THREAD
@@ -54,7 +53,6 @@ class SeparateWriteTests extends TransactionFixture {
         Runnable call = () -> template.execute(statement).block();
         switch (way) {
             case BEAN -> node.write(statement);
-            case ACKNOWLEDGED -> template.execute(BRIEFLY, statement).block();
             case REQUIRES_NEW -> within(PROPAGATION_REQUIRES_NEW, call);
             case NOT_SUPPORTED -> within(PROPAGATION_NOT_SUPPORTED, call);
             case OTHER_THREAD -> onOtherThread(call);
@@ -125,7 +123,10 @@ class SeparateWriteTests extends TransactionFixture {
         endDeadlocksAfter(DEADLOCK);
         rolledBack(() -> {
             assertThat(ids()).isEmpty();
-            insert("a").subscribeOn(Schedulers.boundedElastic()).toFuture().join();
+            Mono.defer(() -> insert("a"))
+                    .subscribeOn(Schedulers.boundedElastic())
+                    .toFuture()
+                    .join();
         });
 
         assertThat(ids()).isEqualTo("a");
@@ -196,7 +197,8 @@ class SeparateWriteTests extends TransactionFixture {
             assertThatThrownBy(() -> node.write(set("a", 1)))
                     .isInstanceOf(WriteException.class)
                     .hasMessageContaining("rows that the open transaction of this thread has written");
-            assertThatThrownBy(template.execute(BRIEFLY, row("a", 2))::block)
+            assertThatThrownBy(() -> within(PROPAGATION_NOT_SUPPORTED, () -> template.execute(BRIEFLY, row("a", 2))
+                            .block()))
                     .isInstanceOf(ConstraintViolationException.class);
         });
 
@@ -288,7 +290,7 @@ class SeparateWriteTests extends TransactionFixture {
     void anInterruptDoesNotLoseTheCommit() {
         committed(() -> {
             insert("a").block();
-            write(Way.ACKNOWLEDGED, row("b", 0));
+            write(Way.BEAN, row("b", 0));
             Thread.currentThread().interrupt();
         });
 
@@ -335,7 +337,7 @@ class SeparateWriteTests extends TransactionFixture {
         insert("a").block();
         List<Consumer<Statement>> writes = List.of(
                 statement -> template.execute(statement).block(),
-                statement -> write(Way.ACKNOWLEDGED, statement),
+                statement -> write(Way.NOT_SUPPORTED, statement),
                 statement -> write(Way.REQUIRES_NEW, statement),
                 statement ->
                         jdbc.sql(statement.sql()).params(statement.parameters()).update());
@@ -505,10 +507,10 @@ class SeparateWriteTests extends TransactionFixture {
                             .anyMatch(member -> member.id().equals(peer.actorId())));
             WriteResult last = transaction.execute(status -> {
                 insert("a").block();
-                assertThat(template.execute(Acknowledgement.byNodes(1).within(FOR_EVER), row("b", 0))
-                                .block()
-                                .sufficient())
-                        .isTrue();
+                within(PROPAGATION_NOT_SUPPORTED, () -> template.execute(
+                                Acknowledgement.byNodes(1).within(FOR_EVER), row("b", 0))
+                        .block()
+                        .orThrow());
                 insert("c").block();
                 template.await(peer.write(row("d", 0)), FOR_EVER).block();
                 insert("e").block();
@@ -562,8 +564,9 @@ class SeparateWriteTests extends TransactionFixture {
     void aMethodThatPollsDoesNotWaitForItself() {
         committed(() -> {
             insert("a").block();
-            CompletableFuture<?> write =
-                    insert("b").subscribeOn(Schedulers.boundedElastic()).toFuture();
+            CompletableFuture<?> write = Mono.defer(() -> insert("b"))
+                    .subscribeOn(Schedulers.boundedElastic())
+                    .toFuture();
             while (!write.isDone()) {
                 Thread.onSpinWait();
             }

@@ -117,14 +117,6 @@ class TemplateTransactionTests extends TransactionFixture {
     }
 
     @Test
-    void warnsOnceOfAReturnedMono(CapturedOutput log) {
-        transaction.execute(status -> insert("a").then(insert("b"))).block();
-
-        assertThat(ids()).isEqualTo("ab");
-        assertThat(log.getAll()).containsOnlyOnce("execute(statements...)");
-    }
-
-    @Test
     void aReadOnlyTransactionKeepsItsSnapshotUntilItWrites() {
         transaction.setReadOnly(true);
         rolledBack(() -> {

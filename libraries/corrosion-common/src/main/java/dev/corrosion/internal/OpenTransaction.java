@@ -28,6 +28,9 @@ public interface OpenTransaction {
 
     boolean isReadOnly();
 
+    /** Returns whether a framework's callback has begun it, after the end of the application's transaction on the same connection. */
+    boolean belongsToCallback();
+
     /**
      * Runs all statements or none, in a transaction that is not read-only.
      *

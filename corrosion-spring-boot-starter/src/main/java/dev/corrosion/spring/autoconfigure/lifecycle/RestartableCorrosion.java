@@ -32,10 +32,12 @@ import dev.corrosion.internal.QueryReport;
 import dev.corrosion.internal.SpooledRows;
 import dev.corrosion.internal.TransactionHook;
 import dev.corrosion.spring.LiveStreams;
+import dev.corrosion.spring.internal.BoundTransaction;
 import dev.corrosion.spring.internal.ConcurrencyFailures;
 import dev.corrosion.spring.internal.LatestValue;
 import dev.corrosion.spring.internal.StreamEnd;
 import dev.corrosion.spring.internal.SubscriberErrors;
+import dev.corrosion.sql.Untraced;
 import java.lang.ref.WeakReference;
 import java.net.InetAddress;
 import java.nio.file.Path;
@@ -399,6 +401,11 @@ public final class RestartableCorrosion
 
     @Override
     public AcknowledgedWrite write(Acknowledgement wanted, Statement... statements) {
+        // A deregistration waits for other nodes too, and may be called in a transaction.
+        BoundTransaction bound = Untraced.isApplication() ? BoundTransaction.current(this) : null;
+        if (bound != null) {
+            BoundTransaction.requireAcknowledgeable(bound.transaction());
+        }
         return ConcurrencyFailures.translated(() -> current().write(wanted, statements));
     }
 
