@@ -3,6 +3,7 @@ package dev.corrosion.jdbc;
 import dev.corrosion.OverloadedException;
 import dev.corrosion.internal.OpenTransaction;
 import dev.corrosion.internal.Texts;
+import dev.corrosion.internal.UnflushedWriteException;
 import dev.corrosion.internal.access.RefusedException;
 import dev.corrosion.sql.SqliteMessages;
 import dev.corrosion.store.sqlite.DatabaseClosedException;
@@ -81,6 +82,10 @@ final class SqlExceptions {
         String message = Objects.requireNonNullElse(failure.getMessage(), failure.toString());
         if (failure instanceof DatabaseClosedException) {
             return new SQLNonTransientConnectionException(message, "08003", failure);
+        }
+        if (failure instanceof UnflushedWriteException) {
+            // "Transaction resolution unknown". Frameworks would repeat a transaction of the class 40.
+            return new SQLNonTransientConnectionException(message, "08007", failure);
         }
         if (failure instanceof OverloadedException) {
             return new SQLTransientConnectionException(message, "08004", failure);

@@ -2,7 +2,6 @@ package dev.corrosion.node;
 
 import dev.corrosion.ActorId;
 import dev.corrosion.CorrosionOptions;
-import dev.corrosion.Synchronous;
 import dev.corrosion.internal.Pool;
 import dev.corrosion.internal.Threads;
 import dev.corrosion.internal.Ticks;
@@ -176,11 +175,7 @@ public final class ProcessHost implements Host {
 
     @Override
     public Database openJournal(Path file, ConnectionSetup setup) {
-        return Database.open(
-                file,
-                new DatabaseOptions(
-                        Synchronous.FULL, CorrosionOptions.DEFAULT_TIMEOUT, CorrosionOptions.DEFAULT_TIMEOUT),
-                setup);
+        return Database.open(file, DatabaseOptions.DEFAULTS, setup);
     }
 
     @Override

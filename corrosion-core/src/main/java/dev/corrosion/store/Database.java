@@ -130,6 +130,14 @@ public interface Database extends AutoCloseable {
     void whenDurable(Runnable task);
 
     /**
+     * Has everything committed so far flushed without delay, for a caller that waits. Call it in {@link WriteTask#committed}.
+     *
+     * @return future that fails with {@link dev.corrosion.internal.UnflushedWriteException} if the flush fails, takes longer than the write timeout,
+     *     or the disk stalls. Dependent stages run on threads of the database and must not block
+     */
+    CompletableFuture<?> flushed();
+
+    /**
      * Returns a future that completes once everything committed so far is on disk. A version is sent only then, so that
      * a power failure cannot take what peers already have.
      */

@@ -1,23 +1,21 @@
 package dev.corrosion.store;
 
 import dev.corrosion.CorrosionOptions;
-import dev.corrosion.Synchronous;
 import java.time.Duration;
 
 /**
  * Options of a database.
  *
- * @param synchronous which commits survive a power failure
- * @param writeTimeout default of the maximum time that a local transaction waits and runs
+ * @param writeTimeout default of the maximum time that a local transaction waits and runs, and the maximum wait for its flush
  * @param readTimeout default of the maximum time that a read waits and runs
  */
-public record DatabaseOptions(Synchronous synchronous, Duration writeTimeout, Duration readTimeout) {
+public record DatabaseOptions(Duration writeTimeout, Duration readTimeout) {
 
     /** Maximum timeout; longer ones are reduced to it, since their nanoseconds could overflow. */
     static final Duration MAX_TIMEOUT = Duration.ofDays(10_000);
 
     public static final DatabaseOptions DEFAULTS =
-            new DatabaseOptions(Synchronous.NORMAL, CorrosionOptions.DEFAULT_TIMEOUT, CorrosionOptions.DEFAULT_TIMEOUT);
+            new DatabaseOptions(CorrosionOptions.DEFAULT_TIMEOUT, CorrosionOptions.DEFAULT_TIMEOUT);
 
     public DatabaseOptions {
         writeTimeout = requireTimeout(writeTimeout);
@@ -25,7 +23,7 @@ public record DatabaseOptions(Synchronous synchronous, Duration writeTimeout, Du
     }
 
     public static DatabaseOptions of(CorrosionOptions node) {
-        return new DatabaseOptions(node.synchronous(), node.writeTimeout(), node.queryTimeout());
+        return new DatabaseOptions(node.writeTimeout(), node.queryTimeout());
     }
 
     static Duration requireTimeout(Duration timeout) {

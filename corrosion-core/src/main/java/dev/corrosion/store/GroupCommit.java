@@ -30,6 +30,13 @@ final class GroupCommit {
     static final int MAX_TASKS = 128;
 
     /**
+     * Number of tasks that are committed as soon as the disk is idle, if their callers wait for it. The disk then flushes while the
+     * writer runs the other tasks; with one large group, they would take turns. So many small tasks take about as long as a flush
+     * of a local SSD.
+     */
+    private static final int TASKS_FOR_IDLE_DISK = 8;
+
+    /**
      * How long tasks may keep each other waiting.
      *
      * @param joinNanos time after which no more tasks join a transaction
@@ -49,6 +56,7 @@ final class GroupCommit {
     private final WriteQueue queue;
     private final FileGuard files;
     private final DiskState disk;
+    private final WalFlusher flusher;
     private final Limits limits;
     private final DamageSigns signs;
     private final Transaction transaction;
@@ -75,11 +83,13 @@ final class GroupCommit {
             FileGuard files,
             Lock commitLock,
             DiskState disk,
+            WalFlusher flusher,
             Limits limits,
             DamageSigns signs) {
         this.signs = signs;
         this.limits = limits;
         this.disk = disk;
+        this.flusher = flusher;
         this.connection = connection;
         this.setup = setup;
         this.queue = queue;
@@ -95,6 +105,7 @@ final class GroupCommit {
      *     {@link #unreported} tasks
      */
     void run(PendingWrite<?> first) throws SQLException {
+        flusher.written(); // checkpoints write notes between the transactions
         if (first.replacesContent()) {
             locked(() -> replace(first));
             return;
@@ -108,7 +119,8 @@ final class GroupCommit {
                 return;
             }
             boolean more = first.mayShare()
-                    && completed.size() < MAX_TASKS
+                    && completed.size()
+                            < (first.awaitsFlush() && !flusher.isFlushing() ? TASKS_FOR_IDLE_DISK : MAX_TASKS)
                     && System.nanoTime() - started < limits.joinNanos();
             write = more ? queue.nextShared(first.lane()) : null;
         }
@@ -265,6 +277,7 @@ final class GroupCommit {
     }
 
     private void reportResults() {
+        flusher.written();
         try {
             files.committed(connection);
             setup.committed();

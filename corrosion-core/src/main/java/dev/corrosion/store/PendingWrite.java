@@ -76,6 +76,10 @@ final class PendingWrite<T> implements Watchdog.Watched, QueuedWrite {
         return task.replacesContent();
     }
 
+    boolean awaitsFlush() {
+        return task.awaitsFlush();
+    }
+
     boolean runsNext() {
         return task.runsNext();
     }

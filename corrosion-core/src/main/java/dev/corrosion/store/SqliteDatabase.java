@@ -1,8 +1,8 @@
 package dev.corrosion.store;
 
 import dev.corrosion.CorrosionException;
-import dev.corrosion.Synchronous;
 import dev.corrosion.internal.DiskWait;
+import dev.corrosion.internal.Errors;
 import dev.corrosion.internal.FileMode;
 import dev.corrosion.sql.PlainSql;
 import dev.corrosion.store.file.DatabaseLock;
@@ -26,7 +26,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -52,8 +51,8 @@ final class SqliteDatabase implements Database {
     private final DamageSigns damageSigns = new DamageSigns();
     private final RunningCopies copies = new RunningCopies(this::checkpoint);
 
-    /** Null if COMMIT itself waits for the disk. */
-    private final @Nullable WalFlusher flusher;
+    private final WalFlusher flusher;
+    private final FlushWaits flushWaits;
 
     /** Calls of {@link #checkDisk}, which owns this field and the next. */
     private long checks;
@@ -70,7 +69,7 @@ final class SqliteDatabase implements Database {
             FileGuard files,
             DatabaseOptions options,
             Connection connection,
-            @Nullable FileChannel wal,
+            FileChannel wal,
             ConnectionSetup setup,
             GroupCommit.Limits limits) {
         this.file = file;
@@ -83,14 +82,14 @@ final class SqliteDatabase implements Database {
         Checkpointer checkpoints =
                 new Checkpointer(connection, setup, file, readers, files, copies, () -> whenDurable(() -> {}));
         DiskState disk = new DiskState(file);
-        this.writer =
-                new WriterThread(connection, setup, watchdog, checkpoints, files, commits, disk, limits, damageSigns);
-        this.flusher = wal == null ? null : new WalFlusher(wal, writer::end);
-        LongSupplier flushes = flusher == null ? writer.activity()::tasks : flusher::flushes;
+        this.flusher = new WalFlusher(wal, this::flushFailed);
+        this.flushWaits = new FlushWaits(file, options.writeTimeout(), flusher::answerWhenDurable);
+        this.writer = new WriterThread(
+                connection, setup, watchdog, checkpoints, files, commits, disk, flusher, limits, damageSigns);
         this.stall = new DiskStall(
                 file,
                 threads -> CompletableFuture.runAsync(disk::probe, threads),
-                () -> flushes.getAsLong() + checkpoints.count.sum());
+                () -> flusher.flushes() + checkpoints.count.sum());
         files.start(new FileGuard.Listener() {
             @Override
             @SuppressWarnings("FutureReturnValueIgnored") // its commit checks the files
@@ -118,12 +117,10 @@ final class SqliteDatabase implements Database {
         boolean opened = false;
         try {
             FileMode.createPrivate(real); // SQLite gives the mode of this file to the WAL and its index
-            connection = ConnectionFactory.openWriter(real, options.synchronous());
+            connection = ConnectionFactory.openWriter(real);
             SqliteVersion.warnings(connection).forEach(log::warn);
-            if (options.synchronous() != Synchronous.FULL) {
-                // Opened before the first commit, which could not be undone if this failed.
-                wal = FileChannel.open(wal(real), StandardOpenOption.READ, StandardOpenOption.WRITE);
-            }
+            // Opened before the first commit, which could not be undone if this failed.
+            wal = FileChannel.open(wal(real), StandardOpenOption.READ, StandardOpenOption.WRITE);
             files = FileGuard.of(real, lock);
             setup.configure(connection);
             SqliteDatabase database = new SqliteDatabase(real, lock, files, options, connection, wal, setup, limits);
@@ -266,11 +263,21 @@ final class SqliteDatabase implements Database {
 
     @Override
     public void whenDurable(Runnable task) {
-        if (flusher == null) {
-            task.run();
-        } else {
-            flusher.whenDurable(task);
+        if (!writer.isCurrentThread()) {
+            flusher.written(); // the writer may not have noted its last commit yet
         }
+        flusher.whenDurable(task);
+    }
+
+    @Override
+    public CompletableFuture<?> flushed() {
+        return flushWaits.add();
+    }
+
+    private void flushFailed(Throwable cause) {
+        writer.end(cause);
+        Errors.awaitRoom(cause);
+        flushWaits.flushFailed(cause);
     }
 
     @Override
@@ -334,8 +341,7 @@ final class SqliteDatabase implements Database {
 
     @Override
     public Optional<Throwable> writerFailure() {
-        Optional<Throwable> failure = writer.failure();
-        return failure.isPresent() || flusher == null ? failure : flusher.failure();
+        return writer.failure().or(flusher::failure);
     }
 
     @Override
@@ -346,28 +352,37 @@ final class SqliteDatabase implements Database {
     @Override
     public void checkDisk() {
         long transactions = writer.activity().tasks();
-        if (++checks % DiskStall.BUSY_CHECKS == 0
-                && flusher != null
-                && transactions != flushedTransactions
-                && !stall.isProbing()) {
+        if (++checks % DiskStall.BUSY_CHECKS == 0 && transactions != flushedTransactions && !stall.isProbing()) {
             // A node that only receives seldom flushes, and the page cache would hide a device that hangs.
             // During a probe, this flush would mislead: a frozen file system completes it.
             flushedTransactions = transactions;
             flusher.flushSoon();
         }
-        stall.check(Stream.concat(
-                        Stream.of(writer.activity()), Stream.ofNullable(flusher).map(WalFlusher::activity))
+        stall.check(Stream.of(writer.activity(), flusher.activity())
                 .flatMap(activity -> activity.current().stream())
                 .mapToLong(ThreadActivity.Span::since));
         stall.refusal().ifPresent(refusal -> queuedWrites().forEach(write -> write.refuse(refusal)));
+        endWaitsIfStalled();
+        flushWaits.check();
+    }
+
+    private void endWaitsIfStalled() {
+        if (isStalled()) {
+            flushWaits.diskStalled();
+        }
     }
 
     @Override
     public Optional<CorrosionException> unlessStalled(DiskWait wait, Runnable work) {
         // The work might wait for the writer, and an event loop must not wait for another thread.
-        return writer.isCurrentThread() || Schedulers.isInNonBlockingThread()
-                ? Database.super.unlessStalled(wait, work)
-                : stall.call(wait, work);
+        if (writer.isCurrentThread() || Schedulers.isInNonBlockingThread()) {
+            return Database.super.unlessStalled(wait, work);
+        }
+        Optional<CorrosionException> stalled = stall.call(wait, work);
+        if (stalled.isPresent()) {
+            endWaitsIfStalled(); // a node that closes no longer checks its disk
+        }
+        return stalled;
     }
 
     @Override
@@ -383,7 +398,7 @@ final class SqliteDatabase implements Database {
     @Override
     public DatabaseLoad load() {
         Sizes sizes = sizes();
-        return writer.load(sizes.file(), sizes.wal(), flusher == null ? 0 : flusher.flushes(), diskError());
+        return writer.load(sizes.file(), sizes.wal(), flusher.flushes(), diskError());
     }
 
     @Override
@@ -399,9 +414,7 @@ final class SqliteDatabase implements Database {
             files.stop();
             readers.close();
             writer.close();
-            if (flusher != null) {
-                flusher.close();
-            }
+            flusher.close();
         }
     }
 }

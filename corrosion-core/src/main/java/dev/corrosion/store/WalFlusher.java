@@ -2,35 +2,43 @@ package dev.corrosion.store;
 
 import dev.corrosion.internal.Errors;
 import dev.corrosion.internal.Threads;
+import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.locks.Condition;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Flushes the WAL in the background, once for all commits since the last flush, and reports when commits are on disk.
- * Needed where COMMIT does not wait for the disk. SQLite flushes both files whenever it moves the content of the WAL,
- * so data that has left the WAL is on disk, too. Thread-safe.
+ * Flushes the WAL beside the writer, once for all commits since the last flush, and reports when commits are on disk. A COMMIT
+ * itself never waits for the disk. SQLite flushes both files whenever it moves the content of the WAL, so data that has left
+ * the WAL is on disk, too. Thread-safe.
  */
 final class WalFlusher implements AutoCloseable {
 
-    /** Maximum number of waiting tasks; beyond, the writer thread waits for the disk. */
+    /** Maximum number of waiting tasks, and of answers; beyond, the writer thread waits for the disk. */
     private static final int MAX_WAITING = 8192;
 
     /**
-     * Interval of flushes while commits overlap them, so that more versions share a flush, a frame and the transactions
-     * of the peers. A single writer that waits for its flush is not delayed.
+     * Interval at which tasks run while commits overlap the flushes, so that more versions share a frame and the transactions
+     * of the peers. Only answers cause flushes in between. A single writer that waits for its flush is not delayed.
      */
     static final long BUSY_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
 
     private static final Logger log = LoggerFactory.getLogger(WalFlusher.class);
+
+    /** @param needs value of {@link #writes} that must be on disk */
+    private record Task(long needs, Runnable action) {}
 
     private final FileChannel wal;
     private final Consumer<Throwable> onFailure;
@@ -38,11 +46,25 @@ final class WalFlusher implements AutoCloseable {
     private final LongAdder flushes = new LongAdder();
     private final ThreadActivity activity = new ThreadActivity();
 
-    /** Guarded by itself, as are the fields below. */
-    private final ArrayDeque<Runnable> waiting = new ArrayDeque<>();
+    /** Calls of {@link #written}. The first stands for what the WAL held when it was opened. */
+    private final AtomicLong writes = new AtomicLong(1);
 
+    /** Guards the fields below. */
+    private final Lock lock = new ReentrantLock();
+
+    private final Condition hasWork = lock.newCondition();
+    private final Condition hasRoom = lock.newCondition();
+    private final ArrayDeque<Task> tasks = new ArrayDeque<>();
+    private final ArrayDeque<Task> answers = new ArrayDeque<>();
     private boolean closing;
-    private @Nullable Throwable failure;
+    private volatile @Nullable Throwable failure;
+
+    private volatile boolean flushing;
+
+    /** Value of {@link #writes} that is on disk. The thread of this class owns this field and the next. */
+    private long flushed;
+
+    private long tasksDue = System.nanoTime();
 
     /**
      * Starts the thread, which closes the channel when it ends.
@@ -57,30 +79,56 @@ final class WalFlusher implements AutoCloseable {
         thread.start();
     }
 
-    /** Runs the task, after those before it, once everything committed so far is on disk. The task must not block. */
+    /**
+     * Notes that the WAL may have changed. A flush that begins afterwards serves all tasks up to the next call, also those that
+     * are added while it runs. So the writes of one COMMIT need one flush.
+     */
+    void written() {
+        writes.incrementAndGet();
+    }
+
+    /** Runs the task, after those before it, once everything {@link #written} is on disk. The task must not block. */
     void whenDurable(Runnable task) {
-        synchronized (waiting) {
-            boolean interrupted = false;
-            while (waiting.size() >= MAX_WAITING && failure == null && !closing) {
-                interrupted |= !await();
-            }
-            if (interrupted) {
-                Thread.currentThread().interrupt();
+        add(tasks, task);
+    }
+
+    /** Like {@link #whenDurable}, for a caller that waits. It is not held back by {@link #BUSY_INTERVAL_NANOS}. */
+    void answerWhenDurable(Runnable answer) {
+        add(answers, answer);
+    }
+
+    private void add(ArrayDeque<Task> queue, Runnable action) {
+        lock.lock();
+        try {
+            while (queue.size() >= MAX_WAITING && failure == null && !closing) {
+                hasRoom.awaitUninterruptibly();
             }
             if (failure == null) {
-                waiting.add(task);
-                waiting.notifyAll();
+                queue.add(new Task(writes.get(), action));
+                if (queue.size() == 1) {
+                    hasWork.signal();
+                }
             }
+        } finally {
+            lock.unlock();
         }
     }
 
     /** Has the WAL flushed. Does not block. */
     void flushSoon() {
-        synchronized (waiting) {
-            if (waiting.isEmpty()) {
+        lock.lock();
+        try {
+            if (tasks.isEmpty()) {
+                written();
                 whenDurable(() -> {});
             }
+        } finally {
+            lock.unlock();
         }
+    }
+
+    boolean isFlushing() {
+        return flushing;
     }
 
     ThreadActivity activity() {
@@ -93,24 +141,15 @@ final class WalFlusher implements AutoCloseable {
 
     /** Returns the failure after which nothing more is known to reach the disk. */
     Optional<Throwable> failure() {
-        synchronized (waiting) {
-            return Optional.ofNullable(failure);
-        }
+        return Optional.ofNullable(failure);
     }
 
     private void work() {
         try (wal) {
-            for (List<Runnable> batch = next(); !batch.isEmpty(); batch = next()) {
-                long next = System.nanoTime() + BUSY_INTERVAL_NANOS;
+            for (long needed = awaitWork(); needed >= 0; needed = awaitWork()) {
                 activity.begin();
-                wal.force(false);
-                flushes.increment();
-                boolean busy = batch.size() > 1 || isAnyWaiting();
-                batch.forEach(WalFlusher::run); // these write beside the database
+                serve(needed);
                 activity.end();
-                while (busy && next - System.nanoTime() > 0) {
-                    LockSupport.parkNanos(next - System.nanoTime());
-                }
             }
         } catch (Throwable e) { // after an Error, too, the writer must not wait for this thread
             activity.end();
@@ -118,24 +157,89 @@ final class WalFlusher implements AutoCloseable {
         }
     }
 
-    private boolean isAnyWaiting() {
-        synchronized (waiting) {
-            return !waiting.isEmpty();
+    private void serve(long needed) throws IOException {
+        long started = System.nanoTime();
+        if (needed > flushed) {
+            long covered = writes.get();
+            flushing = true;
+            wal.force(false);
+            flushing = false;
+            flushed = covered;
+            flushes.increment();
+        }
+        List<Runnable> due = new ArrayList<>();
+        lock.lock();
+        try {
+            takeFlushed(answers, due);
+            if (closing || System.nanoTime() - tasksDue >= 0) {
+                int taken = takeFlushed(tasks, due);
+                if (taken > 1 || (taken == 1 && !tasks.isEmpty())) {
+                    tasksDue = started + BUSY_INTERVAL_NANOS;
+                }
+            }
+            hasRoom.signalAll();
+        } finally {
+            lock.unlock();
+        }
+        due.forEach(WalFlusher::run); // tasks write beside the database
+    }
+
+    private int takeFlushed(ArrayDeque<Task> queue, List<Runnable> due) {
+        int taken = 0;
+        for (; !queue.isEmpty() && queue.getFirst().needs() <= flushed; taken++) {
+            due.add(queue.removeFirst().action());
+        }
+        return taken;
+    }
+
+    /** Waits until answers or tasks are due, and returns what the first of them needs; -1 if the database closes. */
+    private long awaitWork() {
+        lock.lock();
+        try {
+            while (true) {
+                long pause = closing ? 0 : tasksDue - System.nanoTime();
+                if (!tasks.isEmpty() && pause <= 0) {
+                    // Tasks that were held back do not wait for the next flush, unless it only serves tasks.
+                    return (answers.isEmpty() ? tasks.getLast() : tasks.getFirst()).needs();
+                } else if (!answers.isEmpty()) {
+                    return answers.getFirst().needs();
+                } else if (closing) {
+                    return -1;
+                }
+                try {
+                    hasWork.awaitNanos(tasks.isEmpty() ? Long.MAX_VALUE : pause);
+                } catch (InterruptedException e) {
+                    log.debug("Ignoring an interrupt of the thread that flushes", e); // it ends by close()
+                }
+            }
+        } finally {
+            lock.unlock();
         }
     }
 
     private void fail(Throwable e) {
-        onFailure.accept(e);
-        synchronized (waiting) {
-            failure = e;
-            waiting.clear();
-            waiting.notifyAll();
+        try {
+            onFailure.accept(e); // first, so that the writer has stopped when the failure shows
+        } finally {
+            dropAll(e);
         }
         Errors.awaitRoom(e);
         log.error(
                 "Failed to flush the WAL, or to notify its listeners; nothing more can be written until the node"
                         + " is restarted",
                 e);
+    }
+
+    private void dropAll(Throwable cause) {
+        lock.lock();
+        try {
+            failure = cause;
+            tasks.clear();
+            answers.clear();
+            hasRoom.signalAll();
+        } finally {
+            lock.unlock();
+        }
     }
 
     private static void run(Runnable task) {
@@ -146,35 +250,16 @@ final class WalFlusher implements AutoCloseable {
         }
     }
 
-    /** Returns all waiting tasks; none if the database closes. */
-    private List<Runnable> next() {
-        synchronized (waiting) {
-            while (waiting.isEmpty() && !closing) {
-                await();
-            }
-            List<Runnable> batch = List.copyOf(waiting);
-            waiting.clear();
-            waiting.notifyAll();
-            return batch;
-        }
-    }
-
-    /** Returns false if the thread was interrupted. */
-    private boolean await() {
-        try {
-            waiting.wait();
-            return true;
-        } catch (InterruptedException e) {
-            return false; // waits end by close(), not by an interrupt
-        }
-    }
-
     /** Runs the waiting tasks and ends the thread. */
     @Override
     public void close() {
-        synchronized (waiting) {
+        lock.lock();
+        try {
             closing = true;
-            waiting.notifyAll();
+            hasWork.signal();
+            hasRoom.signalAll();
+        } finally {
+            lock.unlock();
         }
         Threads.awaitEnd(thread);
     }

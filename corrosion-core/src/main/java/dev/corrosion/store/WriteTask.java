@@ -38,6 +38,11 @@ public interface WriteTask<T> {
         return false;
     }
 
+    /** Returns whether its caller will wait for {@link Database#flushed}, so that an early COMMIT is worth its cost. */
+    default boolean awaitsFlush() {
+        return false;
+    }
+
     /** Returns whether the task passes the other local transactions that wait. */
     default boolean isUrgent() {
         return false;

@@ -60,6 +60,7 @@ final class WriterThread implements AutoCloseable {
             FileGuard files,
             Lock commitLock,
             DiskState disk,
+            WalFlusher flusher,
             GroupCommit.Limits limits,
             DamageSigns damageSigns) {
         this.damageSigns = damageSigns;
@@ -67,7 +68,7 @@ final class WriterThread implements AutoCloseable {
         this.setup = setup;
         this.watchdog = watchdog;
         this.checkpoints = checkpoints;
-        this.commits = new GroupCommit(connection, setup, queue, files, commitLock, disk, limits, damageSigns);
+        this.commits = new GroupCommit(connection, setup, queue, files, commitLock, disk, flusher, limits, damageSigns);
         this.disk = disk;
         this.thread = Threads.daemon("corrosion-writer", this::work);
         thread.start();

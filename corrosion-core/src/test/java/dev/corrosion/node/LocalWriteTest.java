@@ -8,7 +8,6 @@ import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.Row;
 import dev.corrosion.Statement;
-import dev.corrosion.Synchronous;
 import dev.corrosion.WriteException;
 import dev.corrosion.WriteResult;
 import java.nio.file.Path;
@@ -99,8 +98,7 @@ class LocalWriteTest {
 
     @Test
     void assignsContiguousVersionsDespiteFailedWrites() {
-        Corrosion node =
-                cluster.start(cluster.options("a", TestCluster.NO_SECRET).synchronous(Synchronous.FULL));
+        Corrosion node = cluster.start(cluster.options("a", TestCluster.NO_SECRET));
         node.write(Statement.of("INSERT INTO todo (id, title) VALUES ('taken', 'x')"));
         List<CompletableFuture<List<Long>>> writers = IntStream.range(0, 8)
                 .mapToObj(writer -> CompletableFuture.supplyAsync(

@@ -129,6 +129,11 @@ public final class SimulatedNode {
         return node.queue(statements);
     }
 
+    /** Returns the last version that this node has committed, even if it is not on disk. */
+    public long ownVersion() {
+        return node.parts().context().replica().own().version();
+    }
+
     /** Reloads the schema, and allows destructive steps. */
     public CompletableFuture<SchemaPlan> migrate(String schema) {
         SchemaReload reload = node.reload();

@@ -37,8 +37,7 @@ class CheckpointerTest {
     CheckpointerTest(@TempDir Path directory) {
         wal = directory.resolve("data.db-wal");
         // Only the size of the WAL may end a read, however slow the writes are.
-        DatabaseOptions patient = new DatabaseOptions(
-                DatabaseOptions.DEFAULTS.synchronous(), DatabaseOptions.DEFAULTS.writeTimeout(), Duration.ofHours(1));
+        DatabaseOptions patient = new DatabaseOptions(DatabaseOptions.DEFAULTS.writeTimeout(), Duration.ofHours(1));
         test = new TestDatabase(directory.resolve("data.db"), patient);
     }
 

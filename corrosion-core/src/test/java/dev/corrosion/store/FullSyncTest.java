@@ -2,7 +2,6 @@ package dev.corrosion.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.corrosion.Synchronous;
 import dev.corrosion.sql.PlainSql;
 import dev.corrosion.store.sqlite.ConnectionFactory;
 import java.nio.file.Path;
@@ -16,7 +15,7 @@ class FullSyncTest {
     @Test
     void writerAndCheckpointsFlushTheCacheOfTheDrive(@TempDir Path directory) throws SQLException {
         Path file = directory.resolve("a.db");
-        try (Connection writer = ConnectionFactory.openWriter(file, Synchronous.NORMAL);
+        try (Connection writer = ConnectionFactory.openWriter(file);
                 Connection reader = ConnectionFactory.openReader(file, 0)) {
             assertThat(PlainSql.number(writer, "PRAGMA fullfsync")).isOne();
             assertThat(PlainSql.number(reader, "PRAGMA fullfsync")).isOne();

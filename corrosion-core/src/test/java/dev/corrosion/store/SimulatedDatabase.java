@@ -1,7 +1,6 @@
 package dev.corrosion.store;
 
 import dev.corrosion.CorrosionException;
-import dev.corrosion.Synchronous;
 import dev.corrosion.internal.Quietly;
 import dev.corrosion.sql.PlainSql;
 import dev.corrosion.store.sqlite.ConnectionFactory;
@@ -72,6 +71,7 @@ public final class SimulatedDatabase implements Database {
     private final DamageSigns damageSigns = new DamageSigns();
     private @Nullable Throwable writerFailure;
     private final DiskStall stall;
+    private final FlushWaits flushWaits;
 
     /** Numbers of the writes and flushes in progress. */
     private final Set<Long> pending = new LinkedHashSet<>();
@@ -95,6 +95,7 @@ public final class SimulatedDatabase implements Database {
     private long rows;
 
     private boolean closed;
+    private CompletableFuture<?> lastWrite = new CompletableFuture<>();
     private Optional<String> diskError = Optional.empty();
 
     private SimulatedDatabase(Path file, Host host, ConnectionSetup setup) throws SQLException {
@@ -109,7 +110,8 @@ public final class SimulatedDatabase implements Database {
                     return answer;
                 },
                 () -> flushes);
-        this.connection = ConnectionFactory.openWriter(file, Synchronous.NORMAL);
+        this.flushWaits = new FlushWaits(file, DatabaseOptions.DEFAULTS.writeTimeout(), this::whenDurable);
+        this.connection = ConnectionFactory.openWriter(file);
         SplittableRandom random = new SplittableRandom(host.seed());
         org.sqlite.Function.create(
                 connection,
@@ -164,6 +166,10 @@ public final class SimulatedDatabase implements Database {
     @Override
     public void checkDisk() {
         stall.check(pending.stream().mapToLong(Long::longValue));
+        if (isStalled()) {
+            flushWaits.diskStalled();
+        }
+        flushWaits.check();
     }
 
     @Override
@@ -182,7 +188,15 @@ public final class SimulatedDatabase implements Database {
 
     @Override
     public <T> CompletableFuture<T> write(WriteTask<T> task) {
-        return stall.refusal().map(CompletableFuture::<T>failedFuture).orElseGet(() -> writeInternal(task));
+        CompletableFuture<T> outcome =
+                stall.refusal().map(CompletableFuture::<T>failedFuture).orElseGet(() -> writeInternal(task));
+        lastWrite = outcome;
+        return outcome;
+    }
+
+    /** Returns the commit of the last call of {@link #write}. */
+    public CompletableFuture<?> lastWrite() {
+        return lastWrite;
     }
 
     @Override
@@ -318,6 +332,11 @@ public final class SimulatedDatabase implements Database {
             between.run();
             return task.run(connection);
         });
+    }
+
+    @Override
+    public CompletableFuture<?> flushed() {
+        return flushWaits.add();
     }
 
     @Override

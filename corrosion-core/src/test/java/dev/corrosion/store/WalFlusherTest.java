@@ -29,7 +29,25 @@ class WalFlusherTest {
         }
     }
 
+    @Test
+    void allAnswersOfACommitShareOneFlush(@TempDir Path directory) throws IOException {
+        FileChannel wal =
+                FileChannel.open(directory.resolve("wal"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+        try (WalFlusher flusher = new WalFlusher(wal, end::completeExceptionally)) {
+            for (int commit = 1; commit <= 3; commit++) {
+                flusher.written();
+                for (int write = 0; write < 3; write++) {
+                    CompletableFuture<Long> flushes = new CompletableFuture<>();
+                    flusher.answerWhenDurable(() -> flushes.complete(flusher.flushes()));
+
+                    assertThat(flushes.join()).isEqualTo(commit);
+                }
+            }
+        }
+    }
+
     private void commitTwice(WalFlusher flusher, int left) {
+        flusher.written();
         flusher.whenDurable(() -> {});
         flusher.whenDurable(left == 0 ? () -> end.complete(System.nanoTime()) : () -> commitTwice(flusher, left - 1));
     }

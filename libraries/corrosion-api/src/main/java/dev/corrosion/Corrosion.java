@@ -78,12 +78,13 @@ public interface Corrosion extends AutoCloseable {
     ActorId actorId();
 
     /**
-     * Executes the statements as one atomic transaction, which becomes one version of this actor. Returns after the
-     * local commit; the version is then replicated in the background.
+     * Executes the statements as one atomic transaction, which becomes one version of this actor. Returns when it is
+     * on the local disk, or with {@link Synchronous#NORMAL} after the commit; the version is then replicated in the background.
      *
      * @throws WriteException if a statement fails; the transaction is rolled back
      * @throws CorrosionException if the write exceeds {@link CorrosionOptions#writeTimeout}, too many writes are
-     *     queued, or the database cannot be written
+     *     queued, or the database cannot be written. If the disk fails or hangs after the commit, the message says that the
+     *     outcome is unknown
      */
     WriteResult write(Statement... statements);
 
@@ -91,7 +92,8 @@ public interface Corrosion extends AutoCloseable {
      * Executes a transaction and waits until other members have it on their disks.
      *
      * @return the acknowledgements received in time; the transaction is committed whether or not they are sufficient
-     * @throws WriteException if a statement fails; the transaction is rolled back
+     * @throws WriteException if a statement fails; the transaction is rolled back. Spring's bean also refuses the call in a
+     *     transaction that may write
      * @throws CorrosionException see {@link #write(Statement...)}
      */
     AcknowledgedWrite write(Acknowledgement wanted, Statement... statements);

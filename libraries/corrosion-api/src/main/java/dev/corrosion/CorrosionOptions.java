@@ -22,8 +22,9 @@ import org.jspecify.annotations.Nullable;
  * @param secret secret of the cluster, or null to admit only the nodes of this user on this machine, on loopback
  * @param syncInterval interval of anti-entropy with one peer
  * @param keepIdentity whether a database that was copied, moved or restored keeps its actor ID
- * @param synchronous durability of the last writes after a power failure
- * @param writeTimeout maximum time for a write to wait and run; then it is rolled back and fails
+ * @param synchronous whether a write returns only when it is on disk
+ * @param writeTimeout maximum time for a write to wait and run; then it is rolled back and fails. The wait for its flush
+ *     gets this time again
  * @param queryTimeout maximum time for a query to wait and run; then it is cancelled and fails
  * @param tombstoneRetention minimum time for which deletions are remembered
  * @param verifyInterval interval of the comparisons of all rows with those of another node; zero for none
@@ -301,7 +302,7 @@ public record CorrosionOptions(
         private @Nullable String secret;
         private Duration syncInterval = Duration.ofSeconds(5);
         private boolean keepIdentity;
-        private Synchronous synchronous = Synchronous.NORMAL;
+        private Synchronous synchronous = Synchronous.FULL;
         private Duration writeTimeout = DEFAULT_TIMEOUT;
         private Duration queryTimeout = DEFAULT_TIMEOUT;
         private Duration tombstoneRetention = Duration.ofHours(24);
@@ -510,7 +511,7 @@ public record CorrosionOptions(
             return this;
         }
 
-        /** Sets which of the last writes survive a power failure. Default: {@link Synchronous#NORMAL}. */
+        /** Sets which of the last writes survive a power failure. Default: {@link Synchronous#FULL}. */
         public Builder synchronous(Synchronous synchronous) {
             this.synchronous = synchronous;
             return this;

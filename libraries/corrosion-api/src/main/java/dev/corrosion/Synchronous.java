@@ -4,11 +4,14 @@ package dev.corrosion;
 public enum Synchronous {
 
     /**
-     * The file stays intact, but the last transactions before the failure may be lost here. A crash of the process
-     * alone loses nothing. If other nodes have received what was lost, the node detects that and takes a new identity.
+     * A write returns after its commit, and is flushed in the background. The file stays intact, but the last transactions
+     * before the failure may be lost, if no other node has seen them. A crash of the process alone loses nothing.
      */
     NORMAL,
 
-    /** Every COMMIT is on disk before the write returns. Nothing acknowledged is lost; every write costs an fsync. */
+    /**
+     * A write returns when it is on disk, so none that has returned is lost. Concurrent writes share a flush. Only the
+     * registrations of discovery do not wait, since they are written again after a restart.
+     */
     FULL
 }

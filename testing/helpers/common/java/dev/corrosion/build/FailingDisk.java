@@ -1,6 +1,10 @@
 package dev.corrosion.build;
 
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.lang.reflect.Field;
+import java.lang.reflect.Method;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -57,6 +61,37 @@ public final class FailingDisk {
             CompletableFuture.runAsync(task, run -> new Thread(run).start())
                     .orTimeout(150, TimeUnit.SECONDS)
                     .join();
+        }
+    }
+
+    /** Runs a task while commits go on, and their flush does not come. */
+    public static void whileFlushesBlock(Object node, Runnable task) {
+        CompletableFuture<Boolean> blocked = new CompletableFuture<>();
+        CompletableFuture<Boolean> released = new CompletableFuture<>();
+        Object database = database(node);
+        try {
+            Method whenDurable = database.getClass().getMethod("whenDurable", Runnable.class);
+            whenDurable.setAccessible(true);
+            whenDurable.invoke(database, (Runnable) () -> {
+                blocked.complete(true);
+                released.join();
+            });
+            blocked.thenRunAsync(task, run -> new Thread(run).start())
+                    .orTimeout(150, TimeUnit.SECONDS)
+                    .join();
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalStateException(e);
+        } finally {
+            released.complete(true);
+        }
+    }
+
+    /** Fails the next flush, after which the node writes nothing until its restart. */
+    public static void failFlushes(Object node) {
+        try {
+            ((Closeable) field(field(database(node), "flusher"), "wal")).close();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 

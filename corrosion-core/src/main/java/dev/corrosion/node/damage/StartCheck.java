@@ -2,7 +2,6 @@ package dev.corrosion.node.damage;
 
 import dev.corrosion.ActorId;
 import dev.corrosion.CorrosionException;
-import dev.corrosion.Synchronous;
 import dev.corrosion.crdt.PreviousIdentity;
 import dev.corrosion.crdt.replica.CheckpointCounts;
 import dev.corrosion.crdt.replica.CheckpointCounts.WalAge;
@@ -277,7 +276,7 @@ public final class StartCheck {
     }
 
     private void rebuild(Repair repair, String reason) {
-        try (Connection writer = ConnectionFactory.openWriter(file, Synchronous.FULL)) {
+        try (Connection writer = ConnectionFactory.openWriter(file)) {
             repair.rebuild(writer);
         } catch (SQLException e) {
             throw new CorrosionException(repair.rebuildFailure(reason, SqlErrors.explain(e)), e);

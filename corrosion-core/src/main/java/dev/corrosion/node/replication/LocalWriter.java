@@ -2,6 +2,7 @@ package dev.corrosion.node.replication;
 
 import dev.corrosion.Row;
 import dev.corrosion.Statement;
+import dev.corrosion.Synchronous;
 import dev.corrosion.Timing;
 import dev.corrosion.WriteException;
 import dev.corrosion.WriteResult;
@@ -49,7 +50,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Runs local transactions: executes the statements, assigns the version, and reads the changes to be broadcast, all in
- * one SQLite transaction.
+ * one SQLite transaction. With {@link Synchronous#FULL} it answers the caller from the flush that also precedes the broadcast.
  */
 public final class LocalWriter implements RunningTransaction {
 
@@ -75,7 +76,21 @@ public final class LocalWriter implements RunningTransaction {
     /** A statement with a long list would fill the log. */
     private static final int MAX_SHOWN_SQL = 4000;
 
+    private static final CompletableFuture<?> AT_ONCE = CompletableFuture.completedFuture(true);
+
+    /** What the answer to the caller waits for after the COMMIT. */
+    private enum Answer {
+        AT_COMMIT,
+
+        /** The flush of its version. Without one, the flush of earlier versions, on whose rows the caller may now rely. */
+        AFTER_VERSION,
+
+        /** A flush of its own, since it may change the schema without a version. */
+        AFTER_FLUSH
+    }
+
     private final Database database;
+    private final Synchronous synchronous;
     private final Replica replica;
     private final NodeCounters counters;
     private final Clock clock;
@@ -93,6 +108,9 @@ public final class LocalWriter implements RunningTransaction {
 
     private volatile CompletableFuture<?> lastWithPriority = CompletableFuture.completedFuture(true);
 
+    /** The last flush that a caller has waited for. Writer thread only. */
+    private CompletableFuture<?> lastFlush = AT_ONCE;
+
     /** Timestamp of the running transaction. Writer thread only. */
     private Instant runningTime = Instant.EPOCH;
 
@@ -104,6 +122,7 @@ public final class LocalWriter implements RunningTransaction {
             NodeContext context, WriteGuard guard, PriorityTables priority, Listener listener, Runnable beforeWrite) {
         this.beforeWrite = beforeWrite;
         this.database = context.database();
+        this.synchronous = context.options().synchronous();
         this.replica = context.replica();
         this.counters = context.counters();
         this.clock = context.clock();
@@ -166,15 +185,19 @@ public final class LocalWriter implements RunningTransaction {
             return counted(refused());
         }
         boolean urgent = priority.areWrittenBy(statements);
-        CompletableFuture<Committed> written = database.write(new Transaction(
+        // Discovery must not wait for a slow disk, and writes its registrations again after a restart.
+        Answer answer = urgent && priority.areRegistrations(statements) ? Answer.AT_COMMIT : Answer.AFTER_VERSION;
+        Transaction transaction = new Transaction(
                 new QueuedStatements(statements, rowsAffected, traced),
                 restriction == null ? tables -> {} : restriction::check,
                 () -> {},
-                new Queueing(next, urgent, next, statements, null)));
+                new Queueing(next, urgent, next, statements, null),
+                answer);
+        CompletableFuture<Committed> written = database.write(transaction);
         if (urgent) {
             lastWithPriority = written;
         }
-        return counted(written.thenApply(Committed::result));
+        return counted(written.thenCompose(transaction::answer));
     }
 
     private final class QueuedStatements implements Body {
@@ -210,7 +233,7 @@ public final class LocalWriter implements RunningTransaction {
                         SqliteMessages.statementPrefix(i, executed.size())
                                 + "the write depends on rows that the open transaction of this thread has written, but"
                                 + " it is a transaction of its own and cannot see them; nothing was written. Use"
-                                + " CorrosionTemplate.execute without an Acknowledgement, or write after the transaction",
+                                + " CorrosionTemplate.execute, which joins the transaction, or write after the transaction",
                         i,
                         null);
             }
@@ -233,12 +256,17 @@ public final class LocalWriter implements RunningTransaction {
      * @param timeout limit for waiting and running together
      */
     public CompletableFuture<WriteResult> writeAlone(TransactionRunner.Body body, Duration timeout) {
-        return writeAlone(body, () -> {}, timeout);
+        return writeAlone(body, () -> {}, timeout, Answer.AFTER_VERSION);
     }
 
-    /** Also runs {@code committed} on the writer thread, as part of the commit. */
+    /** Runs a change of the schema, and {@code committed} on the writer thread, as part of the commit. */
     public CompletableFuture<WriteResult> writeAlone(
             TransactionRunner.Body body, Runnable committed, Duration timeout) {
+        return writeAlone(body, committed, timeout, Answer.AFTER_FLUSH);
+    }
+
+    private CompletableFuture<WriteResult> writeAlone(
+            TransactionRunner.Body body, Runnable committed, Duration timeout, Answer answer) {
         beforeWrite.run();
         Body alone = connection -> {
             body.run(connection);
@@ -246,10 +274,10 @@ public final class LocalWriter implements RunningTransaction {
         };
         Queueing queueing =
                 new Queueing(true, false, body.runsNext(), body.statements(), body.resumes() ? runningTime : null);
+        Transaction transaction = new Transaction(alone, body::check, committed, queueing, answer);
         return counted(
                 refusal == null || body.resumes()
-                        ? database.write(new Transaction(alone, body::check, committed, queueing), timeout)
-                                .thenApply(Committed::result)
+                        ? database.write(transaction, timeout).thenCompose(transaction::answer)
                         : refused());
     }
 
@@ -346,12 +374,17 @@ public final class LocalWriter implements RunningTransaction {
         private final Consumer<Set<String>> check;
         private final Runnable onCommit;
         private final Queueing queueing;
+        private final Answer answer;
         private final long given = counters.timings.now();
 
         /** Start of the last run, since a transaction may have to run again. Writer thread only. */
         private long begun = given;
 
-        Transaction(Body body, Consumer<Set<String>> check, Runnable onCommit, Queueing queueing) {
+        /** Set before the future of the write completes. */
+        private CompletableFuture<?> flush = AT_ONCE;
+
+        Transaction(Body body, Consumer<Set<String>> check, Runnable onCommit, Queueing queueing, Answer answer) {
+            this.answer = synchronous == Synchronous.FULL ? answer : Answer.AT_COMMIT;
             this.onCommit = onCommit;
             this.check = check;
             this.body = body;
@@ -361,6 +394,11 @@ public final class LocalWriter implements RunningTransaction {
         @Override
         public boolean isUrgent() {
             return queueing.urgent();
+        }
+
+        @Override
+        public boolean awaitsFlush() {
+            return answer != Answer.AT_COMMIT;
         }
 
         @Override
@@ -406,6 +444,16 @@ public final class LocalWriter implements RunningTransaction {
                 listener.committed(version, committed.commit(), committed.part());
             }
             onCommit.run();
+            if (answer != Answer.AT_COMMIT) {
+                if (version > 0 || answer == Answer.AFTER_FLUSH || lastFlush.isCompletedExceptionally()) {
+                    lastFlush = database.flushed();
+                }
+                flush = lastFlush;
+            }
+        }
+
+        CompletableFuture<WriteResult> answer(Committed committed) {
+            return flush.thenApply(flushed -> committed.result());
         }
 
         private Commit commit(LocalTransaction transaction, ChangePage page) throws SQLException {

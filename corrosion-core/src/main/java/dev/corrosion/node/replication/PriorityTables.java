@@ -6,6 +6,7 @@ import dev.corrosion.protocol.broadcast.VersionPart;
 import dev.corrosion.sql.SqlNames;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -14,6 +15,8 @@ public final class PriorityTables {
 
     private static final Pattern WRITE =
             Pattern.compile("(?i)\\s*+(?:INSERT\\s++INTO|UPDATE|DELETE\\s++FROM)\\s++(\\w++)\\b");
+
+    private static final Set<String> REGISTRATIONS = Set.of("machines", "services", "checks");
 
     private volatile Set<String> names = Set.of();
 
@@ -24,12 +27,21 @@ public final class PriorityTables {
 
     /** Returns whether all statements write to them, in the plainest forms. Not for access control. */
     public boolean areWrittenBy(List<Statement> statements) {
+        return areWrittenBy(statements, names::contains);
+    }
+
+    /** Returns whether all statements write registrations of discovery. Its traffic rules are data of the operator instead. */
+    boolean areRegistrations(List<Statement> statements) {
+        return areWrittenBy(statements, table -> names.contains(table) && REGISTRATIONS.contains(table));
+    }
+
+    private boolean areWrittenBy(List<Statement> statements, Predicate<String> tables) {
         if (names.isEmpty()) {
             return false;
         }
         for (Statement statement : statements) {
             Matcher write = WRITE.matcher(statement.sql());
-            if (!write.lookingAt() || !names.contains(SqlNames.lower(write.group(1)))) {
+            if (!write.lookingAt() || !tables.test(SqlNames.lower(write.group(1)))) {
                 return false;
             }
         }

@@ -129,8 +129,9 @@ public final class Replication {
     public void publish(long version, @Nullable VersionPart part) {
         Horizon writtenUnder = horizons.get();
         long writtenAt = context.loop().now();
+        long lastOfCommit = context.replica().own().version(); // so the file is written once for all its versions
         context.database().whenDurable(() -> {
-            context.replica().own().announced(version);
+            context.replica().own().announced(Math.max(version, lastOfCommit));
             context.ledger().ownCommitted(version);
             // A tombstone that was collected during the flush may have overruled some changes, which a fetch leaves out
             // (G3).

@@ -1,7 +1,6 @@
 package dev.corrosion.store.sqlite;
 
 import dev.corrosion.CorrosionException;
-import dev.corrosion.Synchronous;
 import dev.corrosion.internal.Quietly;
 import dev.corrosion.memory.Heap;
 import dev.corrosion.sql.PlainSql;
@@ -34,15 +33,11 @@ public final class ConnectionFactory {
 
     private ConnectionFactory() {}
 
-    public static Connection openWriter(Path file, Synchronous synchronous) {
+    public static Connection openWriter(Path file) {
         SQLiteConfig config = common(WRITER_CACHE_KIB);
         config.setJournalMode(SQLiteConfig.JournalMode.WAL);
         config.setJournalSizeLimit((int) SizeLimits.WAL_STEP_BYTES);
-        config.setSynchronous(
-                switch (synchronous) {
-                    case NORMAL -> SQLiteConfig.SynchronousMode.NORMAL;
-                    case FULL -> SQLiteConfig.SynchronousMode.FULL;
-                });
+        config.setSynchronous(SQLiteConfig.SynchronousMode.NORMAL); // commits are flushed by WalFlusher
         // INSERT OR REPLACE must fire the delete triggers of the rows that it replaces.
         config.enableRecursiveTriggers(true);
         Connection connection = open(file, config);

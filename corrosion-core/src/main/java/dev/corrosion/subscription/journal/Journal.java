@@ -230,8 +230,15 @@ public final class Journal implements AutoCloseable {
             }
 
             @Override
+            @SuppressWarnings("FutureReturnValueIgnored") // both outcomes are handled
             public void committed(Boolean result) {
-                database.whenDurable(() -> written(batch));
+                database.flushed().whenComplete((done, failure) -> {
+                    if (failure == null) {
+                        written(batch);
+                    } else {
+                        failed(batch, failure);
+                    }
+                });
             }
         };
         database.writeInternal(write).exceptionally(failure -> {

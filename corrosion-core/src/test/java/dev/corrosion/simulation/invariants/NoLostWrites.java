@@ -7,7 +7,7 @@ import dev.corrosion.simulation.simulator.NodeRun;
 import dev.corrosion.simulation.simulator.World;
 
 /**
- * E4: no write that was acknowledged and flushed is lost: each node holds its version, and each cell that it wrote has
+ * E4: no write that was flushed is lost: each node holds its version, and each cell that it wrote has
  * its value or that of a later write.
  */
 public final class NoLostWrites implements Validation {

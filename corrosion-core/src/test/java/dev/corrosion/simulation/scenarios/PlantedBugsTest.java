@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.corrosion.Member;
 import dev.corrosion.SubscriptionEvent;
+import dev.corrosion.Synchronous;
 import dev.corrosion.WriteResult;
 import dev.corrosion.crdt.Change;
 import dev.corrosion.protocol.NewerMessages;
@@ -13,6 +14,7 @@ import dev.corrosion.protocol.broadcast.VersionPart;
 import dev.corrosion.simulation.invariants.Agreement;
 import dev.corrosion.simulation.invariants.Convergence;
 import dev.corrosion.simulation.simulator.Delivery;
+import dev.corrosion.simulation.simulator.Fault;
 import dev.corrosion.simulation.simulator.LogsDisabled;
 import dev.corrosion.simulation.simulator.NodeRun;
 import dev.corrosion.simulation.simulator.PlantedBug;
@@ -267,6 +269,26 @@ class PlantedBugsTest {
                     }
                 },
                 "no agreement");
+    }
+
+    /** Violates I12. */
+    @Test
+    void detectsWriteThatReturnsBeforeItsFlush() {
+        PlantedBug bug = new PlantedBug() {
+            @Override
+            public Synchronous synchronous() {
+                return Synchronous.NORMAL;
+            }
+        };
+
+        assertThatThrownBy(() -> Scenario.withOnly(SEED, Fault.POWER_FAILURE).run(directory, bug, null))
+                .isInstanceOf(AssertionError.class)
+                .hasMessageContaining("had returned, and is gone");
+    }
+
+    @Test
+    void powerCutsLoseNoWriteThatHasReturned() {
+        Scenario.withOnly(SEED, Fault.POWER_FAILURE).run(directory, null);
     }
 
     /** Violates E4. */

@@ -15,6 +15,7 @@ import dev.corrosion.simulation.invariants.NoDivergence;
 import dev.corrosion.simulation.invariants.NoLeftovers;
 import dev.corrosion.simulation.invariants.NoLostWrites;
 import dev.corrosion.simulation.invariants.NoRevivedRows;
+import dev.corrosion.simulation.invariants.PowerCutInvariant;
 import dev.corrosion.simulation.invariants.RowsInvariant;
 import dev.corrosion.simulation.invariants.SameClocks;
 import dev.corrosion.simulation.invariants.SameRows;
@@ -99,6 +100,13 @@ final class Scenario {
         return scenario;
     }
 
+    /** Returns the world of this seed with one kind of fault. */
+    static Scenario withOnly(long seed, Fault fault) {
+        Scenario scenario = withoutFaults(seed);
+        scenario.mix.add(fault);
+        return scenario;
+    }
+
     private static Settings settings(long seed, Random random) {
         int machines = random.nextInt(10) == 0 ? 18 : 2 + random.nextInt(5);
         int regions = 1 + random.nextInt(3);
@@ -129,6 +137,7 @@ final class Scenario {
 
     Report run(Path directory, PlantedBug plantedBug, @Nullable Consumer<String> trace) {
         World world = new World(seed, settings, directory, plantedBug, trace);
+        world.synchronous = plantedBug.synchronous();
         try {
             return run(world);
         } catch (AssertionError e) {
@@ -155,6 +164,7 @@ final class Scenario {
                         new MembershipInvariant(world),
                         new LedgerInvariant(),
                         new RowsInvariant(),
+                        new PowerCutInvariant(world),
                         new VersionContentInvariant(),
                         subscriptions,
                         new LimitsInvariant(settings.maxBytesPerSecond()),
@@ -171,6 +181,7 @@ final class Scenario {
         world.run(FORMING);
         workload.start();
         faults.start();
+        workload.onReturn = faults::writeReturned;
         world.run(settings.active().multipliedBy(mix.contains(Fault.STALLED_DISK) ? 2 : 1));
         workload.stop();
         faults.heal();

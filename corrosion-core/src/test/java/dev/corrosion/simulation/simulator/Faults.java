@@ -22,6 +22,7 @@ public final class Faults {
     private final Set<Machine> stalled = new HashSet<>();
     private boolean stopped;
     private int happened;
+    private boolean cutAtNextWrite;
 
     public Faults(World world, Set<Fault> mix) {
         this.world = world;
@@ -69,6 +70,14 @@ public final class Faults {
         }
     }
 
+    /** Cuts the power at the worst moment, which chance alone would seldom hit. */
+    public void writeReturned(Machine machine) {
+        if (cutAtNextWrite) {
+            cutAtNextWrite = false;
+            later(Duration.ZERO, () -> down(machine, 0, upTo(Duration.ofSeconds(2))));
+        }
+    }
+
     private void next() {
         world.time.in(Duration.ofMillis(300).plus(upTo(Duration.ofSeconds(4))), () -> {
             if (!stopped && !mix.isEmpty()) {
@@ -88,7 +97,10 @@ public final class Faults {
             case ONE_WAY_PARTITION -> change(Link::broken);
             case CLOGGED_LINK -> change(link -> link.clogged(50));
             case CLOCK_SKEW -> skew(machine);
-            case POWER_FAILURE -> down(machine, random.nextDouble(), upTo(Duration.ofSeconds(8)));
+            case POWER_FAILURE -> {
+                down(machine, random.nextDouble(), upTo(Duration.ofSeconds(8)));
+                cutAtNextWrite = happened % 2 == 0;
+            }
             case PROCESS_CRASH -> down(machine, 1, upTo(Duration.ofSeconds(8)));
             case RESTART -> {
                 machine.leave();

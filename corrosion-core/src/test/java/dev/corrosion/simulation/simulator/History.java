@@ -8,20 +8,23 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Acknowledged writes of the applications, against which the nodes are checked. */
+/** Committed writes of the applications, against which the nodes are checked. */
 public final class History {
 
-    /** Acknowledged transaction. */
+    /** Committed transaction. */
     public static final class Written {
         public final ActorId actor;
         public final long version;
         final Machine machine;
 
         /** Run of the node that wrote it. */
-        final NodeRun process;
+        public final NodeRun process;
 
         /** All its changes, as the view {@code corrosion_changes} showed them right after the commit. */
         public final List<Row> changes;
+
+        /** Whether its caller has been told of its success. */
+        public boolean returned;
 
         /** Whether it has reached the disk of its node. */
         public boolean durable;
@@ -55,7 +58,7 @@ public final class History {
         this.world = world;
     }
 
-    void acknowledged(NodeRun process, WriteResult result) {
+    void committed(NodeRun process, WriteResult result) {
         if (result.version() == 0) {
             return; // nothing has changed
         }
@@ -66,6 +69,14 @@ public final class History {
         byActor.computeIfAbsent(result.actorId(), actor -> new TreeMap<>()).put(result.version(), written);
         process.database().whenDurable(() -> written.durable = true);
         world.log.note(written.toString());
+    }
+
+    void returned(WriteResult result) {
+        Written written =
+                byActor.getOrDefault(result.actorId(), new TreeMap<>()).get(result.version());
+        if (written != null) {
+            written.returned = true;
+        }
     }
 
     void refused(Throwable failure) {

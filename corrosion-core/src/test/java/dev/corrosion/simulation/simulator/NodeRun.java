@@ -52,6 +52,9 @@ public final class NodeRun implements SimulatedNode.Machine, SimulatedDatabase.H
 
     public long flushes;
 
+    private long ownVersion;
+    private long versionOfLastCommit;
+
     NodeRun(World world, Machine machine, InetSocketAddress address) {
         this.address = address;
         this.world = world;
@@ -64,6 +67,12 @@ public final class NodeRun implements SimulatedNode.Machine, SimulatedDatabase.H
     void started(SimulatedNode node) {
         this.node = node;
         starting = false;
+        ownVersion = node.ownVersion();
+    }
+
+    /** Returns the version that the last commit has created, or 0. */
+    long versionOfLastCommit() {
+        return versionOfLastCommit;
     }
 
     public SimulatedNode node() {
@@ -259,6 +268,9 @@ public final class NodeRun implements SimulatedNode.Machine, SimulatedDatabase.H
     public void committed() {
         transactions++;
         if (!starting) {
+            long before = ownVersion;
+            ownVersion = node().ownVersion();
+            versionOfLastCommit = ownVersion == before ? 0 : ownVersion;
             if (world.settings().rowNanos() > 0) {
                 writer.busy(world.settings().rowNanos() * database().changedRows());
             } else if (!machine.commitTime.isZero()) {

@@ -2,6 +2,7 @@ package dev.corrosion.simulation.simulator;
 
 import dev.corrosion.Member;
 import dev.corrosion.SubscriptionEvent;
+import dev.corrosion.Synchronous;
 import dev.corrosion.WriteResult;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -34,6 +35,11 @@ public interface PlantedBug {
     /** Returns the result of a write that an application receives. */
     default WriteResult acknowledged(NodeRun process, WriteResult result) {
         return result;
+    }
+
+    /** Returns the setting of all nodes; null for the default. */
+    default @Nullable Synchronous synchronous() {
+        return null;
     }
 
     /** Called when a node has committed a transaction. */

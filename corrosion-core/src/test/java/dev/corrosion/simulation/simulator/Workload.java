@@ -6,6 +6,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 
 /** Simulated applications, each of which writes to its node at random intervals. */
 public final class Workload {
@@ -15,6 +17,9 @@ public final class Workload {
     private static final int ACCOUNTS = 40;
     private static final int TAGS = 15;
     private static final int LARGE_ROWS = 150;
+
+    /** Is told the machine on which a write has just returned. */
+    public Consumer<Machine> onReturn = machine -> {};
 
     private final World world;
     private final Random random;
@@ -59,20 +64,26 @@ public final class Workload {
         if (process == null || machine.pausedUntil > world.time.now()) {
             return;
         }
-        process.node().write(statements).whenComplete((result, failure) -> {
+        CompletableFuture<WriteResult> answer = process.node().write(statements);
+        // The history needs each commit, also one whose answer never comes.
+        CompletableFuture<?> recorded =
+                answer.isDone() ? answer : process.database().lastWrite().thenRun(() -> committed(process));
+        answer.thenCompose(result -> recorded.thenApply(done -> result)).whenComplete((result, failure) -> {
             if (process.isDead()) {
                 return;
             }
             if (failure == null) {
-                acknowledged(process, result);
+                world.history.returned(result);
+                onReturn.accept(machine);
             } else {
                 world.history.refused(failure);
             }
         });
     }
 
-    private void acknowledged(NodeRun process, WriteResult result) {
-        world.history.acknowledged(process, world.plantedBug().acknowledged(process, result));
+    private void committed(NodeRun process) {
+        WriteResult result = new WriteResult(process.node().actorId(), process.versionOfLastCommit(), List.of());
+        world.history.committed(process, world.plantedBug().acknowledged(process, result));
     }
 
     private List<Statement> statements() {

@@ -3,6 +3,7 @@ package dev.corrosion.simulation.simulator;
 import dev.corrosion.CorrosionOptions;
 import dev.corrosion.MembershipOptions;
 import dev.corrosion.Statement;
+import dev.corrosion.Synchronous;
 import dev.corrosion.WriteResult;
 import dev.corrosion.WriteRule;
 import dev.corrosion.node.members.UncachedLookup;
@@ -73,6 +74,12 @@ public final class World {
 
     public List<WriteRule> writeRules = List.of();
 
+    /**
+     * Of the nodes that start from now on; null for the default of the product. Most oracles take the answer to a write for the
+     * moment of its commit, which needs NORMAL.
+     */
+    public @Nullable Synchronous synchronous = Synchronous.NORMAL;
+
     public NameLookup names = UncachedLookup.SYSTEM;
 
     private final Settings settings;
@@ -125,8 +132,11 @@ public final class World {
         List<String> seeds = machines.subList(0, Math.min(SEEDS, machines.size())).stream()
                 .map(seed -> "127.0.0.1:" + seed.address.getPort())
                 .toList();
-        return machine.options()
-                .schema(machine.schemaName, machine.schema)
+        CorrosionOptions.Builder options = machine.options();
+        if (synchronous != null) {
+            options.synchronous(synchronous);
+        }
+        return options.schema(machine.schemaName, machine.schema)
                 .region(namesRegions ? "region" + links.regionOf(machine.address) : "")
                 .bootstrap(Objects.requireNonNullElse(machine.seeds, seeds))
                 .membership(membership)

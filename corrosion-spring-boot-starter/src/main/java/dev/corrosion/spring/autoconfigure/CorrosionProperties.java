@@ -79,9 +79,9 @@ public record CorrosionProperties(
     /**
      * Durability, timeouts and identity of the database.
      *
-     * @param synchronous Whether committed transactions must survive a power failure.
+     * @param synchronous Whether a write returns only when it is on disk.
      * @param writeTimeout Maximum time for a write, including the time that it waits for its turn. A write that takes
-     *     longer is rolled back and fails.
+     *     longer is rolled back and fails. The wait for its flush to the disk gets this time again.
      * @param queryTimeout Maximum time for a query, including the time that it waits for its turn. A query that takes
      *     longer is cancelled and fails.
      * @param tombstoneRetention Minimum time for which the node keeps the record that a row was deleted (a tombstone),
@@ -94,7 +94,7 @@ public record CorrosionProperties(
      *     made.
      */
     public record Store(
-            @DefaultValue("normal") Synchronous synchronous,
+            @DefaultValue("full") Synchronous synchronous,
             @DefaultValue("30s") Duration writeTimeout,
             @DefaultValue("30s") Duration queryTimeout,
             @DefaultValue("24h") Duration tombstoneRetention,

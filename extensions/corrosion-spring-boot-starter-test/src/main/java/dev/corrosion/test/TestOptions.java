@@ -2,6 +2,7 @@ package dev.corrosion.test;
 
 import dev.corrosion.CorrosionOptions;
 import dev.corrosion.MembershipOptions;
+import dev.corrosion.Synchronous;
 import dev.corrosion.named.DatabaseLayout;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -9,7 +10,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 
-/** Options of nodes in tests: short intervals, and no connections outside the test. */
+/** Options of nodes in tests: short intervals, no waits for the disk, and no connections outside the test. */
 final class TestOptions {
 
     /** Nodes in memory answer immediately; the timeouts allow for a busy machine. */
@@ -33,6 +34,7 @@ final class TestOptions {
     /** Returns the defaults for nodes that are configured by the test. */
     static CorrosionOptions.Builder builder() {
         return CorrosionOptions.builder()
+                .synchronous(Synchronous.NORMAL)
                 .membership(MEMBERSHIP)
                 .syncInterval(SYNC_INTERVAL)
                 .verifyInterval(Duration.ZERO);
@@ -65,6 +67,7 @@ final class TestOptions {
      */
     static CorrosionOptions.Builder like(CorrosionOptions application) {
         CorrosionOptions.Builder options = DatabaseLayout.like(application)
+                .synchronous(Synchronous.NORMAL)
                 .writeRules(List.of())
                 .networks(List.of())
                 .waitForSync(null)

@@ -27,7 +27,7 @@ class TestOptionsTest {
                 .region("north")
                 .syncInterval(Duration.ofSeconds(7))
                 .keepIdentity(true)
-                .synchronous(Synchronous.FULL)
+                .synchronous(Synchronous.NORMAL)
                 .writeTimeout(Duration.ofSeconds(8))
                 .queryTimeout(Duration.ofSeconds(9))
                 .tombstoneRetention(Duration.ofHours(3))
@@ -52,6 +52,9 @@ class TestOptionsTest {
         assertThat(taken.membership()).isEqualTo(TestOptions.MEMBERSHIP);
         assertThat(taken.syncInterval()).isEqualTo(TestOptions.SYNC_INTERVAL);
         assertThat(taken.verifyInterval()).isZero();
+        assertThat(taken.synchronous()).isEqualTo(Synchronous.NORMAL);
+        assertThat(TestOptions.builder().database(ANYWHERE).build().synchronous())
+                .isEqualTo(Synchronous.NORMAL);
     }
 
     @Test

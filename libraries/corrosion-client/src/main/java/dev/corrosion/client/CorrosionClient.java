@@ -24,6 +24,7 @@ import dev.corrosion.client.protocol.AgentMessage;
 import dev.corrosion.client.protocol.Operation;
 import dev.corrosion.internal.Pool;
 import dev.corrosion.internal.SpooledRows;
+import dev.corrosion.internal.UnflushedWriteException;
 import dev.corrosion.sql.ParameterBinder;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -205,7 +206,9 @@ public final class CorrosionClient implements Corrosion {
             } catch (CorrosionException e) {
                 call.cancel();
                 if (e.equals(answer.refusal)) {
-                    throw e;
+                    throw UnflushedWriteException.isReportedBy(e)
+                            ? new UnknownOutcomeException(String.valueOf(e.getMessage()), e)
+                            : e;
                 }
                 if (!call.withdraw()) {
                     throw new UnknownOutcomeException(

@@ -18,6 +18,7 @@ import dev.corrosion.WriteException;
 import dev.corrosion.build.FailingDisk;
 import dev.corrosion.client.ClientOptions;
 import dev.corrosion.client.CorrosionClient;
+import dev.corrosion.client.UnknownOutcomeException;
 import dev.corrosion.http.AccessToken;
 import dev.corrosion.http.HttpApiLimits;
 import dev.corrosion.http.HttpApiOptions;
@@ -306,6 +307,22 @@ class ClientSessionTests {
                 .isInstanceOf(CorrosionException.class)
                 .hasMessageContaining("no agent answers at [http://127.0.0.1:" + port + "]")
                 .hasMessageContaining("corrosion agent");
+    }
+
+    @Test
+    void reportsAnUnknownOutcomeIfTheAgentCannotFlush() {
+        client.write(insert(1, "a"));
+        CompletableFuture<Object> outcome = new CompletableFuture<>();
+
+        FailingDisk.whileFlushesBlock(agent.corrosion, () -> {
+            outcome.completeAsync(() -> client.write(insert(2, "b")), task -> new Thread(task).start());
+            await().until(() -> client.query(Statement.of(TITLES)).size() == 2);
+            FailingDisk.failFlushes(agent.corrosion);
+        });
+
+        assertThatThrownBy(outcome::join)
+                .hasCauseInstanceOf(UnknownOutcomeException.class)
+                .hasMessageContaining("it was committed");
     }
 
     private static void failDisk(TestServer server) {

@@ -22,8 +22,8 @@ public record StoreBenchmark(StoreOptions options, Report report) {
             Target.atMost("file-size.ratio", 1.7, "%.2f"),
             Target.atMost("merge-new.cpu", 5.0, "%.2f us"),
             Target.atMost("merge-again.cpu", 2.5, "%.2f us"),
-            Target.atLeast("writers-8.full.ratio", 3.0, "%.2f"),
-            Target.atLeast("writers-8.normal.rate", 10_000, "%.0f/s"),
+            Target.atLeast("writers-16.ratio", 0.85, "%.2f"),
+            Target.atLeast("writers-16.normal.rate", 10_000, "%.0f/s"),
             Target.atMost("heap.growth", 1.1, "%.2f"));
 
     /** Returns the benchmarks of a section, or the single benchmark with the given name. */

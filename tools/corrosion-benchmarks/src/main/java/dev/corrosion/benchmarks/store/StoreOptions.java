@@ -41,11 +41,12 @@ public record StoreOptions(int rows, int rounds, Set<String> only, int walPages,
                         that were updated
               reads     select-point, select-scan: queries of the user table
               merge     merge-new, merge-again, merge-winning, read-changes: cost per change
-              writers   1 and 8 threads with transactions of one row, with synchronous=FULL and NORMAL
+              writers   16 threads and 1 thread with transactions of one row on a whole node; the ratio is the rate of
+                        synchronous=FULL to that of NORMAL
               heap      heap usage while 100 times --rows changes are written and merged; only run if specified by --only
 
               --rows N         rows in the table, and changes to merge (default 100000); insert-1 and update-1 run a fifth as
-                               many transactions, writers a twentieth
+                               many transactions, each of the 8 turns in a round of writers a twentieth
               --rounds N       measured rounds (default 5), after 2 rounds of warm-up
               --only NAME,...  sections (writes, reads, ...) or single benchmarks to run
               --wal-pages N    pages in the WAL at which all databases run a checkpoint (default 1000, as in SQLite; nodes

@@ -51,7 +51,7 @@ class StoreBenchmarkTest {
         for (String name : MergeBenchmark.names()) {
             assertThat(out()).containsPattern("(?m)^" + name + "\\.corrosion\\.cpu: \\d");
         }
-        for (String name : List.of("writers-1.full", "writers-8.full", "writers-1.normal", "writers-8.normal")) {
+        for (String name : List.of("writers-1.full", "writers-16.full", "writers-1.normal", "writers-16.normal")) {
             assertThat(out()).containsPattern("(?m)^" + name + "\\.rate: \\d");
         }
         assertThat(out().lines().filter(line -> line.startsWith("heap.") && line.contains(".files:")))
