@@ -37,8 +37,9 @@ class ContainerNetworkTest {
         virtual.close();
     }
 
+    /** Without tables, about which a new node would inquire in flows of their own. */
     private CorrosionOptions.Builder options(String name, String... seeds) {
-        return cluster.options(name, TestCluster.NO_SECRET).bootstrap(List.of(seeds));
+        return cluster.withoutSchema(name, TestCluster.NO_SECRET).bootstrap(List.of(seeds));
     }
 
     /** Sends one flow to the first address, and all later ones to the second. */
