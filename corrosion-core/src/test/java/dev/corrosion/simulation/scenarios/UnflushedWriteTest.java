@@ -1,7 +1,9 @@
 package dev.corrosion.simulation.scenarios;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.corrosion.internal.UnflushedWriteException;
 import dev.corrosion.protocol.Wire;
 import dev.corrosion.protocol.broadcast.Changes;
 import dev.corrosion.simulation.simulator.Delivery;
@@ -44,6 +46,27 @@ class UnflushedWriteTest {
             world.run(Duration.ofSeconds(10));
 
             cluster.assertEverywhere("SELECT k FROM t", "[old]", "[kept]");
+        }
+    }
+
+    @Test
+    void writeFailsWithAnUnknownOutcomeIfItsDiskHangsAndIsSentAfterwards(@TempDir Path directory) {
+        try (ScriptedCluster cluster = new ScriptedCluster(directory)) {
+            World world = cluster.world;
+            world.synchronous = null;
+            cluster.start("CREATE TABLE t (k TEXT PRIMARY KEY);", cluster.a, cluster.b);
+
+            cluster.b.hangDisk();
+            assertThatThrownBy(() -> world.write(cluster.b, "INSERT INTO t VALUES ('late')"))
+                    .hasCauseInstanceOf(UnflushedWriteException.class)
+                    .hasMessageContaining("does not answer");
+            assertThat(cluster.a.process().node().query("SELECT k FROM t")).isEmpty();
+            cluster.b.resumeDisk();
+            world.run(Duration.ofSeconds(10));
+            world.write(cluster.b, "INSERT INTO t VALUES ('next')");
+            world.run(Duration.ofSeconds(1));
+
+            cluster.assertEverywhere("SELECT k FROM t", "[late]", "[next]");
         }
     }
 
