@@ -72,7 +72,7 @@ class Node:
             "-jar", next(PROJECT.glob(jar)), f"--{port_property}={self.port}", *arguments,
             f"--corrosion.node.name={self.name}", f"--corrosion.node.data-directory={self.disk.path}",
             "--corrosion.cluster.host=127.0.0.1", f"--corrosion.cluster.port={8700 + 10 * number}",
-            "--corrosion.cluster.bootstrap=127.0.0.1:8700,127.0.0.1:8710,127.0.0.1:8720",
+            "--corrosion.cluster.bootstrap=127.0.0.1:8700,127.0.0.1:8710",
             "--corrosion.security.secret=Zq7mW2xKd94LbT0vRn5cHy8sJf3gPa6E",
         ]
         cleanup.callback(self.kill)

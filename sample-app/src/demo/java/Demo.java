@@ -191,7 +191,9 @@ final class Demo {
         Path home = Files.createDirectory(directory.resolve(role.name()));
         Path log = home.resolve("sample.log");
         String self = peers.get(index);
-        List<String> others = peers.stream().filter(peer -> !peer.equals(self)).toList();
+        // The first node has no seed nodes, so it begins the cluster without looking for an existing one.
+        List<String> others =
+                peers.stream().filter(peer -> index > 0 && !peer.equals(self)).toList();
         ProcessBuilder builder = java(
                         "-jar",
                         application.toString(),

@@ -57,8 +57,8 @@ final class WaitReasons {
         }
         String named = String.join(", ", missing.subList(0, Math.min(MAX_NAMED, missing.size())))
                 + (missing.size() > MAX_NAMED ? " and " + (missing.size() - MAX_NAMED) + " more" : "");
-        return Optional.of("it has found no member with the data, and waits for the seed "
-                + (missing.size() == 1 ? "node " : "nodes ") + named
+        return Optional.of("it has found no member with the data, and waits for the seed node"
+                + (missing.size() == 1 ? " " : "s ") + named
                 + ". Start the missing nodes, and allow UDP between all nodes." + STEP);
     }
 

@@ -81,7 +81,7 @@ final class TestEurekaNode implements AutoCloseable {
     static CorrosionOptions.Builder options(Path directory) {
         return CorrosionOptions.builder()
                 .database(directory.resolve("data.db"))
-                .schema(CatalogTables.SCHEMA.sql())
+                .schema(CatalogTables.SCHEMA.name(), CatalogTables.SCHEMA.sql())
                 .host("127.0.0.1")
                 .port(0);
     }

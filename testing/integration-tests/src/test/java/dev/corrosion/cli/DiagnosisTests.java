@@ -75,7 +75,7 @@ class DiagnosisTests {
 
     private void start(CorrosionOptions.Builder options, Member... members) {
         Corrosion real = Corrosion.open(options.database(directory.resolve("corrosion.db"))
-                .schema(CatalogTables.SCHEMA.sql())
+                .schema(CatalogTables.SCHEMA.name(), CatalogTables.SCHEMA.sql())
                 .port(0)
                 .build());
         node = (Corrosion) Proxy.newProxyInstance(

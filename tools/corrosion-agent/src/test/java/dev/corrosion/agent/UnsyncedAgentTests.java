@@ -101,7 +101,7 @@ class UnsyncedAgentTests {
     void emptiesNoCacheAfterGivingUpOnItsSeedsButServesWhatItHas() throws Exception {
         try (DatagramSocket silent = new DatagramSocket(0, InetAddress.getLoopbackAddress());
                 ConfigurableApplicationContext agent =
-                        run("first", "127.0.0.1:" + silent.getLocalPort(), Duration.ofSeconds(1), context -> {})) {
+                        run("first", "127.0.0.1:" + silent.getLocalPort(), Duration.ZERO, context -> {})) {
             await().until(() -> probe(agent) == 200);
             for (String path : Stream.concat(LOOKUPS.stream(), Stream.of("/v1/catalog/services", "/eureka/apps"))
                     .toList()) {

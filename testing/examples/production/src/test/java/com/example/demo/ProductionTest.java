@@ -25,8 +25,8 @@ import org.springframework.web.client.RestClient;
 /** Starts applications with the files of the pages. Only their addresses and directories are replaced. */
 class ProductionTest {
 
-    /** The argument that the page gives the first node. */
-    private static final String FIRST = "--corrosion.readiness.fail-on-timeout=false";
+    /** The argument with which the page starts one node alone after a stop of all. */
+    private static final String ALONE = "--corrosion.readiness.fail-on-timeout=false";
 
     private static final String SHORT_WAIT = "--corrosion.readiness.timeout=2s";
 
@@ -47,7 +47,9 @@ class ProductionTest {
     @Test
     void clusterStartsAndStartsAgainAfterAStopOfAllNodes() {
         for (int run = 0; run < 2; run++) {
-            try (var first = start("production", "first", silentSeed, FIRST, SHORT_WAIT);
+            try (var first = run == 0
+                            ? start("production", "first", "")
+                            : start("production", "first", silentSeed, ALONE, SHORT_WAIT);
                     var second = start("production", "second", address(first) + "," + silentSeed)) {
                 awaitHealth(first, "\"state\":\"CURRENT\"", "\"alive\":1");
                 awaitHealth(second, "\"state\":\"CURRENT\"", "\"alive\":1");
@@ -80,7 +82,7 @@ class ProductionTest {
 
     @Test
     void actuatorWithItsOwnPortIsPrivateAndNotRegistered() {
-        try (var node = start("production", "first", silentSeed, FIRST, SHORT_WAIT)) {
+        try (var node = start("production", "first", "")) {
             assertThatThrownBy(() -> get(node, "local.server.port", "/actuator/health")).isInstanceOf(NotFound.class);
             // Lookups follow the table a moment later, so they could miss a second service.
             assertThat(node.getBean(Corrosion.class).query(Statement.of("SELECT service FROM services")))
