@@ -149,7 +149,9 @@ final class NodeStart {
         try {
             CorrosionNode node = new CorrosionNode(context, seeds, subscriptions, state, policy);
             state.undecided()
-                    .ifPresent(admission -> node.parts().antiEntropy().tables().admitLate(admission, node::leave));
+                    .ifPresent(admission -> node.parts().antiEntropy().tables().admitLate(admission, () -> {
+                        var unused = node.leave(); // the node stays open, to tell the reason
+                    }));
             node.start(state);
             // Until this node is a member in SQL, the views would take its instances for those of an unknown node.
             context.host().await(node.parts().membership().started(), Duration.ofSeconds(5));
