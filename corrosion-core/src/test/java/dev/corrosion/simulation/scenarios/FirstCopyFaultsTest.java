@@ -35,12 +35,12 @@ import org.junit.jupiter.params.provider.MethodSource;
 class FirstCopyFaultsTest {
 
     static LongStream seeds() {
-        return Seeds.range("firstCopy", 2, 6);
+        return Seeds.range("firstCopy", 1, 6);
     }
 
     @Test
     void readyNodesHaveTheRowsFromBeforeTheirFirstStart(@TempDir Path directory) {
-        run(1, directory);
+        run(7, directory);
     }
 
     @Tag("long")
