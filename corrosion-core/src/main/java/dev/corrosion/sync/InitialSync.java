@@ -116,6 +116,10 @@ public final class InitialSync {
     private boolean mayBegin;
 
     private boolean seedsAnswered;
+
+    /** Why a write of a strict wait has failed, until the copy advances again. Small writes may succeed in between. */
+    private @Nullable String writeFailure;
+
     private boolean available;
     private boolean synced;
 
@@ -182,10 +186,24 @@ public final class InitialSync {
 
     /** Removes versions from the goal: those of each actor that are applied, or that this node refuses. */
     public void received(Function<ActorId, RangeSet> versions) {
+        long before = writeFailure == null ? 0 : missing();
         for (Goal goal : goals.values()) {
             goal.missing().replaceAll((actor, missing) -> missing.minus(versions.apply(actor)));
             goal.missing().values().removeIf(RangeSet::isEmpty);
         }
+        if (writeFailure != null && (missing() < before || before == 0)) {
+            writeFailure = null;
+        }
+    }
+
+    /** Records that the node cannot write, before an {@link #update}. */
+    void failedToWrite(String reason) {
+        writeFailure = strict ? reason : null;
+    }
+
+    /** Returns why the copy of a strict wait does not advance, if that is the fault of this node's disk. */
+    Optional<String> writeFailure() {
+        return Optional.ofNullable(writeFailure);
     }
 
     /** Recomputes whether the node is synced, and whether it may answer clients. */
@@ -196,7 +214,11 @@ public final class InitialSync {
         goals.keySet().retainAll(facts.members());
         behind.retainAll(goals.keySet());
         copying = facts.snapshot() || missing() > 0 || (facts.expectsRows() && !goals.isEmpty());
-        if (copying && waiting) {
+        // A node with a copy of its own serves that, rather than wait for a disk or a merge that may never come.
+        boolean hasOwnCopy = strict && (start == Start.MEMBER || start == Start.ALONE);
+        boolean advancing =
+                copying && !(hasOwnCopy && !facts.snapshot() && blockedBy().isPresent());
+        if (advancing && waiting) {
             since = now;
         }
         refusedByReadyNode |= start == Start.JOINING && facts.ready() == ReadyNodes.REFUSING;
@@ -224,12 +246,12 @@ public final class InitialSync {
                 && facts.refused()
                 && sources == 0
                 && (waiting || refused || now - since < SOURCE_TIMEOUT.toNanos());
-        boolean expired = !copying
-                && !refused
-                && start != Start.HEALING
-                && (strict && start == Start.JOINING
-                        ? !waiting || begins(facts, comparedAll, now)
-                        : isExpired(facts, hasCluster, now - since));
+        boolean expired = hasOwnCopy && writeFailure != null;
+        if (!expired && !advancing && !refused && start != Start.HEALING) {
+            expired = strict && start == Start.JOINING
+                    ? (!waiting || begins(facts, comparedAll, now))
+                    : isExpired(facts, hasCluster, now - since);
+        }
         if (sources > 0) {
             synced = !copying
                     && (hasEnoughSources()
@@ -241,7 +263,7 @@ public final class InitialSync {
         }
         // Where the platform lists no ready node with data, the seed nodes are still starting, however long that takes.
         boolean awaitsSeeds = needsEvidence() && !expired && !metSource && facts.ready() == ReadyNodes.SOME;
-        first = !synced && (waiting ? mayBeFirst || awaitsSeeds : first);
+        first = !synced && (waiting ? (mayBeFirst || awaitsSeeds) : first);
         waiting &= !synced && !expired;
         available = !waiting && !(start != Start.MEMBER && facts.snapshot());
     }

@@ -254,6 +254,7 @@ public final class SyncStateMachine {
     /** Recomputes the state from the given facts. */
     public void update(Facts known, long now) {
         facts = known;
+        damage.or(this::unwritable).ifPresent(initial::failedToWrite);
         initial.update(facts.sync(), now);
         if (confirmation != null) {
             confirmation.update(facts.sync(), now);
@@ -280,11 +281,15 @@ public final class SyncStateMachine {
         return new SyncState(
                 taken.to(),
                 isSynced(),
-                initial.isCopying() && damage.isEmpty(),
+                isReceiving(),
                 taken.reason().get(),
                 initial.isRefused() && taken.to() != Phase.STANDALONE,
                 repair().isPresent(),
                 initial.isFirst() || initial.isAboutToBegin(updatedAt));
+    }
+
+    private boolean isReceiving() {
+        return initial.isCopying() && damage.isEmpty() && initial.writeFailure().isEmpty();
     }
 
     private Optional<String> repair() {
@@ -413,7 +418,7 @@ public final class SyncStateMachine {
 
     /** Returns whether the wait is coming to an end by itself: data arrives, or the node is about to begin a cluster. */
     public boolean isAdvancing() {
-        return (initial.isCopying() && damage.isEmpty()) || initial.isAboutToBegin(updatedAt);
+        return isReceiving() || initial.isAboutToBegin(updatedAt);
     }
 
     /** Returns the number of versions that a joining node still needs; 0 for any other. */

@@ -20,6 +20,8 @@ final class WaitReasons {
     static String of(InitialSync sync, SyncStateMachine.Facts facts) {
         if (sync.isRefused()) {
             return REFUSED;
+        } else if (sync.writeFailure().isPresent()) {
+            return "it cannot write its copy: " + sync.writeFailure().get();
         } else if (facts.snapshot().isPresent()) {
             return facts.snapshot().get();
         } else if (sync.isCopying()) {

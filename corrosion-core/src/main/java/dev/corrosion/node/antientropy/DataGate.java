@@ -20,15 +20,16 @@ import reactor.core.scheduler.Scheduler;
  */
 public final class DataGate {
 
+    private static final String CLOSED = "the node is closed";
+
     private final Duration timeout;
     private final Scheduler subscribers;
 
     /** Completes with false if the node is closed first. */
     private final CompletableFuture<Boolean> opened = new CompletableFuture<>();
 
-    /** The present wait of the calls, which completes with the reason for their failure, or with null. */
-    private final AtomicReference<CompletableFuture<@Nullable String>> wait =
-            new AtomicReference<>(new CompletableFuture<>());
+    /** The present wait of the calls, which completes with the reason for their failure. That does not count once the gate is open. */
+    private final AtomicReference<CompletableFuture<String>> wait = new AtomicReference<>(new CompletableFuture<>());
 
     private volatile boolean called;
 
@@ -78,7 +79,7 @@ public final class DataGate {
 
     private void end(boolean hasData) {
         opened.complete(hasData);
-        wait.get().complete(null);
+        wait.get().complete(CLOSED);
     }
 
     /** Returns whether {@link #pass} would return at once. */
@@ -97,10 +98,10 @@ public final class DataGate {
         }
         called = true;
         try {
-            CompletableFuture<@Nullable String> present = wait.get();
-            String failure = opened.isDone() ? null : present.get();
+            CompletableFuture<String> present = wait.get();
+            String failure = opened.isDone() ? CLOSED : present.get();
             if (!opened.getNow(false)) {
-                throw new CorrosionException(failure == null ? "the node is closed" : failure);
+                throw new CorrosionException(failure);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -2,6 +2,7 @@ package dev.corrosion.simulation.scenarios;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.corrosion.SyncState;
 import dev.corrosion.internal.BuiltInSchemas;
 import dev.corrosion.simulation.simulator.Crowd;
 import dev.corrosion.simulation.simulator.LogsDisabled;
@@ -203,6 +204,37 @@ class FirstCopyTest {
         crowd.world.run(Duration.ofSeconds(secondsDown));
 
         becomeReadyWithRow(a);
+    }
+
+    @Test
+    void restartedNodeThatCannotStoreWhatItHasMissedServesItsCopy() {
+        seeds(a, b);
+        becomeReady(12, a, b);
+        b.crash(1);
+        crowd.insert(a);
+        b.start();
+        b.diskFull = true;
+
+        crowd.await(
+                "answer",
+                List.of(b),
+                machine -> Pods.state(machine).unavailable().isEmpty(),
+                TIMEOUT);
+        assertThat(Pods.state(b).phase()).isEqualTo(SyncState.Phase.UNWRITABLE);
+    }
+
+    @Test
+    void newNodeThatCannotStoreItsCopySaysSoAndLetsTheTimeoutRun() {
+        seeds(a);
+        deployWithRow(a);
+        b.start();
+        b.diskFull = true;
+
+        stayUnready(b);
+        assertThat(Pods.state(b).reason()).contains("cannot write");
+        assertThat(Pods.state(b).waitEndsByItself()).isFalse();
+        b.diskFull = false;
+        becomeReadyWithRow(b);
     }
 
     @Test

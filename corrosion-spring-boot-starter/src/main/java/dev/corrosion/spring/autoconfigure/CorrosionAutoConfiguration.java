@@ -116,9 +116,7 @@ public final class CorrosionAutoConfiguration {
                 bundles,
                 contributedSchema,
                 customizers,
-                config.stream().anyMatch(ImportedConfig::isRequired)
-                        ? OptionsFactory.Use.READS_CONFIG
-                        : OptionsFactory.Use.ORDINARY,
+                config.stream().anyMatch(ImportedConfig::isRequired),
                 opener != null ? opener.development()::complete : CorrosionOptions.Builder::build);
     }
 
@@ -130,7 +128,7 @@ public final class CorrosionAutoConfiguration {
             ObjectProvider<SslBundles> bundles,
             ObjectProvider<CorrosionSchema> contributedSchema,
             ObjectProvider<CorrosionOptionsCustomizer> customizers,
-            OptionsFactory.Use use,
+            boolean requiresConfig,
             Function<CorrosionOptions.Builder, CorrosionOptions> build) {
         String bundle = properties.security().bundle();
         if (bundle != null && !TrainingRun.isActive()) {
@@ -153,7 +151,7 @@ public final class CorrosionAutoConfiguration {
                                 ? TestIsolation.confine(
                                         customizers.orderedStream().toList(), properties, seeds)
                                 : customizers.orderedStream(),
-                        isolated ? OptionsFactory.Use.TEST : use,
+                        requiresConfig,
                         build);
     }
 
@@ -179,7 +177,7 @@ public final class CorrosionAutoConfiguration {
                 bundles,
                 contributedSchema,
                 customizers,
-                OptionsFactory.Use.ORDINARY,
+                false,
                 CorrosionOptions.Builder::build);
         DatabaseLayout layout = database.layout(properties.schema().locations(), resources);
         NamedDatabases databases = named.getIfAvailable(() -> new NamedDatabases(corrosion));

@@ -62,7 +62,7 @@ public final class EarlyOptions {
                         new SchemaFiles(new PathMatchingResourcePatternResolver(resources)),
                         Stream.of(schema),
                         Stream.of(builder -> builder.allowDestructiveSchema(false)),
-                        requiresConfig ? OptionsFactory.Use.READS_CONFIG : OptionsFactory.Use.ORDINARY,
+                        requiresConfig,
                         CorrosionOptions.Builder::build);
         return DatabaseProperties.of(binder)
                 .layout(properties.schema().locations(), new PathMatchingResourcePatternResolver(resources))

@@ -7,6 +7,7 @@ import dev.corrosion.internal.BuiltInSchemas;
 import dev.corrosion.internal.DatabaseNames;
 import dev.corrosion.internal.ReadyNodesName;
 import dev.corrosion.spring.CorrosionSchema;
+import dev.corrosion.spring.autoconfigure.databases.DatabaseProperties;
 import dev.corrosion.spring.autoconfigure.settings.BundleCertificates;
 import dev.corrosion.spring.autoconfigure.settings.PropertyCheck;
 import dev.corrosion.spring.autoconfigure.settings.SchemaFiles;
@@ -21,17 +22,11 @@ import org.springframework.boot.ssl.SslBundles;
 /** Creates the options of the node from the properties and the beans that extend them. */
 final class OptionsFactory {
 
-    /** What decides, beside the schema, whether the node waits for its data by default. */
-    enum Use {
-        ORDINARY,
-        READS_CONFIG,
-        TEST
-    }
-
     private final CorrosionProperties properties;
     private final @Nullable String applicationName;
     private final CorrosionConnectionDetails connection;
     private final Supplier<@Nullable SslBundles> bundles;
+    private final Binder binder;
     private final String readyNodes;
 
     OptionsFactory(
@@ -44,6 +39,7 @@ final class OptionsFactory {
         this.applicationName = applicationName;
         this.connection = connection;
         this.bundles = bundles;
+        this.binder = binder;
         // The components of the public record of the properties are fixed.
         this.readyNodes = binder.bind(ReadyNodesName.PROPERTY, String.class)
                 .orElseGet(() -> "")
@@ -64,11 +60,12 @@ final class OptionsFactory {
                 .networks(cluster.network().stream().map(IpNetwork::parse).toList());
     }
 
+    /** @param requiresConfig see {@link ImportedConfig#isRequired} */
     CorrosionOptions options(
             SchemaFiles files,
             Stream<CorrosionSchema> contributed,
             Stream<CorrosionOptionsCustomizer> customizers,
-            Use use,
+            boolean requiresConfig,
             Function<CorrosionOptions.Builder, CorrosionOptions> build) {
 
         CorrosionProperties.Cluster cluster = properties.cluster();
@@ -107,11 +104,11 @@ final class OptionsFactory {
                             .map(CorrosionProperties.WriteRule::rule)
                             .toList());
             customizers.forEach(customizer -> customizer.customize(options));
-            if (waitsByDefault(options.build(), use)) {
-                options.waitForSync(properties.readiness().timeout());
-            }
             CorrosionOptions configured =
                     TrainingRun.confine(options, DatabaseNames.GLOBAL).build();
+            if (waitsByDefault(configured, requiresConfig)) {
+                options.waitForSync(properties.readiness().timeout());
+            }
             if (configured.secured() || !configured.cluster().bootstrap().isEmpty()) {
                 DataDirectories.leaveDevelopmentMode(configured.database());
             }
@@ -121,11 +118,15 @@ final class OptionsFactory {
         }
     }
 
-    private boolean waitsByDefault(CorrosionOptions options, Use use) {
+    /** The global database lists the holders of a named one, which would otherwise begin empty. */
+    private boolean waitsByDefault(CorrosionOptions options, boolean requiresConfig) {
         return properties.readiness().waitFor() == null
                 && options.waitForSync() == null
                 && !options.cluster().bootstrap().isEmpty()
-                && (use == Use.READS_CONFIG || (use == Use.ORDINARY && BuiltInSchemas.hasOwnTables(options)));
+                && TestIsolation.find(binder).isEmpty()
+                && (requiresConfig
+                        || BuiltInSchemas.hasOwnTables(options)
+                        || !DatabaseProperties.of(binder).all().isEmpty());
     }
 
     private List<String> seeds() {

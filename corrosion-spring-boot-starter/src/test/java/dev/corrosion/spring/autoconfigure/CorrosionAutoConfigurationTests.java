@@ -221,7 +221,7 @@ class CorrosionAutoConfigurationTests {
                         new SchemaFiles(new PathMatchingResourcePatternResolver()),
                         contributed,
                         Stream.empty(),
-                        OptionsFactory.Use.ORDINARY,
+                        false,
                         CorrosionOptions.Builder::build);
     }
 

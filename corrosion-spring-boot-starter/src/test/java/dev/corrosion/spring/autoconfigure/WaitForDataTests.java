@@ -205,6 +205,20 @@ class WaitForDataTests {
                 .close();
     }
 
+    @Test
+    void holderOfANamedDatabaseDoesNotBeginItEmpty() {
+        schema = new CorrosionSchema(BuiltInSchemas.DISCOVERY, SCHEMA);
+
+        assertThatThrownBy(() -> run(
+                                context -> {},
+                                "corrosion.database.held[0].name=orders",
+                                "corrosion.database.held[0].port=0",
+                                "corrosion.readiness.timeout=200ms",
+                                "corrosion.readiness.fail-on-timeout=true")
+                        .close())
+                .hasStackTraceContaining("waits for the seed node");
+    }
+
     private static long count(ConfigurableApplicationContext context) {
         return context.getBean(Corrosion.class)
                 .query(Statement.of(COUNT))
