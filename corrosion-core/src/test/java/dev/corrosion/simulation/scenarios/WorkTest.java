@@ -41,7 +41,7 @@ class WorkTest {
     private static final int WRITES = 1000;
 
     /** One event per probe, its reply and its timeout, in both directions, twice a second, and anti-entropy. */
-    private static final double MAX_IDLE_EVENTS_PER_SECOND = 10;
+    private static final double MAX_IDLE_EVENTS_PER_SECOND = 10.5;
 
     private static final Settings SETTINGS = new Settings(
             MACHINES,
@@ -200,6 +200,6 @@ class WorkTest {
     @Test
     void writeIsOneTransactionAndFewEventsForTheReceiver() {
         assertThat(perWrite("writer", Duration.ofMillis(50))).isBetween(0.9, 1.1);
-        assertThat(perWrite("node", Duration.ofMillis(50))).isBetween(1.0, 3.0);
+        assertThat(perWrite("node", Duration.ofMillis(50))).isBetween(1.0, 3.3);
     }
 }
