@@ -313,7 +313,7 @@ class MildRepairTest extends DamageFixture {
         }
         world.run(Duration.ofSeconds(10));
         assertThat(problems())
-                .contains("add a node", "without corrosion.readiness.wait-for=synced")
+                .contains("add a node", "empty and without seed nodes")
                 .doesNotContain("Move");
 
         world.machines.add(cluster.c);
@@ -322,6 +322,32 @@ class MildRepairTest extends DamageFixture {
 
         cluster.assertEverywhere("SELECT k FROM t WHERE n IS NULL", "[later]", "[only here]");
         cluster.assertEverywhere("SELECT count(n) >= " + (backup ? 600 : 400) + " FROM t", "[1]");
+    }
+
+    @Test
+    void damagedNodesThatRequireTheDataHealOnlyFromANodeThatHasBegunACluster() throws SQLException {
+        fill(a, b);
+        a.waitForSync = Duration.ofSeconds(30);
+        b.waitForSync = a.waitForSync;
+        cluster.start(SCHEMA, a, b);
+        cluster.write(a, "INSERT INTO t (k) VALUES ('later')");
+        damageInUse(a);
+        damageInUse(b);
+        Machine added = cluster.c;
+        world.machines.add(added);
+        cluster.start(SCHEMA, added);
+        world.run(Duration.ofMinutes(1));
+        assertThat(added.process().node().unavailable()).isEmpty();
+        assertThat(problems()).contains("empty and without seed nodes");
+
+        added.crash(1);
+        added.wipe();
+        added.seeds = List.of();
+        a.seeds = List.of("127.0.0.1:" + added.address.getPort(), "127.0.0.1:" + b.address.getPort());
+        cluster.start(SCHEMA, added, a);
+        heal();
+
+        cluster.assertEverywhere("SELECT k FROM t WHERE n IS NULL", "[later]");
     }
 
     @Test
