@@ -248,7 +248,7 @@ public final class InitialSync {
                 && (waiting || refused || now - since < SOURCE_TIMEOUT.toNanos());
         boolean expired = hasOwnCopy && writeFailure != null;
         if (!expired && !advancing && !refused && start != Start.HEALING) {
-            expired = strict && start == Start.JOINING
+            expired = (strict && start == Start.JOINING)
                     ? (!waiting || begins(facts, comparedAll, now))
                     : isExpired(facts, hasCluster, now - since);
         }

@@ -6,7 +6,6 @@ import dev.corrosion.sql.Untraced;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -29,7 +28,7 @@ public final class DataGate {
     private final CompletableFuture<Boolean> opened = new CompletableFuture<>();
 
     /** The present wait of the calls, which completes with the reason for their failure. That does not count once the gate is open. */
-    private final AtomicReference<CompletableFuture<String>> wait = new AtomicReference<>(new CompletableFuture<>());
+    private volatile CompletableFuture<String> wait = new CompletableFuture<>();
 
     private volatile boolean called;
 
@@ -60,7 +59,9 @@ public final class DataGate {
             fail(state.reason());
         } else if (advancing || !called) {
             since = null;
-            wait.updateAndGet(present -> present.isDone() && !opened.isDone() ? new CompletableFuture<>() : present);
+            if (wait.isDone()) {
+                wait = new CompletableFuture<>();
+            }
         } else if (since == null) {
             since = now;
         } else if (now - since >= timeout.toNanos()) {
@@ -70,7 +71,9 @@ public final class DataGate {
     }
 
     private void fail(String reason) {
-        wait.getAndSet(CompletableFuture.completedFuture(reason)).complete(reason);
+        CompletableFuture<String> ending = wait;
+        wait = CompletableFuture.completedFuture(reason);
+        ending.complete(reason);
     }
 
     void close() {
@@ -79,7 +82,7 @@ public final class DataGate {
 
     private void end(boolean hasData) {
         opened.complete(hasData);
-        wait.get().complete(CLOSED);
+        wait.complete(CLOSED);
     }
 
     /** Returns whether {@link #pass} would return at once. */
@@ -98,7 +101,7 @@ public final class DataGate {
         }
         called = true;
         try {
-            CompletableFuture<String> present = wait.get();
+            CompletableFuture<String> present = wait;
             String failure = opened.isDone() ? CLOSED : present.get();
             if (!opened.getNow(false)) {
                 throw new CorrosionException(failure);
