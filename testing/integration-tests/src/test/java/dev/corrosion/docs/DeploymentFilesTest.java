@@ -229,8 +229,9 @@ class DeploymentFilesTest {
                 .getAsJsonObject()
                 .getAsJsonObject("services")
                 .asMap();
-        List<String> withVolume = services.keySet().stream()
-                .filter(name -> services.get(name).getAsJsonObject().has("volumes"))
+        List<String> withVolume = services.entrySet().stream()
+                .filter(service -> service.getValue().getAsJsonObject().has("volumes"))
+                .map(Map.Entry::getKey)
                 .toList();
 
         assertThat(withVolume).isNotEmpty();
