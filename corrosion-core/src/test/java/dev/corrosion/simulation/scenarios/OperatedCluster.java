@@ -384,7 +384,7 @@ final class OperatedCluster {
             if (advice.contains("still wait for the global database")) {
                 patience = Duration.ofMinutes(2);
             }
-            if (hidesRows(machine)) {
+            if (hidesRows(machine) || isRejected(machine)) {
                 release = Release.LENIENT;
                 stop(machine, false);
             } else if (advice.contains("Restart the application") || (hasWaited && advice.contains("restart it"))) {
@@ -403,6 +403,11 @@ final class OperatedCluster {
     }
 
     /** Returns whether a node says that rows do not fit its release. */
+    /** Returns whether a release that requires a column was refused, because one without that column runs. */
+    boolean isRejected(Machine machine) {
+        return machine.schema.equals(Release.STRICT.schema) && advice(machine).contains("Give the column a default");
+    }
+
     boolean hidesRows(Machine machine) {
         NodeRun process = oracle.node(machine);
         return process != null

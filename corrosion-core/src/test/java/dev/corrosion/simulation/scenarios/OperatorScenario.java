@@ -154,7 +154,10 @@ final class OperatorScenario {
                 + (cluster.firstHasSeeds ? "" : ", first without seeds") + (waits ? ", wait for sync" : "")
                 + ", members kept for " + world.membership.retention());
         Machine first = machines.get(0);
+        boolean keepsSeeds = cluster.firstHasSeeds;
+        cluster.firstHasSeeds &= !waits; // the other seed nodes do not run yet
         cluster.start(first);
+        cluster.firstHasSeeds = keepsSeeds;
         if (cluster.oracle.named) {
             maybeStartAgent();
         }
@@ -431,7 +434,7 @@ final class OperatorScenario {
             boolean started = cluster.tryStart(machine, next);
             machine.waitForSync = configured;
             if (!started || !cluster.awaitReady(machine, ROLLOUT)) {
-                if (started && !cluster.hidesRows(machine)) {
+                if (started && !cluster.hidesRows(machine) && !cluster.isRejected(machine)) {
                     cluster.findings.add(Check.STARTS, machine + ": " + cluster.advice(machine));
                 }
                 tell("rollout stops");

@@ -1,6 +1,7 @@
 package dev.corrosion.simulation.simulator;
 
 import dev.corrosion.CorrosionOptions;
+import dev.corrosion.SchemaException;
 import dev.corrosion.named.DatabaseLayout;
 import dev.corrosion.named.NamedDatabase;
 import dev.corrosion.named.NamedDatabaseException;
@@ -21,7 +22,7 @@ public final class NamedRun {
     private @Nullable NamedNode decisions;
     private @Nullable NodeRun run;
     private boolean isStarted;
-    private @Nullable NamedDatabaseException failure;
+    private @Nullable RuntimeException failure;
 
     NamedRun(World world, Machine machine) {
         this.world = world;
@@ -63,9 +64,9 @@ public final class NamedRun {
 
     /** An application whose start fails stops. */
     private void failed(Throwable thrown) {
-        if (thrown instanceof NamedDatabaseException refusal) {
+        if (thrown instanceof NamedDatabaseException || thrown instanceof SchemaException) {
             world.log.note(machine + " fails to start " + machine.database);
-            failure = refusal;
+            failure = (RuntimeException) thrown;
             machine.leave();
         } else {
             world.failed(machine, thrown);
@@ -87,7 +88,7 @@ public final class NamedRun {
     }
 
     /** Returns the error with which the start has failed, or null. */
-    public @Nullable NamedDatabaseException failure() {
+    public @Nullable RuntimeException failure() {
         return failure;
     }
 
