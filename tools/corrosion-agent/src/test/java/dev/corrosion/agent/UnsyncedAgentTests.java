@@ -69,6 +69,9 @@ class UnsyncedAgentTests {
         try (ConfigurableApplicationContext source = run("source", "", context -> {})) {
             register(source, "db");
             await().until(() -> get(source, LOOKUPS.get(0)).body().contains("5432"));
+            // A node that has never had a member would count as new when it gets a seed node.
+            int port = source.getBean(Corrosion.class).status().address().getPort();
+            run("member", "127.0.0.1:" + port, context -> {}).close();
         }
         CompletableFuture<ConfigurableApplicationContext> started = new CompletableFuture<>();
         try (DatagramSocket silent = new DatagramSocket(0, InetAddress.getLoopbackAddress())) {
