@@ -115,7 +115,8 @@ class OperatingExamplesTests {
                         .endsWith("All is well.");
 
                 // Comes last, since an application that stops takes Reactor Netty's shared threads with it.
-                try (var stranger = application("stranger").run(seed(orders), "--corrosion.cluster.id=other")) {
+                try (var stranger = application("stranger")
+                        .run(seed(orders), "--corrosion.cluster.id=other", "--corrosion.readiness.wait-for=nothing")) {
                     assertThat(stranger.isRunning()).isTrue();
                     Pattern grep = Pattern.compile(quoted(blocks.get(indexOf(blocks, "grep -E"))));
                     await().untilAsserted(
