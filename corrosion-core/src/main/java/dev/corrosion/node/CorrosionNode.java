@@ -190,7 +190,7 @@ final class CorrosionNode implements Corrosion, StoppableNode, SpooledRows.Sourc
                 new Backups(context.database(), context.counters(), context.clock()),
                 clocks,
                 new RowExpiry(context, clocks, antiEntropy, replication.writer(), readers),
-                new IdentityRenewal(context, replication.writer(), membership),
+                new IdentityRenewal(context, replication.writer(), membership, antiEntropy.progress()),
                 new DamageWatch(context, membership, antiEntropy),
                 new Healing(context, antiEntropy, horizons, this::carriedOver),
                 new PeerLookups(context, membership, replication, antiEntropy, subscriptions),
@@ -213,6 +213,7 @@ final class CorrosionNode implements Corrosion, StoppableNode, SpooledRows.Sourc
         state.damage().ifPresent(parts.damage()::foundAtStart);
         parts.healing().start(state.healing());
         replication.start(antiEntropy.client()::report, parts.identity()::giveUp);
+        parts.identity().start(state.joining());
         membership.reportCopiesTo(parts.identity());
         parts.horizons().start(new TombstoneListener(parts));
         parts.tombstones().start();
@@ -241,6 +242,11 @@ final class CorrosionNode implements Corrosion, StoppableNode, SpooledRows.Sourc
         if (!parts.identity().isNamed()) { // healing takes a new ID too
             parts.damage().whenReopeningHelps(reopen);
         }
+    }
+
+    @Override
+    public CompletableFuture<Boolean> mustReopenFirst() {
+        return parts.identity().mustReopenFirst();
     }
 
     @Override

@@ -6,12 +6,14 @@ import dev.corrosion.crdt.PreviousIdentity;
 import dev.corrosion.crdt.replica.OwnActor;
 import dev.corrosion.internal.QueuedLog;
 import dev.corrosion.ledger.Ledger;
+import dev.corrosion.node.antientropy.SyncProgress;
 import dev.corrosion.node.members.MemberRuns;
 import dev.corrosion.node.members.Membership;
 import dev.corrosion.node.replication.LocalWriter;
 import dev.corrosion.node.runtime.NodeContext;
 import dev.corrosion.node.security.NodeSecurity;
 import dev.corrosion.store.WriteTask;
+import dev.corrosion.sync.InitialSync;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -29,6 +31,9 @@ final class IdentityRenewal implements MemberRuns.Listener {
 
     private static final Duration RETRY = Duration.ofSeconds(1);
 
+    /** Longer than a restarted node looks for its members before it serves its own copy. */
+    private static final Duration CHECK_TIMEOUT = InitialSync.SEARCH_TIMEOUT.multipliedBy(2);
+
     private static final String CAUSE =
             "another database has run with the same actor id as this one: one is a copy of the"
                     + " other, or this one was restored or lost its last writes in a power failure. ";
@@ -43,6 +48,8 @@ final class IdentityRenewal implements MemberRuns.Listener {
     private final OwnActor own;
     private final LocalWriter writer;
     private final Membership members;
+    private final SyncProgress progress;
+    private final CompletableFuture<Boolean> firstCheck = new CompletableFuture<>();
     private final CompletableFuture<Boolean> prepared = new CompletableFuture<>();
     private volatile boolean givenUp;
     private volatile boolean closedGaps;
@@ -51,11 +58,28 @@ final class IdentityRenewal implements MemberRuns.Listener {
     /** On the event loop. */
     private boolean checked;
 
-    IdentityRenewal(NodeContext context, LocalWriter writer, Membership members) {
+    IdentityRenewal(NodeContext context, LocalWriter writer, Membership members, SyncProgress progress) {
         this.context = context;
         this.own = context.replica().own();
         this.writer = writer;
         this.members = members;
+        this.progress = progress;
+    }
+
+    /** @param isNew whether the database has never had the data, so that it has nothing to wait for */
+    void start(boolean isNew) {
+        Runnable keep = () -> firstCheck.complete(false);
+        progress.gate().whenEnded(keep);
+        if (isNew) {
+            keep.run();
+        } else if (!firstCheck.isDone()) {
+            context.loop().execute(() -> context.loop().schedule(CHECK_TIMEOUT, keep));
+        }
+    }
+
+    /** See {@link dev.corrosion.internal.NodeInternals#mustReopenFirst}. */
+    CompletableFuture<Boolean> mustReopenFirst() {
+        return firstCheck;
     }
 
     boolean isGivenUp() {
@@ -106,6 +130,7 @@ final class IdentityRenewal implements MemberRuns.Listener {
     public void runsChecked() {
         if (!givenUp && !checked) {
             checked = true;
+            firstCheck.complete(false);
             context.database().durable().thenRun(own::checked); // off the event loop
         }
     }
@@ -116,6 +141,7 @@ final class IdentityRenewal implements MemberRuns.Listener {
             return;
         }
         givenUp = true;
+        progress.identityGivenUp();
         if (!willReopen) {
             writer.refuse(REFUSAL);
         }
@@ -134,6 +160,7 @@ final class IdentityRenewal implements MemberRuns.Listener {
                 .whenComplete((done, failure) -> {
                     if (failure == null) {
                         prepared.complete(true);
+                        firstCheck.complete(!isNamed());
                     } else {
                         context.loop().schedule(RETRY, this::prepare); // health shows the error of the disk
                     }

@@ -85,9 +85,20 @@ public final class DataGate {
         wait.complete(CLOSED);
     }
 
+    /** Returns whether the application's SQL has been let through. */
+    boolean hasOpened() {
+        return opened.getNow(false);
+    }
+
+    /** Runs an action, which must not block, when the gate has opened or the node is closed. */
+    @SuppressWarnings("FutureReturnValueIgnored") // it does not fail
+    public void whenEnded(Runnable action) {
+        opened.thenRun(action);
+    }
+
     /** Returns whether {@link #pass} would return at once. */
     public boolean isOpen() {
-        return opened.getNow(false) || !Untraced.isApplication();
+        return hasOpened() || !Untraced.isApplication();
     }
 
     /**
@@ -103,7 +114,7 @@ public final class DataGate {
         try {
             CompletableFuture<String> present = wait;
             String failure = opened.isDone() ? CLOSED : present.get();
-            if (!opened.getNow(false)) {
+            if (!hasOpened()) {
                 throw new CorrosionException(failure);
             }
         } catch (InterruptedException e) {

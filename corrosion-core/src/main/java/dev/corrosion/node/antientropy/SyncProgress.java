@@ -57,6 +57,10 @@ public final class SyncProgress {
     /** Members that a node asks each second before it begins a cluster, so that many seed nodes do not all link to all members. */
     private static final int MAX_ASKED = 32;
 
+    private static final String NEEDS_REOPENING =
+            "this database is a copy, or was restored from a disk snapshot. The node"
+                    + " fetches the writes that were made under its actor ID only after it has been opened again: restart the application";
+
     private record DatedView(QuorumView quorum, long at) {}
 
     private final NodeContext context;
@@ -73,6 +77,7 @@ public final class SyncProgress {
     private volatile SyncPhase phase;
     private volatile SyncPhase confirmedPhase;
     private volatile boolean closed;
+    private volatile boolean identityGivenUp;
     private volatile DatedView view = new DatedView(QuorumView.UNKNOWN, 0);
 
     /** This and the following fields are confined to the event loop. */
@@ -247,6 +252,11 @@ public final class SyncProgress {
         });
     }
 
+    /** Keeps SQL waiting if it still does, since the node takes no version of its own actor ID from others (rule M18). Any thread. */
+    public void identityGivenUp() {
+        identityGivenUp = true;
+    }
+
     /** Decides anew, because the seed nodes may have changed. Any thread. */
     public void refresh() {
         context.loop().execute(this::update);
@@ -302,7 +312,9 @@ public final class SyncProgress {
                 members.seeds().others(),
                 context.options().cluster().bootstrap(),
                 snapshot,
-                members.seeds().preparing(),
+                identityGivenUp && !gate.hasOpened()
+                        ? Optional.of(NEEDS_REOPENING)
+                        : members.seeds().preparing(),
                 context.replica().hidden().tables().stream()
                         .filter(table -> !table.tolerated())
                         .map(HiddenTable::describe)

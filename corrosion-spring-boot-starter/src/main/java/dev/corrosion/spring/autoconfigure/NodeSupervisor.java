@@ -56,7 +56,7 @@ final class NodeSupervisor implements ApplicationListener<ApplicationEvent>, Sma
     enum Phase {
         /** The beans are starting, and would fail if they found the node closed. */
         STARTING,
-        /** The runners may use the node, so only a node that has failed is reopened. */
+        /** The runners may use the node, so it is reopened only if it has failed or refuses clients. */
         RUNNERS,
         OPEN,
         REOPENING,
@@ -156,14 +156,19 @@ final class NodeSupervisor implements ApplicationListener<ApplicationEvent>, Sma
             breakLiveness("a class that it needs was initialized while the heap was full", Errors.lostClass());
         } else if (stuck > PATIENCE) {
             breakLiveness("memory keeps running out, or its node cannot be closed", failure);
-        } else if (failed
-                ? mayRecover(phase)
-                : phase == Phase.OPEN && nodes().anyMatch(RestartableCorrosion::needsNewId)) {
+        } else if (failed ? mayRecover(phase) : nodes().anyMatch(node -> mayRenew(node, phase))) {
             delay = failed ? PAUSE : 0;
             // The stopped servers may have been all that kept the JVM alive.
             reopening = Threads.lasting("corrosion-reopen").newThread(this::reopenUntilDone);
             reopening.start();
         }
+    }
+
+    /** The runners wait for a node that refuses clients, so it is not in use. */
+    private static boolean mayRenew(RestartableCorrosion node, Phase phase) {
+        return node.needsNewId()
+                && (phase == Phase.OPEN
+                        || (phase == Phase.RUNNERS && node.unavailable().isPresent()));
     }
 
     /** A node on a full disk still answers queries, and might not open again. */

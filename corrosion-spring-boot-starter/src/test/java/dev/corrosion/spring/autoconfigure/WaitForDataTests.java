@@ -11,8 +11,11 @@ import dev.corrosion.internal.BuiltInSchemas;
 import dev.corrosion.spring.CorrosionSchema;
 import dev.corrosion.spring.CorrosionTemplate;
 import dev.corrosion.spring.actuate.CorrosionHealthIndicator;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -112,21 +115,56 @@ class WaitForDataTests {
 
     @Test
     void noKindOfSqlSeesAPartOfTheRows() {
-        run(
-                        context -> {
-                            Map<String, Callable<Number>> calls =
-                                    calls(context.getBean(Corrosion.class), context.getBean(CorrosionTemplate.class));
-                            List<Map.Entry<String, Future<Number>>> results = calls.entrySet().stream()
-                                    .map(call -> Map.entry(call.getKey(), threads.submit(call.getValue())))
-                                    .toList();
-                            startSeedNode();
-                            assertThat(results).allSatisfy(result -> assertThat(
-                                            result.getValue().get().intValue())
-                                    .as(result.getKey())
-                                    .isEqualTo(ROWS));
-                        },
-                        "corrosion.readiness.timeout=1h")
+        run(context -> assertAllSee(ROWS, context, this::startSeedNode), "corrosion.readiness.timeout=1h")
                 .close();
+    }
+
+    @Test
+    void volumeThatWasRolledBackGetsItsOwnWritesBeforeAnySql() throws IOException {
+        rollBackVolume();
+
+        run(context -> assertAllSee(ROWS + 1, context, () -> {}), "corrosion.readiness.timeout=1h")
+                .close();
+    }
+
+    @Test
+    void liveQueryAloneEndsTheWaitOfAVolumeThatWasRolledBack() throws IOException {
+        rollBackVolume();
+
+        run(context -> assertThat(context.getBean(CorrosionTemplate.class)
+                                .live(Long.class, "SELECT id FROM banned")
+                                .blockFirst())
+                        .hasSize(ROWS + 1))
+                .close();
+    }
+
+    /** Leaves the files of an earlier run, as a disk snapshot does. Only the seed node has the row of the later run. */
+    private void rollBackVolume() throws IOException {
+        startSeedNode();
+        run(context -> {}).close();
+        Map<Path, byte[]> snapshot = new HashMap<>();
+        try (Stream<Path> files = Files.walk(directory.resolve("data"))) {
+            for (Path file : files.filter(Files::isRegularFile).toList()) {
+                snapshot.put(file, Files.readAllBytes(file));
+            }
+        }
+        run(context -> context.getBean(Corrosion.class).write(Statement.of("INSERT INTO banned (id) VALUES (-1)")))
+                .close();
+        for (Map.Entry<Path, byte[]> file : snapshot.entrySet()) {
+            Files.write(file.getKey(), file.getValue());
+        }
+    }
+
+    private void assertAllSee(int rows, ConfigurableApplicationContext context, Runnable whileTheyWait) {
+        List<Map.Entry<String, Future<Number>>> results =
+                calls(context.getBean(Corrosion.class), context.getBean(CorrosionTemplate.class)).entrySet().stream()
+                        .map(call -> Map.entry(call.getKey(), threads.submit(call.getValue())))
+                        .toList();
+        whileTheyWait.run();
+        assertThat(results)
+                .allSatisfy(result -> assertThat(result.getValue().get().intValue())
+                        .as(result.getKey())
+                        .isEqualTo(rows));
     }
 
     private static Map<String, Callable<Number>> calls(Corrosion node, CorrosionTemplate template) {

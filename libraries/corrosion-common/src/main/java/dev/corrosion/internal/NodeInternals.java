@@ -179,6 +179,14 @@ public interface NodeInternals {
      */
     default void whenRenewalIsDue(Runnable reopen) {}
 
+    /**
+     * Returns whether the node must be reopened before it lets SQL through, because its database is an older copy. A restarted node
+     * that requires the data knows that with the first answer of a member, or within some seconds. Completes on a thread of the node.
+     */
+    default CompletableFuture<Boolean> mustReopenFirst() {
+        return CompletableFuture.completedFuture(false);
+    }
+
     /** Returns the failure of a thread after which the node must be closed and opened again. Does not block. */
     default Optional<Throwable> threadFailure() {
         return Optional.empty();

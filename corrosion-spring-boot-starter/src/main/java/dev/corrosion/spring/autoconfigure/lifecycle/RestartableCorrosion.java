@@ -59,6 +59,8 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.core.env.StandardEnvironment;
@@ -80,6 +82,8 @@ import reactor.core.publisher.Mono;
 public final class RestartableCorrosion
         implements Corrosion, NodeInternals, SpooledRows.Source, SmartLifecycle, SmartInitializingSingleton {
 
+    private static final Logger log = LoggerFactory.getLogger(RestartableCorrosion.class);
+
     private final Supplier<Corrosion> opener;
     private final BooleanSupplier endsForGood;
     private final HandOverTime handOverTime;
@@ -94,6 +98,9 @@ public final class RestartableCorrosion
 
     /** Why there is no working node, if the node cannot tell that itself. */
     private volatile @Nullable Throwable failure;
+
+    /** Whether the first node has been checked for an older copy, and reopened if it was one. */
+    private volatile boolean checked;
 
     private volatile boolean leftOpen;
     private volatile boolean needsNewId;
@@ -174,6 +181,47 @@ public final class RestartableCorrosion
     @Override
     public void afterSingletonsInstantiated() {
         TransactionHook.reinstall(); // other beans may have added hooks
+        all().forEach(RestartableCorrosion::checkFirstNode); // before the beans start that follow the nodes
+    }
+
+    /**
+     * Reopens a first node whose database is an older copy, since only the next one gets all the rows. The caller does that, as the
+     * beans are still being created.
+     */
+    private void checkFirstNode() {
+        Corrosion first = checked ? null : current();
+        if (first != null) {
+            boolean reopens = NodeInternals.of(first).mustReopenFirst().join();
+            synchronized (this) {
+                if (reopens && first.equals(node)) {
+                    log.warn("Reopening Corrosion with a new actor ID");
+                    all().forEach(RestartableCorrosion::closeForReopening);
+                    start();
+                }
+                checked = true;
+            }
+        }
+    }
+
+    /** Returns the open node for SQL. */
+    Corrosion forSql() {
+        if (!checked && Untraced.isApplication()) {
+            checkFirstNode();
+        }
+        return current();
+    }
+
+    /** Like {@link #forSql}, for a stream, whose subscriber must not block. */
+    private <T> Flux<T> afterCheck(Flux<T> stream) {
+        if (checked || !Untraced.isApplication()) {
+            return stream;
+        }
+        return Flux.defer(
+                () -> checked || !NodeInternals.of(node).mustReopenFirst().getNow(true)
+                        ? stream
+                        : Mono.fromRunnable(this::checkFirstNode)
+                                .subscribeOn(Pool.elastic())
+                                .thenMany(stream));
     }
 
     public boolean needsNewId() {
@@ -319,6 +367,11 @@ public final class RestartableCorrosion
     /** Returns the open node. */
     Corrosion current() {
         Corrosion open = node;
+        if (open == null && !checked) {
+            synchronized (this) { // another thread is in checkFirstNode
+                open = node;
+            }
+        }
         if (open == null) {
             throw new CorrosionException(
                     "The node is closed because its application context was stopped or closed, or is being reopened");
@@ -366,7 +419,7 @@ public final class RestartableCorrosion
 
     @Override
     public WriteResult write(Statement... statements) {
-        return ConcurrencyFailures.translated(() -> current().write(statements));
+        return ConcurrencyFailures.translated(() -> forSql().write(statements));
     }
 
     @Override
@@ -406,7 +459,7 @@ public final class RestartableCorrosion
         if (bound != null) {
             BoundTransaction.requireAcknowledgeable(bound.transaction());
         }
-        return ConcurrencyFailures.translated(() -> current().write(wanted, statements));
+        return ConcurrencyFailures.translated(() -> forSql().write(wanted, statements));
     }
 
     @Override
@@ -416,23 +469,23 @@ public final class RestartableCorrosion
 
     @Override
     public List<Row> query(Statement statement) {
-        return current().query(statement);
+        return forSql().query(statement);
     }
 
     @Override
     public void query(Statement statement, SpooledRows rows) {
-        rows.fill(current(), statement);
+        rows.fill(forSql(), statement);
     }
 
     @Override
     public void forEachRow(Statement statement, Consumer<Row> action) {
-        current().forEachRow(statement, action);
+        forSql().forEachRow(statement, action);
     }
 
     @Override
     public Flux<SubscriptionEvent> subscribe(Statement statement, SubscriptionOptions options) {
-        return changes(
-                open -> open.subscribe(statement, options), () -> new ContinuedSubscription(statement, options)::on);
+        return afterCheck(changes(
+                open -> open.subscribe(statement, options), () -> new ContinuedSubscription(statement, options)::on));
     }
 
     @Override
@@ -459,7 +512,7 @@ public final class RestartableCorrosion
 
     @Override
     public Flux<List<Row>> live(Statement statement) {
-        return acrossRestarts(open -> open.live(statement)).transform(SubscriberErrors::signalled);
+        return afterCheck(acrossRestarts(open -> open.live(statement))).transform(SubscriberErrors::signalled);
     }
 
     @Override

@@ -36,7 +36,7 @@ final class RestartableDataSource implements DataSource {
     private DataSource current() throws SQLException {
         NodeDataSource known = last;
         try {
-            Corrosion node = corrosion.current();
+            Corrosion node = corrosion.forSql();
             if (known == null || known.node() != node) {
                 known = of(node);
                 last = known;
