@@ -42,7 +42,7 @@ final class PlanRunner {
     private final Connection connection;
     private final SchemaChanges replication;
 
-    /** Tables with a trigger that is more recent than the recording ones. */
+    /** Tables with a trigger that is more recent than the node's own. */
     private final Set<String> outdated = new LinkedHashSet<>();
 
     private final boolean mayHide;
@@ -99,8 +99,7 @@ final class PlanRunner {
         }
         faults.requireNone();
         for (String table : outdated) {
-            dropRecordingTriggers(table);
-            replication.refresh(connection, table);
+            dropOwnTriggers(table);
         }
         replication.end(connection);
     }
@@ -170,10 +169,8 @@ final class PlanRunner {
             PlainSql.execute(connection, step.sql());
             refresh(add.table());
         } else if (step instanceof DropColumn drop) {
-            dropRecordingTriggers(drop.table());
             PlainSql.execute(connection, step.sql());
             refresh(drop.table());
-
         } else if (step instanceof DropTable drop) {
             replication.drop(connection, drop.table());
             PlainSql.execute(connection, step.sql());
@@ -258,15 +255,15 @@ final class PlanRunner {
     }
 
     /**
-     * Drops the recording triggers, because they name each column, and because they must be created last: SQLite runs
-     * the most recent trigger first, and a user's trigger that writes the same row again must find it recorded.
+     * Drops the node's triggers in the file, which it then creates again: SQLite runs the most recent trigger first, and
+     * the one for hidden rows must precede the user's.
      */
-    private void dropRecordingTriggers(String table) throws SQLException {
+    private void dropOwnTriggers(String table) throws SQLException {
         String select = "SELECT name FROM sqlite_schema"
                 + " WHERE type = 'trigger' AND tbl_name = ? COLLATE NOCASE AND substr(name, 1, length(?2)) = ?2";
         List<String> names = PlainSql.list(connection, select, row -> row.getString(1), table, PresentSchema.INTERNAL);
         for (String name : names) {
-            PlainSql.execute(connection, "DROP TRIGGER " + quote(name));
+            PlainSql.execute(connection, "DROP TRIGGER main." + quote(name));
         }
     }
 }

@@ -145,8 +145,12 @@ public final class SchemaMigration {
             new PlanRunner(connection, replication, mayHide).run(steps, declared, faults);
             withOtherOptions.retainAll(replicated);
             withOtherOptions.retainAll(PresentSchema.replicated(connection));
-            for (String table : withOtherOptions) {
-                replication.refresh(connection, table);
+            if (!withOtherOptions.isEmpty()) {
+                replication.begin(connection);
+                for (String table : withOtherOptions) {
+                    replication.refresh(connection, table);
+                }
+                replication.end(connection);
             }
             replication.retryHidden();
             memory.update(

@@ -85,7 +85,7 @@ class LargeSchemaTest extends SchemaTestBase {
         assertThat(schemaBytes("narrow")).isLessThan(20_000);
         assertThat(schemaBytes("wide")).isLessThan(2 * schemaBytes("narrow") + 1);
         assertThat(query("SELECT 1 FROM sqlite_schema WHERE type = 'trigger' AND tbl_name = 'wide'"))
-                .hasSize(4);
+                .hasSize(3);
     }
 
     /** Wide tables have different triggers, which must record the same changes. */

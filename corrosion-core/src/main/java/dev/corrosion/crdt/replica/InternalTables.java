@@ -25,7 +25,7 @@ final class InternalTables {
     /** Prefix of all internal tables and triggers. */
     static final String PREFIX = "__corrosion_";
 
-    /** Incremented when the tables change in a way that older code would misread. */
+    /** Incremented when the tables change in a way that older code would misread, see {@link Migrations}. */
     private static final long FORMAT = 2;
 
     private static final List<String> CREATE = List.of(
@@ -57,6 +57,7 @@ final class InternalTables {
                     + SqlErrors.START_ANEW);
         }
         Tombstones.prepare(connection);
+        Migrations.run(connection);
         refreshIndexes(connection);
     }
 

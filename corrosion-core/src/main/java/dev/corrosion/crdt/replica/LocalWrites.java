@@ -73,6 +73,8 @@ final class LocalWrites {
         int perStatement = Function.FLAG_DETERMINISTIC;
         Function.create(connection, Triggers.RECORDING, function(f -> f.number(skipsTriggers ? 0 : recording())), 0, 0);
         Function.create(connection, Triggers.RECORDING, function(f -> f.number(recording(f))), 3, 0);
+        Function.create(connection, Triggers.LOCAL, function(f -> f.number(recording())), 0, 0);
+        Function.create(connection, Triggers.CELL, function(f -> f.number(cell(f))), 3, 0);
         Function.create(connection, Triggers.VERSION, function(f -> f.number(version)), 0, perStatement);
         Function.create(connection, Triggers.NOW, function(f -> f.number(micros)), 0, perStatement);
         Function.create(connection, Triggers.REPLACED, function(this::replaced), -1, 0);
@@ -190,13 +192,22 @@ final class LocalWrites {
         long recording = recording();
         if (recording == 1) {
             hasOverwritten = hasOverwritten || texts.argument(2) != WrittenText.ALL;
-            byte[] bytes = texts.bytes(0);
-            if (!UnicodeText.isValid(bytes)) {
-                throw new SQLException(
-                        WrittenText.problem(bytes, catalog.get(texts.argument(1)), (int) texts.argument(2)));
-            }
+            requireValid(texts);
         }
         return recording;
+    }
+
+    private long cell(Call text) throws SQLException {
+        hasOverwritten = true;
+        requireValid(text);
+        return nextSeq(text.argument(1), 1);
+    }
+
+    private void requireValid(Call texts) throws SQLException {
+        byte[] bytes = texts.bytes(0);
+        if (!UnicodeText.isValid(bytes)) {
+            throw new SQLException(WrittenText.problem(bytes, catalog.get(texts.argument(1)), (int) texts.argument(2)));
+        }
     }
 
     /** Counts a record of the SQLite transaction. With random keys, each is on another page of the clocks. */

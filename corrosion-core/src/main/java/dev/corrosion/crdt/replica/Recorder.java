@@ -4,7 +4,6 @@ import dev.corrosion.crdt.Change;
 import dev.corrosion.crdt.ChangePage;
 import dev.corrosion.crdt.LocalTransaction;
 import dev.corrosion.crdt.PackedKey;
-import dev.corrosion.crdt.ReplicatedTable;
 import dev.corrosion.crdt.TouchedRow;
 import dev.corrosion.crdt.TouchedRow.Kind;
 import dev.corrosion.store.sqlite.PreparedStatements;
@@ -81,16 +80,15 @@ public final class Recorder {
     /** Stops recording. The recorded changes become a version with the COMMIT. */
     public LocalTransaction finish() {
         local.end();
+        if (catalog.isSuspended()) {
+            throw new IllegalStateException("a change of the schema has not ended, so no write was recorded");
+        }
         if (!local.recorded()) {
             return new LocalTransaction(0, Set.of());
         }
         versions.used(local.version());
         Set<String> tables = new HashSet<>();
-        for (ReplicatedTable table : catalog.current()) {
-            if (local.tables().contains(table.id())) {
-                tables.add(table.name());
-            }
-        }
+        local.tables().forEach(table -> tables.add(catalog.get(table).name()));
         return new LocalTransaction(local.version(), tables);
     }
 

@@ -112,7 +112,6 @@ public final class Replica implements ConnectionSetup {
                 InternalTables.prepare(connection);
                 own.identify(connection, keepIdentity, offline);
                 catalog.load(connection, own.number());
-                ChangesView.create(connection, catalog.current());
                 PlainSql.execute(connection, "COMMIT");
             } catch (Throwable e) {
                 PlainSql.rollBackAfter(connection, e);
@@ -152,7 +151,6 @@ public final class Replica implements ConnectionSetup {
     @Override
     public void rolledBack() {
         local.transactionEnded();
-        schema.rolledBack();
         catalog.rollBack();
         writer.actors().forget();
         versions.rollBack();

@@ -1,7 +1,5 @@
 package dev.corrosion.crdt.replica;
 
-import static dev.corrosion.sql.SqlNames.quote;
-
 import dev.corrosion.CorrosionException;
 import dev.corrosion.crdt.ReplicatedTable;
 import dev.corrosion.crdt.TableOptions;
@@ -16,12 +14,10 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -39,13 +35,17 @@ final class ReplicatedTables {
     private static final String LAST_REMOVED = "last_removed_table";
 
     private volatile List<ReplicatedTable> committed = List.of();
-    private Map<String, ReplicatedTable> current = Map.of();
+    private final Map<String, ReplicatedTable> current = new LinkedHashMap<>();
+    private final Map<Long, ReplicatedTable> byId = new HashMap<>();
+
+    /** Whether the running transaction has changed the tables. */
+    private boolean changed;
 
     /** Created on demand. */
     private final Map<String, UserTable> writable = new HashMap<>();
 
-    /** Tables added in this transaction that have no triggers yet. */
-    private final Set<String> withoutTriggers = new HashSet<>();
+    /** Whether the schema is being changed, during which no trigger records. */
+    private boolean suspended;
 
     private long self;
 
@@ -78,10 +78,11 @@ final class ReplicatedTables {
 
     /** Returns the table with this number as the running transaction sees it. */
     ReplicatedTable get(long id) {
-        return current.values().stream()
-                .filter(table -> table.id() == id)
-                .findFirst()
-                .orElseThrow(() -> new CorrosionException("there is no replicated table " + id));
+        ReplicatedTable known = byId.get(id);
+        if (known == null) {
+            throw new CorrosionException("there is no replicated table " + id);
+        }
+        return known;
     }
 
     /** Returns all tables as the running transaction sees them. */
@@ -90,24 +91,32 @@ final class ReplicatedTables {
     }
 
     void commit() {
-        committed = List.copyOf(current.values());
+        if (changed) {
+            committed = List.copyOf(current.values());
+            changed = false;
+        }
     }
 
     void rollBack() {
-        withoutTriggers.clear();
-        change(byName(committed));
+        suspended = false;
+        if (roles != null && roles.hasChanged()) {
+            roles = null;
+        }
+        if (changed) {
+            replace(committed);
+            changed = false;
+        }
     }
 
     /**
-     * Loads the tables and updates their triggers to the current version of the code.
+     * Loads the tables, and makes their triggers and the view as this release has them.
      *
      * @param self number of this database among the actors
      */
     void load(Connection connection, long self) throws SQLException {
         this.self = self;
-        List<ReplicatedTable> tables = read(connection);
-        writeTriggers(connection, tables);
-        change(byName(tables));
+        replace(read(connection));
+        resume(connection);
         commit();
     }
 
@@ -124,11 +133,11 @@ final class ReplicatedTables {
         List<ReplicatedTable> tables = new ArrayList<>();
         Map<String, List<Column>> columns = TableReader.columnsByTable(connection, null);
         Map<String, TableOptions> options = TableOptions.read(connection);
-        String select = "SELECT t.id, t.name, s.name FROM __corrosion_table t"
-                + " LEFT JOIN sqlite_schema s ON s.type = 'table' AND s.name = t.name ORDER BY t.id";
+        String select = "SELECT id, name, name IN (SELECT name FROM sqlite_schema WHERE type = 'table')"
+                + " FROM __corrosion_table ORDER BY id";
         PlainSql.forEach(connection, select, row -> {
             String name = row.getString(2);
-            if (row.getString(3) == null) {
+            if (!row.getBoolean(3)) {
                 log.warn("The replicated table {} does not exist any more; its changes cannot be merged", name);
             } else {
                 try {
@@ -142,7 +151,7 @@ final class ReplicatedTables {
         return tables;
     }
 
-    /** Makes a table replicated, except for its triggers, see {@link #writeTriggers}. Returns null if it already is. */
+    /** Makes a table replicated, except for its triggers, see {@link #resume}. Returns null if it already is. */
     @Nullable ReplicatedTable add(Connection connection, String table) throws SQLException {
         if (current.containsKey(table)) {
             return null;
@@ -155,45 +164,45 @@ final class ReplicatedTables {
         }
         ReplicatedTable added = put(connection, table);
         new ClockTables(added).create(connection, TableReader.keyAffinities(connection, added));
-        withoutTriggers.add(table);
         return added;
     }
 
-    /**
-     * Creates the triggers of all tables that were added. Done once for many tables, because SQLite searches the whole
-     * schema for each new object.
-     */
-    void writeTriggers(Connection connection) throws SQLException {
-        if (!withoutTriggers.isEmpty()) {
-            writeTriggers(
-                    connection,
-                    current.values().stream()
-                            .filter(table -> withoutTriggers.contains(table.name()))
-                            .toList());
-            withoutTriggers.clear();
+    /** Removes what names the columns of the tables, until {@link #resume}. */
+    void suspend(Connection connection) throws SQLException {
+        if (!suspended) {
+            suspended = true;
+            ChangesView.drop(connection);
+            InstalledTriggers.suspend(connection);
         }
     }
 
-    /** Reads the columns of a table again and updates its triggers. */
+    boolean isSuspended() {
+        return suspended;
+    }
+
+    /** Updates the triggers and the view of all tables. Done once for many changes, because SQLite reads the whole schema again. */
+    void resume(Connection connection) throws SQLException {
+        ChangesView.create(connection, current.values());
+        InstalledTriggers.install(connection, current.values(), self);
+        suspended = false;
+    }
+
+    /** Reads the columns of a table again. */
     void refresh(Connection connection, String table) throws SQLException {
         get(table);
-        ReplicatedTable read = put(connection, table);
-        writeTriggers(connection, read, presentTriggers(connection, read));
+        put(connection, table);
     }
 
     /** Removes a table. */
     void remove(Connection connection, String table) throws SQLException {
         ReplicatedTable gone = get(table);
-        for (String trigger : presentTriggers(connection, gone).keySet()) {
-            PlainSql.execute(connection, "DROP TRIGGER " + quote(trigger));
-        }
         PlainSql.execute(connection, "DELETE FROM __corrosion_column WHERE tbl = " + gone.id());
         PlainSql.execute(connection, "DELETE FROM __corrosion_table WHERE id = " + gone.id());
         ClockTables.drop(connection, gone.id());
         InternalTables.putMeta(connection, LAST_REMOVED, Math.max(gone.id(), lastRemoved(connection)));
-        Map<String, ReplicatedTable> changed = new LinkedHashMap<>(current);
-        changed.remove(table);
-        change(changed);
+        current.remove(table);
+        byId.remove(gone.id());
+        change();
     }
 
     private static long lastRemoved(Connection connection) throws SQLException {
@@ -212,64 +221,26 @@ final class ReplicatedTables {
     private ReplicatedTable put(Connection connection, String table) throws SQLException {
         long id = PlainSql.number(connection, "SELECT id FROM __corrosion_table WHERE name = ?", table);
         ReplicatedTable read = TableReader.read(connection, id, table);
-        Map<String, ReplicatedTable> changed = new LinkedHashMap<>(current);
-        changed.put(table, read);
-        change(changed);
+        put(read);
         return read;
     }
 
-    private void change(Map<String, ReplicatedTable> changed) {
-        current = changed;
+    private void put(ReplicatedTable table) {
+        current.put(table.name(), table);
+        byId.put(table.id(), table);
+        change();
+    }
+
+    private void replace(List<ReplicatedTable> tables) {
+        current.clear();
+        byId.clear();
+        change();
+        tables.forEach(this::put);
+    }
+
+    private void change() {
+        changed = true;
         writable.clear();
         roles = null;
-    }
-
-    private void writeTriggers(Connection connection, List<ReplicatedTable> tables) throws SQLException {
-        Map<String, Map<String, String>> present = triggersByTable(connection, null);
-        for (ReplicatedTable table : tables) {
-            writeTriggers(connection, table, present.getOrDefault(table.name(), Map.of()));
-        }
-    }
-
-    private void writeTriggers(Connection connection, ReplicatedTable table, Map<String, String> present)
-            throws SQLException {
-        Map<String, String> wanted = Triggers.of(table, self, Tombstones.birth(connection, table.name()));
-        if (HiddenRows.exist(connection, table.name())) {
-            wanted.putAll(Triggers.ofHiddenRows(table));
-        }
-        if (wanted.equals(present)) {
-            return;
-        }
-        for (String trigger : present.keySet()) {
-            PlainSql.execute(connection, "DROP TRIGGER " + quote(trigger));
-        }
-        PlainSql.execute(connection, wanted.values());
-    }
-
-    private static Map<String, String> presentTriggers(Connection connection, ReplicatedTable table)
-            throws SQLException {
-        return triggersByTable(connection, table.name()).getOrDefault(table.name(), Map.of());
-    }
-
-    /**
-     * Returns names and SQL of the recording triggers by table.
-     *
-     * @param table restricts the search to one table; null for all, because each search reads the whole schema
-     */
-    private static Map<String, Map<String, String>> triggersByTable(Connection connection, @Nullable String table)
-            throws SQLException {
-        Map<String, Map<String, String>> triggers = new HashMap<>();
-        String select = "SELECT tbl_name, name, sql FROM sqlite_schema"
-                + " WHERE type = 'trigger' AND tbl_name = coalesce(?, tbl_name) AND name LIKE ? ESCAPE '\\'";
-        PlainSql.Action add = row -> triggers.computeIfAbsent(row.getString(1), name -> new LinkedHashMap<>())
-                .put(row.getString(2), Objects.requireNonNullElse(row.getString(3), ""));
-        PlainSql.forEach(connection, select, add, table, InternalTables.PREFIX.replace("_", "\\_") + "%");
-        return triggers;
-    }
-
-    private static Map<String, ReplicatedTable> byName(List<ReplicatedTable> tables) {
-        Map<String, ReplicatedTable> map = new LinkedHashMap<>();
-        tables.forEach(table -> map.put(table.name(), table));
-        return map;
     }
 }

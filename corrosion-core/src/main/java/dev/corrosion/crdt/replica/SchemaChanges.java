@@ -15,7 +15,6 @@ public final class SchemaChanges {
     private final OwnActor own;
     private final Merges merges;
     private final HiddenRows hidden;
-    private boolean changingSchema;
 
     SchemaChanges(
             WriterConnection writer,
@@ -34,23 +33,17 @@ public final class SchemaChanges {
 
     /**
      * Called before tables and columns are dropped, renamed or created, inside the caller's transaction, because SQLite
-     * does not change objects that a view refers to.
+     * does not change objects that a view or a trigger refers to. No write is recorded until {@link #end}.
      */
     public void begin(Connection connection) throws SQLException {
         writer.statements(connection);
-        changingSchema = true;
-        ChangesView.drop(connection);
+        catalog.suspend(connection);
     }
 
     /** Called after such changes. */
     public void end(Connection connection) throws SQLException {
         writer.statements(connection);
-        changingSchema = false;
-        finishSchema(connection);
-    }
-
-    void rolledBack() {
-        changingSchema = false;
+        catalog.resume(connection);
     }
 
     /**
@@ -129,9 +122,8 @@ public final class SchemaChanges {
     }
 
     private void finishSchema(Connection connection) throws SQLException {
-        if (!changingSchema) {
-            catalog.writeTriggers(connection);
-            ChangesView.create(connection, catalog.current());
+        if (!catalog.isSuspended()) {
+            catalog.resume(connection);
         }
     }
 }

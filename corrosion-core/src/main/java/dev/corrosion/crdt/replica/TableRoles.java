@@ -12,18 +12,20 @@ public final class TableRoles {
     /** Begins the key of a table that the node keeps for others, so that any new declaration removes the mark. */
     public static final String KEPT_KEY = "CONSTRAINT " + InternalTables.PREFIX + "kept PRIMARY KEY";
 
+    /** Selects the kept tables that are read-only. Operators write to the tables of this product through any node. */
+    static final String KEPT = "SELECT name FROM sqlite_schema WHERE type = 'table' AND name NOT GLOB 'corrosion_*'"
+            + " AND instr(sql, '" + KEPT_KEY + "')";
+
     private static final String TOLERANT = "tolerant ";
 
     private final PreparedStatements statements;
     private final Set<String> kept;
     private Set<String> tolerant;
+    private boolean changed;
 
     TableRoles(PreparedStatements statements) throws SQLException {
         this.statements = statements;
-        // Operators write to the tables of this product through any node.
-        this.kept = names(
-                "SELECT name FROM sqlite_schema WHERE type = 'table' AND name NOT GLOB 'corrosion_*' AND instr(sql, '"
-                        + KEPT_KEY + "')");
+        this.kept = names(KEPT);
         this.tolerant = names("SELECT substr(name, " + (TOLERANT.length() + 1)
                 + ") FROM __corrosion_meta WHERE name GLOB '" + TOLERANT + "*'");
     }
@@ -45,6 +47,11 @@ public final class TableRoles {
         }
     }
 
+    /** Returns whether a rollback may have outdated this object. */
+    boolean hasChanged() {
+        return changed;
+    }
+
     boolean tolerates(String table) {
         return tolerant.contains(table);
     }
@@ -54,6 +61,7 @@ public final class TableRoles {
         if (tables.equals(tolerant)) {
             return;
         }
+        changed = true;
         statements.update("DELETE FROM __corrosion_meta WHERE name GLOB '" + TOLERANT + "*'");
         tolerant = new TreeSet<>(tables);
         for (String table : tolerant) {

@@ -172,11 +172,9 @@ public final class Tombstones {
             statements.update("DELETE FROM __corrosion_floor");
             store(after, Horizon.NONE);
         }
-        for (ReplicatedTable table : List.copyOf(catalog.current())) {
-            long floor = horizon.floors().getOrDefault(table.name(), 0L);
-            if (floor > before.floors().getOrDefault(table.name(), 0L)) {
-                catalog.refresh(connection, table.name());
-            }
+        if (horizon.floors().entrySet().stream()
+                .anyMatch(floor -> floor.getValue() > before.floors().getOrDefault(floor.getKey(), 0L))) {
+            catalog.resume(connection); // the floors are in the triggers
         }
         return expired;
     }

@@ -22,13 +22,10 @@ import java.util.stream.IntStream;
  * the collation of the column does not. And {@code UPDATE OF} ignores a key that is set under the name {@code rowid};
  * where that is possible, the trigger for moved rows runs on every update.
  *
- * <p>Each column has its own update trigger, so that an update pays for the columns it names only. SQLite runs the most
- * recent trigger first, so they are created from the last column to the first, and the seqs within a row follow the
- * order of the columns.
- *
- * <p>Every connection reads the whole schema when it opens, and each CREATE searches all of it. Therefore a table with
- * more than {@link #MAX_UPDATE_TRIGGERS} columns has a single update trigger, which names each column as few times as
- * possible. A table in which the latest write wins is the exception: only a column's own trigger knows that it was set.
+ * <p>They are temporary triggers ({@link InstalledTriggers}). SQLite runs those before the user's, so a trigger of the
+ * user that writes the same row again finds it recorded. Among them it has no defined order, so one trigger records all
+ * cells of an update, with seqs in the order of the columns. A table in which the latest write wins is the exception: only
+ * a column's own trigger knows that it was set.
  */
 final class Triggers {
 
@@ -40,6 +37,12 @@ final class Triggers {
     static final String RECORDING = InternalTables.PREFIX + "recording";
 
     private static final String RECORDING_WITHOUT_TEXT = RECORDING + "(NULL, 0, 0)";
+
+    /** Like {@link #RECORDING}, but checks and notes nothing. */
+    static final String LOCAL = InternalTables.PREFIX + "local";
+
+    /** SQL function that returns the seq for the update of a cell; it checks its arguments like {@link #RECORDING}. */
+    static final String CELL = InternalTables.PREFIX + "cell";
 
     /** SQL function that returns the version of the running transaction. */
     static final String VERSION = InternalTables.PREFIX + "version";
@@ -59,8 +62,7 @@ final class Triggers {
     /** SQL function that notes that a row is moved, and packs its old or new key, which the arguments are. */
     static final String MOVED = InternalTables.PREFIX + "moved";
 
-    /** Number of columns up to which each has its own trigger. */
-    static final int MAX_UPDATE_TRIGGERS = 32;
+    private static final List<String> EVENTS = List.of("INSERT", "UPDATE", "DELETE");
 
     static final String STAMP =
             " actor = excluded.actor, version = excluded.version, seq = excluded.seq, ts = excluded.ts";
@@ -80,7 +82,7 @@ final class Triggers {
     }
 
     /**
-     * Returns the SQL of the triggers by name, in the order in which they must be created.
+     * Returns the SQL of the triggers that record, by name.
      *
      * @param self number of this database among the actors
      * @param birth initial causal length of an unknown key, see {@link Tombstones#birth}
@@ -91,26 +93,52 @@ final class Triggers {
         List<String> texts = WrittenText.columns(table);
         triggers.add(all, "insert", "AFTER INSERT", recording(table, texts, WrittenText.ALL), triggers.onInsert());
         triggers.add(all, "delete", "AFTER DELETE", RECORDING_WITHOUT_TEXT, triggers.onDelete());
-        boolean wide = table.columns().size() > MAX_UPDATE_TRIGGERS && !triggers.timed;
-        if (wide) {
+        if (triggers.timed) {
+            triggers.addColumns(all);
+        } else if (!table.columns().isEmpty()) {
             triggers.add(
                     all,
-                    "update_all",
+                    "update",
                     "AFTER UPDATE OF " + Sql.names(table.columns()),
-                    RECORDING_WITHOUT_TEXT,
-                    triggers.onUpdate());
-        } else {
-            triggers.addColumns(all);
+                    triggers.stays(),
+                    triggers.changedCells(true));
         }
         triggers.add(
                 all,
                 "move",
                 triggers.afterKeyUpdate(),
-                "(" + triggers.moved() + ") AND "
-                        + (wide
-                                ? recording(table, table.key(), WrittenText.KEY)
-                                : recording(table, texts, WrittenText.ALL)),
-                triggers.onMove() + (wide ? "" : triggers.changedCells()));
+                "(" + triggers.moved() + ") AND " + recording(table, table.key(), WrittenText.KEY),
+                triggers.onMove() + triggers.changedCells(false));
+        return all;
+    }
+
+    /**
+     * Returns the triggers of a table that the node keeps for others, by name. They only note the write, for which
+     * {@link TableRoles#requireDeclared} refuses the transaction.
+     */
+    static Map<String, String> ofKept(ReplicatedTable table) {
+        Triggers triggers = new Triggers(table, 0, 1);
+        Map<String, String> all = new LinkedHashMap<>();
+        for (String event : EVENTS) {
+            triggers.add(
+                    all, SqlNames.lower(event), "AFTER " + event, LOCAL + "()", "SELECT " + triggers.seq(1) + "; ");
+        }
+        return all;
+    }
+
+    /**
+     * Returns the triggers for the file, by name. They do nothing, but another program cannot compile a write, since it
+     * lacks the function.
+     */
+    static Map<String, String> guards(ReplicatedTable table) {
+        Map<String, String> all = new LinkedHashMap<>();
+        for (String event : EVENTS) {
+            String name = InternalTables.PREFIX + table.id() + "_" + SqlNames.lower(event);
+            all.put(
+                    name,
+                    "CREATE TRIGGER " + name + " AFTER " + event + " ON " + quote(table.name())
+                            + " WHEN 0 BEGIN SELECT " + RECORDING + "(); END");
+        }
         return all;
     }
 
@@ -127,23 +155,28 @@ final class Triggers {
         return all;
     }
 
+    /** L2 where the latest write wins: a column counts if it is set, even to its value. */
     private void addColumns(Map<String, String> all) {
-        for (int i = table.columns().size() - 1; i >= 0; i--) {
+        for (int i = 0; i < table.columns().size(); i++) {
             String column = table.columns().get(i);
-            int id = table.columnIds().get(i);
+            String id = String.valueOf(table.columnIds().get(i));
             add(
                     all,
-                    "update_" + id,
+                    "set_" + id,
                     "AFTER UPDATE OF " + quote(column),
-                    (timed ? "" : "(" + changed(column) + ") AND ") + "NOT (" + moved() + ") AND "
-                            + recording(table, List.of(column), id),
-                    onUpdate(i));
+                    stays(),
+                    insertCell() + "VALUES (" + changedCell(id, WrittenText.sql("NEW.", List.of(column))) + ")"
+                            + countOnConflict());
         }
     }
 
-    /** @param column number of a single column, or the constant of {@link WrittenText} for several */
-    private static String recording(ReplicatedTable table, List<String> columns, int column) {
-        return RECORDING + "(" + WrittenText.sql("NEW.", columns) + ", " + table.id() + ", " + column + ")";
+    private String stays() {
+        return "NOT (" + moved() + ") AND " + LOCAL + "()";
+    }
+
+    /** @param which the constant of {@link WrittenText} for these columns */
+    private static String recording(ReplicatedTable table, List<String> columns, int which) {
+        return RECORDING + "(" + WrittenText.sql("NEW.", columns) + ", " + table.id() + ", " + which + ")";
     }
 
     private String afterKeyUpdate() {
@@ -249,27 +282,33 @@ final class Triggers {
     }
 
     /**
-     * L2 for all cells that differ, also of a moved row: the trigger for moves is more recent, so it has run. The plus
-     * keeps the affinity of one column from affecting the comparison of others.
+     * L2 for all cells that differ. A cell gets its own record, even if it is the only one. The row's stamp goes on saying
+     * who has inserted it, see {@link RowLookup}.
+     *
+     * <p>The plus keeps the affinity of one column from affecting the comparison of others.
+     *
+     * @param fast whether to rule out most cells early, which takes twice the memory: only equal numbers can differ
      */
-    private String onUpdate() {
+    private String changedCells(boolean fast) {
+        if (table.columns().isEmpty()) {
+            return "";
+        }
         String cells = IntStream.range(0, table.columns().size())
                 .mapToObj(i -> {
-                    String column = quote(table.columns().get(i));
-                    return "(" + table.columnIds().get(i) + ", +NEW." + column + ", +OLD." + column + ")";
+                    String column = table.columns().get(i);
+                    String now = "NEW." + quote(column);
+                    String before = "OLD." + quote(column);
+                    int id = table.columnIds().get(i);
+                    String mayDiffer = now + " COLLATE BINARY IS NOT " + before
+                            + (table.untyped().contains(column) ? " OR +" + now + " < ''" : "");
+                    return "(" + (fast ? "CASE WHEN " + mayDiffer + " THEN " + id + " END" : id) + ", +" + now + ", +"
+                            + before + ")";
                 })
                 .collect(Collectors.joining(", "));
-        return insertCell() + "SELECT " + changedCell("c.column1") + " FROM (VALUES " + cells + ") c WHERE iif("
-                + differ("c.column2", "c.column3") + ", " + RECORDING + "(" + WrittenText.sql("c.", List.of("column2"))
-                + ", " + table.id() + ", c.column1), 0)" + countOnConflict();
-    }
-
-    /**
-     * L2: the cell gets its own record, even if it is the only one. The row's stamp goes on saying who has inserted it, see
-     * {@link RowLookup}.
-     */
-    private String onUpdate(int column) {
-        return insertCell() + "VALUES (" + changedCell(column) + ")" + countOnConflict();
+        // With a LIMIT, SQLite does not copy the condition into each row of the values.
+        return insertCell() + "SELECT " + changedCell("c.column1", WrittenText.sql("c.", List.of("column2")))
+                + " FROM (SELECT * FROM (VALUES " + cells + ") LIMIT -1) c WHERE c.column1 IS NOT NULL AND ("
+                + differ("c.column2", "c.column3") + ")" + countOnConflict();
     }
 
     /**
@@ -320,23 +359,12 @@ final class Triggers {
                 + " cv = max(excluded.cv, iif(cl = excluded.cl, cv + 1, 0))," + STAMP + " WHERE cl <= excluded.cl; ";
     }
 
-    private String changedCells() {
-        return IntStream.range(0, table.columns().size())
-                .mapToObj(i -> insertCell() + "SELECT " + changedCell(i) + " WHERE "
-                        + changed(table.columns().get(i)) + countOnConflict())
-                .collect(Collectors.joining());
-    }
-
-    private String changedCell(int column) {
-        return changedCell(String.valueOf(table.columnIds().get(column)));
-    }
-
-    private String changedCell(String id) {
+    private String changedCell(String id, String text) {
         return key("NEW") + ", " + id + ", "
                 + next("coalesce((SELECT r.cv FROM " + clock.rows() + " r WHERE " + clock.sameKey("r.", "NEW.")
                         + " AND r.n > " + id + "), 0)")
-                + ", " + self + ", " + VERSION + "(), " + seq(1)
-                + ", " + TS + "()";
+                + ", " + self + ", " + VERSION + "(), " + CELL + "(" + text + ", " + table.id() + ", " + id + "), "
+                + TS + "()";
     }
 
     private String insertRow() {

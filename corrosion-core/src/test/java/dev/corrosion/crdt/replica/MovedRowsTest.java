@@ -129,9 +129,7 @@ class MovedRowsTest {
 
     @Test
     void movesThemInWideTable() {
-        String more = IntStream.range(0, Triggers.MAX_UPDATE_TRIGGERS)
-                .mapToObj(i -> ", c" + i)
-                .collect(Collectors.joining());
+        String more = IntStream.range(0, 32).mapToObj(i -> ", c" + i).collect(Collectors.joining());
         create(USERS + more, "INSERT INTO users (email, phone) VALUES ('a', '111')");
         assertThat(phonesAfter("email", "UPDATE users SET email = 'c', c3 = 1")).isEqualTo("c=111");
     }

@@ -58,7 +58,7 @@ class PlantedBugsTest {
         try (Statement statement = process.database().backdoor().createStatement()) {
             Map<String, String> triggers = new LinkedHashMap<>();
             try (ResultSet rows =
-                    statement.executeQuery("SELECT name, sql FROM sqlite_schema WHERE type = 'trigger'")) {
+                    statement.executeQuery("SELECT name, sql FROM sqlite_temp_schema WHERE type = 'trigger'")) {
                 while (rows.next()) {
                     triggers.put(rows.getString(1), rows.getString(2));
                 }
@@ -71,7 +71,7 @@ class PlantedBugsTest {
                 statement.executeUpdate(sql);
             }
             for (String trigger : triggers.values()) {
-                statement.executeUpdate(trigger);
+                statement.executeUpdate(trigger.replaceFirst("TRIGGER", "TEMP TRIGGER"));
             }
             statement.executeUpdate("COMMIT");
         } catch (SQLException e) {

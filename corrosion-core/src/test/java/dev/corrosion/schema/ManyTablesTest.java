@@ -1,0 +1,145 @@
+package dev.corrosion.schema;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.corrosion.crdt.Change;
+import dev.corrosion.sql.PlainSql;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.sqlite.SQLiteConnection;
+import org.sqlite.SQLiteLimits;
+
+/** Tests what each connection has to read of a file with many tables, and that the writer records without that. */
+@Tag("medium")
+class ManyTablesTest extends SchemaTestBase {
+
+    ManyTablesTest(@TempDir Path directory) {
+        super(directory);
+    }
+
+    private static String tables(int count, int columns, String prefix) {
+        String rest = IntStream.range(0, columns)
+                .mapToObj(i -> ", " + prefix + i + " TEXT")
+                .collect(Collectors.joining());
+        return IntStream.range(0, count)
+                .mapToObj(i -> "CREATE TABLE t" + i + " (id INTEGER PRIMARY KEY" + rest + ");\n")
+                .collect(Collectors.joining());
+    }
+
+    private Connection otherProgram() throws SQLException {
+        return DriverManager.getConnection("jdbc:sqlite:" + file);
+    }
+
+    @Test
+    void showsChangesOfAllTablesWithShortCompounds() throws SQLException {
+        migrate(tables(300, 1, "c"));
+        write(IntStream.range(0, 300)
+                .mapToObj(i -> "INSERT INTO t" + i + " VALUES (1, 't" + i + "')")
+                .toArray(String[]::new));
+
+        assertThat(query("SELECT 1 FROM corrosion_changes WHERE val = \"table\""))
+                .hasSize(300);
+        try (Connection other = otherProgram()) {
+            ((SQLiteConnection) other).setLimit(SQLiteLimits.SQLITE_LIMIT_COMPOUND_SELECT, 10);
+            assertThat(PlainSql.texts(other, "SELECT val FROM corrosion_changes WHERE \"table\" = 't299'"))
+                    .containsExactly("t299");
+        }
+    }
+
+    @Test
+    void showsChangesOfTablesThatOneStatementCannotName() {
+        String name = "c".repeat(2000);
+        migrate(tables(70, 30, name));
+        write("INSERT INTO t69 (id, " + name + "29) VALUES (1, 'last')");
+
+        assertThat(query("SELECT 1 FROM corrosion_changes WHERE val = 'last'")).hasSize(1);
+        migrateDestructively(tables(1, 30, name));
+        assertThat(query("SELECT name FROM sqlite_schema WHERE type = 'view'")).hasSize(1);
+    }
+
+    @Test
+    void showsKeysOfAllTypesAsTheyAre() {
+        List<String> types = List.of("REAL", "INTEGER", "TEXT", "BLOB");
+        migrate(types.stream()
+                        .map(type -> "CREATE TABLE t_" + type + " (id " + type + " PRIMARY KEY);")
+                        .collect(Collectors.joining())
+                + "CREATE TABLE two (name TEXT, id INTEGER, PRIMARY KEY (name, id));");
+        write(
+                "INSERT INTO t_real VALUES (5)",
+                "INSERT INTO t_integer VALUES (5)",
+                "INSERT INTO t_text VALUES (5)",
+                "INSERT INTO t_blob VALUES (x'05')",
+                "INSERT INTO two VALUES ('a', 5)");
+
+        assertThat(query("SELECT pk FROM corrosion_changes WHERE cid = -1 AND cl = '1' ORDER BY seq"))
+                .extracting(row -> row.values().get(0))
+                .containsExactly("[5.0]", "[5]", "[\"5\"]", "[\"05\"]", "[\"a\",5]");
+    }
+
+    @Test
+    void keepsRecordingTriggersOutOfFile() {
+        migrate(tables(1, 14, "c"));
+
+        assertThat(query("SELECT 1 FROM sqlite_schema WHERE type = 'trigger' GROUP BY type"
+                        + " HAVING sum(length(sql)) < 400"))
+                .hasSize(1);
+    }
+
+    @Test
+    void refusesWritesOfOtherProgramWhileOpenAndAfterwards() throws SQLException {
+        migrate(tables(1, 2, "c"));
+        write("INSERT INTO t0 (id) VALUES (1)");
+
+        assertRefusesOtherProgram();
+        database.close();
+        assertRefusesOtherProgram();
+    }
+
+    private void assertRefusesOtherProgram() throws SQLException {
+        try (Connection other = otherProgram()) {
+            for (String sql : List.of(
+                    "INSERT INTO t0 (id) VALUES (2)",
+                    "REPLACE INTO t0 (id) VALUES (1)",
+                    "UPDATE t0 SET c1 = 'x'",
+                    "UPDATE t0 SET rowid = 5",
+                    "DELETE FROM t0",
+                    "ALTER TABLE t0 DROP COLUMN c1")) {
+                assertThatThrownBy(() -> PlainSql.execute(other, sql), sql).isInstanceOf(SQLException.class);
+            }
+        }
+    }
+
+    @Test
+    void recordsAfterFailedChangeOfSchema() {
+        migrate(tables(1, 1, "c"));
+        write("INSERT INTO t0 (id) VALUES (1)");
+
+        assertThatThrownBy(() -> migrateDestructively("CREATE TABLE t0 (id INTEGER PRIMARY KEY, c0 TEXT NOT NULL)"))
+                .hasMessageContaining("NOT NULL");
+        write("UPDATE t0 SET c0 = 'x'");
+
+        assertThat(changes()).extracting(Change::val).containsExactly("x");
+    }
+
+    @Test
+    void recordsAfterOtherProgramHasChangedSchema() throws SQLException {
+        migrate(tables(1, 1, "c"));
+        write("INSERT INTO t0 (id) VALUES (1)");
+
+        try (Connection other = otherProgram()) {
+            PlainSql.execute(other, List.of("CREATE INDEX by_hand ON t0 (c0)", "VACUUM"));
+        }
+        write("UPDATE t0 SET c0 = 'x'");
+
+        assertThat(changes()).extracting(Change::val).containsExactly("x");
+    }
+}
