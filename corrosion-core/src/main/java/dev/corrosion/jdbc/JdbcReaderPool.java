@@ -3,17 +3,18 @@ package dev.corrosion.jdbc;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.DataSourceOptions;
 import dev.corrosion.sql.PlainSql;
+import dev.corrosion.store.IdleReaders;
 import dev.corrosion.store.PausableReaders;
 import dev.corrosion.store.sqlite.DamageSigns;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -46,11 +47,10 @@ final class JdbcReaderPool implements PausableReaders, AutoCloseable {
     /** Time to wait before reads that have started meanwhile are cancelled, too. */
     private static final Duration STOP_STEP = Duration.ofMillis(50);
 
-    private final Supplier<Connection> opener;
     private final Scheduler timer;
     private final ReaderShare.Limit all = new ReaderShare.Limit(MAX_READERS, "of the node");
     private final Semaphore permits = all.permits();
-    private final Deque<Connection> idle;
+    private final IdleReaders<Connection> idle;
     private final Set<BorrowedReader> borrowed;
     private final AtomicBoolean checkScheduled = new AtomicBoolean();
     private volatile DamageSigns damageSigns = new DamageSigns();
@@ -65,14 +65,13 @@ final class JdbcReaderPool implements PausableReaders, AutoCloseable {
      * @param opener opens a connection; fails with {@link CorrosionException}
      */
     JdbcReaderPool(Supplier<Connection> opener, Scheduler timer) {
-        this(opener, timer, new ConcurrentLinkedDeque<>(), ConcurrentHashMap.newKeySet());
+        this(opener, timer, new ArrayDeque<>(), ConcurrentHashMap.newKeySet());
     }
 
     /** Creates a pool whose collections a test can replace, to act at the moment of borrowing and returning. */
     JdbcReaderPool(Supplier<Connection> opener, Scheduler timer, Deque<Connection> idle, Set<BorrowedReader> borrowed) {
-        this.opener = opener;
         this.timer = timer;
-        this.idle = idle;
+        this.idle = new IdleReaders<>(opener, connection -> connection, timer, idle);
         this.borrowed = borrowed;
     }
 
@@ -87,7 +86,7 @@ final class JdbcReaderPool implements PausableReaders, AutoCloseable {
         Runnable giveBack = acquire(limits, options.waitTimeout());
         Connection connection;
         try {
-            connection = take(snapshot);
+            connection = take(snapshot, IdleReaders.patience(options.waitTimeout()));
         } catch (SQLException e) {
             giveBack.run();
             throw SqlExceptions.translate(e);
@@ -137,19 +136,18 @@ final class JdbcReaderPool implements PausableReaders, AutoCloseable {
         }
     }
 
-    private Connection take(boolean snapshot) throws SQLException {
+    private Connection take(boolean snapshot, Duration patience) throws SQLException {
         if (closed) {
             throw SqlExceptions.nodeClosed();
         }
-        Connection kept = idle.pollFirst();
-        Connection connection = kept == null ? opener.get() : kept;
+        Connection connection = idle.take(patience);
         try {
             if (snapshot) {
                 PlainSql.execute(connection, "BEGIN");
             }
             return connection;
         } catch (SQLException e) {
-            discard(connection);
+            idle.discard(connection);
             throw e;
         }
     }
@@ -184,32 +182,13 @@ final class JdbcReaderPool implements PausableReaders, AutoCloseable {
                 if (reader.isSnapshot()) {
                     PlainSql.execute(connection, "ROLLBACK");
                 }
-                idle.addFirst(connection);
-                if (closed) { // read after addFirst(); close() does both in the opposite order
-                    discardIdle();
-                }
+                idle.put(connection);
             }
         } catch (SQLException e) {
             log.warn("Failed to return a reader to the pool: {}", e.toString());
-            discard(connection);
+            idle.discard(connection);
         } finally {
             reader.giveBack.run();
-        }
-    }
-
-    private static void discard(@Nullable Connection connection) {
-        try {
-            if (connection != null) {
-                connection.close();
-            }
-        } catch (SQLException e) {
-            log.warn("Failed to close a reader: {}", e.toString());
-        }
-    }
-
-    private void discardIdle() {
-        for (Connection connection = idle.pollFirst(); connection != null; connection = idle.pollFirst()) {
-            discard(connection);
         }
     }
 
@@ -248,6 +227,6 @@ final class JdbcReaderPool implements PausableReaders, AutoCloseable {
         for (BorrowedReader reader : borrowed) {
             reader.revoke(SqlExceptions::nodeClosed);
         }
-        discardIdle();
+        idle.close();
     }
 }

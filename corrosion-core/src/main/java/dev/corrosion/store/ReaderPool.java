@@ -11,9 +11,9 @@ import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
@@ -30,9 +30,6 @@ final class ReaderPool implements AutoCloseable {
 
     /** The same with {@link Database#readReserved reserved} reads, whose callers have fewer threads. */
     private static final int MAX_CONNECTIONS = 32;
-
-    /** Connections that stay open, each with its cache. */
-    private static final int MAX_IDLE = MAX_READERS + 3;
 
     /** Time for which {@link #close} waits for reads in progress before it cancels them, and then for their end. */
     private static final Duration CLOSE_WAIT = Duration.ofSeconds(5);
@@ -60,7 +57,7 @@ final class ReaderPool implements AutoCloseable {
 
     private final Semaphore unreserved = new Semaphore(MAX_READERS, true);
 
-    private final ConcurrentLinkedDeque<Reader> idle = new ConcurrentLinkedDeque<>();
+    private final IdleReaders<Reader> idle;
     private final Set<RunningRead> running = ConcurrentHashMap.newKeySet();
     private volatile @Nullable SharedDeadline sharedDeadline;
     private volatile @Nullable PausableReaders others;
@@ -72,11 +69,20 @@ final class ReaderPool implements AutoCloseable {
         this.files = files;
         this.watchdog = watchdog;
         this.commits = commits;
+        this.idle = new IdleReaders<>(this::open, Reader::connection, watchdog.timer(), new ArrayDeque<>());
     }
 
     /** Opens the first connection, which can still read the content if the file is deleted later. */
     void prepare() {
-        idle.addFirst(open());
+        idle.put(take(Duration.ZERO));
+    }
+
+    private Reader take(Duration patience) {
+        try {
+            return idle.take(patience);
+        } catch (SQLException e) {
+            throw new CorrosionException(SqlErrors.explain(e), e);
+        }
     }
 
     private Reader open() {
@@ -94,25 +100,27 @@ final class ReaderPool implements AutoCloseable {
     <T> T read(ReadTask<T> task, Duration timeout, @Nullable Runnable between, boolean reserved) {
         RunningRead read = new RunningRead(System.nanoTime(), timeout, task instanceof ReadTask.Background);
         if (reserved) {
-            return read(task, timeout, between, read, commits::lock);
+            return read(task, timeout, between, read, commits::lock, Duration.ZERO);
         }
 
         acquire(unreserved, timeout);
         try {
-            return read(task, timeout, between, read, this::lockUnlessStalled);
+            return read(task, timeout, between, read, this::lockUnlessStalled, IdleReaders.patience(timeout));
         } finally {
             unreserved.release();
         }
     }
 
     private <T> T read(
-            ReadTask<T> task, Duration timeout, @Nullable Runnable between, RunningRead read, Runnable lock) {
+            ReadTask<T> task,
+            Duration timeout,
+            @Nullable Runnable between,
+            RunningRead read,
+            Runnable lock,
+            Duration patience) {
         acquire(permits, timeout);
         try {
-            Reader reader = idle.pollFirst();
-            if (reader == null) {
-                reader = open();
-            }
+            Reader reader = take(patience);
             begin(read);
             boolean reusable = false;
             try {
@@ -204,14 +212,10 @@ final class ReaderPool implements AutoCloseable {
 
     /** Returns a connection to the pool. It is closed after a failure, since something may still be open on it. */
     private void release(Reader reader, boolean reusable) {
-        if (reusable && !closed && idle.size() < MAX_IDLE) {
-            idle.addFirst(reader);
-            return;
-        }
-        try {
-            reader.connection().close();
-        } catch (SQLException e) {
-            log.warn("Failed to close a reader of {}: {}", file, e.toString());
+        if (reusable) {
+            idle.put(reader);
+        } else {
+            idle.discard(reader);
         }
     }
 
@@ -290,8 +294,6 @@ final class ReaderPool implements AutoCloseable {
         } else {
             log.warn("Closing the database {} although reads are still running", file);
         }
-        for (Reader reader = idle.pollFirst(); reader != null; reader = idle.pollFirst()) {
-            release(reader, false);
-        }
+        idle.close();
     }
 }

@@ -47,6 +47,10 @@ final class Watchdog implements AutoCloseable {
     /** The planned check. Guarded by this. */
     private Disposable timer = Disposables.disposed();
 
+    Scheduler timer() {
+        return scheduler;
+    }
+
     void watch(Watched one) {
         watched.add(one); // before planned is read; a check does both in the opposite order
         checkWithin(one.untilCheck(System.nanoTime()));

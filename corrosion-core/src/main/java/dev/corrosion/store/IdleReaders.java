@@ -1,0 +1,203 @@
+package dev.corrosion.store;
+
+import dev.corrosion.sql.PlainSql;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import reactor.core.Disposable;
+import reactor.core.scheduler.Scheduler;
+
+/**
+ * Opens, keeps and closes the connections of a pool of readers. Each connection has its own copy of the schema, so those
+ * that nobody needs are closed, and with a large schema a read rather waits for one than opens one. Thread-safe.
+ *
+ * @param <T> a connection with what belongs to it
+ */
+public final class IdleReaders<T> {
+
+    /** Time after which connections that were idle throughout are closed, except for one. */
+    static final Duration IDLE = Duration.ofSeconds(10);
+
+    /** Objects of the schema in all connections beyond which reads wait. Each takes about 1 KiB, and a table has eight. */
+    private static final long MAX_OBJECTS = 32_000;
+
+    /** Connections that are opened without waiting, however large the schema is. */
+    private static final int MIN_READERS = 4;
+
+    /** Time after which a read opens a connection all the same: the others may be held for long, even by its own thread. */
+    private static final Duration PATIENCE = Duration.ofSeconds(2);
+
+    private static final Logger log = LoggerFactory.getLogger(IdleReaders.class);
+
+    private final Supplier<T> opener;
+    private final Function<T, Connection> connection;
+    private final Scheduler timer;
+
+    /** The most recently used first. This and the following fields are guarded by this. */
+    private final Deque<T> idle;
+
+    /** As many as the pool has permits, at most. */
+    private final Deque<CompletableFuture<@Nullable T>> waiting = new ArrayDeque<>();
+
+    private int open;
+    private long objects;
+
+    /** Fewest idle connections since the last sweep. */
+    private int unused;
+
+    private @Nullable Disposable sweep;
+    private boolean closed;
+
+    /** @param idle an empty queue */
+    public IdleReaders(Supplier<T> opener, Function<T, Connection> connection, Scheduler timer, Deque<T> idle) {
+        this.opener = opener;
+        this.connection = connection;
+        this.timer = timer;
+        this.idle = idle;
+    }
+
+    /** Returns the patience of a read with this timeout. */
+    public static Duration patience(Duration timeout) {
+        return timeout.getSeconds() >= 4 * PATIENCE.getSeconds() ? PATIENCE : timeout.dividedBy(4);
+    }
+
+    /**
+     * Returns a connection for {@link #put} or {@link #discard}.
+     *
+     * @param patience maximum wait for a connection that is in use
+     */
+    public T take(Duration patience) throws SQLException {
+        CompletableFuture<@Nullable T> turn = null;
+        synchronized (this) {
+            T kept = idle.pollFirst();
+            unused = Math.min(unused, idle.size());
+            if (kept != null) {
+                return kept;
+            }
+            if (open >= MIN_READERS && (open + 1) * objects > MAX_OBJECTS && !patience.isZero()) {
+                turn = new CompletableFuture<>();
+                waiting.add(turn);
+            } else {
+                open++;
+            }
+        }
+        T passed = turn == null ? null : await(turn, patience);
+        return passed != null ? passed : open();
+    }
+
+    /** Returns null if the caller is to open a connection, which is then counted. */
+    private @Nullable T await(CompletableFuture<@Nullable T> turn, Duration patience) {
+        try {
+            return turn.get(patience.toNanos(), TimeUnit.NANOSECONDS);
+        } catch (InterruptedException | ExecutionException | TimeoutException e) {
+            if (e instanceof InterruptedException) {
+                Thread.currentThread().interrupt();
+            }
+            synchronized (this) {
+                if (waiting.remove(turn)) {
+                    open++;
+                }
+                return turn.getNow(null);
+            }
+        }
+    }
+
+    private T open() throws SQLException {
+        T opened = null;
+        try {
+            opened = opener.get();
+            long count = PlainSql.number(connection.apply(opened), "SELECT count(*) FROM sqlite_schema");
+            PlainSql.execute(connection.apply(opened), "PRAGMA shrink_memory"); // the pages of the schema
+            synchronized (this) {
+                objects = count;
+            }
+            return opened;
+        } catch (Throwable e) {
+            discard(opened);
+            throw e;
+        }
+    }
+
+    /** Takes back a connection on which nothing is open. */
+    public void put(T reader) {
+        synchronized (this) {
+            CompletableFuture<@Nullable T> next = waiting.poll();
+            if (next != null) {
+                next.complete(reader);
+                return;
+            }
+            idle.addFirst(reader);
+            if (!closed) {
+                planSweep();
+                return;
+            }
+        }
+        close();
+    }
+
+    /** Closes a connection that was taken, and lets a waiting read open one in its place. */
+    public void discard(@Nullable T reader) {
+        try {
+            if (reader != null) {
+                connection.apply(reader).close();
+            }
+        } catch (SQLException e) {
+            log.warn("Failed to close a reader: {}", e.toString());
+        } finally {
+            synchronized (this) {
+                CompletableFuture<@Nullable T> next = waiting.poll();
+                if (next == null) {
+                    open--;
+                } else {
+                    next.complete(null);
+                }
+            }
+        }
+    }
+
+    private void planSweep() {
+        if (sweep == null && !closed && idle.size() > 1) {
+            unused = idle.size();
+            sweep = timer.schedule(this::sweep, IDLE.toMillis(), TimeUnit.MILLISECONDS);
+        }
+    }
+
+    private void sweep() {
+        List<T> surplus = new ArrayList<>();
+        synchronized (this) {
+            while (surplus.size() < unused && idle.size() > 1) {
+                surplus.add(idle.removeLast());
+            }
+            sweep = null;
+            planSweep();
+        }
+        surplus.forEach(this::discard);
+    }
+
+    /** Closes the idle connections, and the others when they return. */
+    public void close() {
+        List<T> all;
+        synchronized (this) {
+            closed = true;
+            if (sweep != null) {
+                sweep.dispose();
+            }
+            all = new ArrayList<>(idle);
+            idle.clear();
+        }
+        all.forEach(this::discard);
+    }
+}
