@@ -20,6 +20,8 @@ import dev.corrosion.benchmarks.discovery.ConsulApiNode;
 import dev.corrosion.benchmarks.discovery.DiscoveryBenchmark;
 import dev.corrosion.benchmarks.discovery.DiscoveryBenchmarkOptions;
 import dev.corrosion.benchmarks.discovery.DiscoveryNode;
+import dev.corrosion.benchmarks.embedded.EmbeddedBenchmark;
+import dev.corrosion.benchmarks.embedded.EmbeddedMember;
 import dev.corrosion.benchmarks.figures.FiguresBenchmark;
 import dev.corrosion.benchmarks.growth.GrowthBenchmark;
 import dev.corrosion.benchmarks.postgres.PostgresBenchmark;
@@ -58,14 +60,14 @@ import org.springframework.boot.WebApplicationType;
 public final class Benchmarks {
 
     private static final String HELP = """
-            usage: java -jar benchmarks.jar figures|store|simulate|regional|propagation|subscriptions|users|webflux|stream-heap|discovery|consul-api|rolling|clients|backup|cost|http-write|postgres|crowd|loads|calls|healthy-calls|beside-consul|start|growth [options]
+            usage: java -jar benchmarks.jar figures|store|simulate|regional|propagation|embedded|subscriptions|users|webflux|stream-heap|discovery|consul-api|rolling|clients|backup|cost|http-write|postgres|crowd|loads|calls|healthy-calls|beside-consul|start|growth [options]
 
             Prints the results as lines of the form "name: value", followed by a line for each target.
 
             """ + FiguresBenchmark.HELP + "\n" + StoreOptions.HELP + "\n"
             + SimulateOptions.HELP + "\n"
             + RegionalBenchmark.HELP + "\n"
-            + PropagationOptions.HELP + "\n"
+            + PropagationOptions.HELP + "\n" + EmbeddedBenchmark.HELP + "\n"
             + SubscriptionOptions.HELP + "\n" + UsersBenchmark.HELP + "\n" + WebFluxBenchmark.HELP + "\n"
             + StreamHeapBenchmark.HELP + "\n"
             + DiscoveryBenchmarkOptions.HELP + "\n" + ConsulApiBenchmark.HELP + "\n"
@@ -96,6 +98,12 @@ public final class Benchmarks {
                 case "store" -> new StoreBenchmark(StoreOptions.parse(options), report).run();
                 case "propagation" -> new PropagationBenchmark(PropagationOptions.parse(options), report).run();
                 case PropagationNode.COMMAND -> Answers.give(new PropagationNode(Path.of(options.get(0))));
+                case "embedded" ->
+                    Arguments.parse(options, given -> new EmbeddedBenchmark(given, report))
+                            .run();
+                case EmbeddedMember.CORROSION_COMMAND ->
+                    Answers.give(EmbeddedMember.ofCorrosion(Path.of(options.get(0))));
+                case EmbeddedMember.HAZELCAST_COMMAND -> Answers.give(EmbeddedMember.ofHazelcast());
                 case "simulate" -> new SimulateBenchmark(SimulateOptions.parse(options), report).run();
                 case "regional" -> RegionalBenchmark.run(SimulateOptions.parse(options), report);
                 case "subscriptions" -> new SubscriptionBenchmark(SubscriptionOptions.parse(options), report).run();

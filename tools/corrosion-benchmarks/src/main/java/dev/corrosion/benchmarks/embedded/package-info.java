@@ -1,0 +1,5 @@
+/** Compares embedded nodes with embedded members of Hazelcast. */
+@NullMarked
+package dev.corrosion.benchmarks.embedded;
+
+import org.jspecify.annotations.NullMarked;
