@@ -102,6 +102,9 @@ public record Feature(int number) {
     /** Adds to the exchange of table declarations what is needed to refuse a schema that contradicts the cluster. */
     public static final Feature ADMISSION = new Feature(19);
 
+    /** Says that a node merges no pushed changes of a member that was down, until that member has asked for changes again. */
+    public static final Feature SUSPENDED_ADMISSION = new Feature(20);
+
     /** Features that this version supports. */
     public static final Set<Feature> SUPPORTED = Set.of(
             MEMBER_SOFTWARE,
@@ -122,7 +125,8 @@ public record Feature(int number) {
             UNRELATED_VERSIONS,
             STAYING,
             CONFIRMED_PHASE,
-            ADMISSION);
+            ADMISSION,
+            SUSPENDED_ADMISSION);
 
     /** Highest feature number. */
     public static final int MAX_NUMBER = 0xFFFF;

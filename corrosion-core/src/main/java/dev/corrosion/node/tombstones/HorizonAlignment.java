@@ -107,8 +107,8 @@ public final class HorizonAlignment {
             servedStored.set(true);
         }
         members.addListener((before, after) -> {
-            if (before != null && before.startedAt() != after.startedAt()) {
-                rule.restarted(after.id());
+            if (before != null && (before.startedAt() != after.startedAt() || !after.isPresent())) {
+                rule.interrupted(after.id());
             }
         });
     }
@@ -319,6 +319,7 @@ public final class HorizonAlignment {
     /** Records that a peer has asked, and whether it forgets actors that are gone. */
     public void met(Peer peer) {
         rule.met(peer.actorId(), peer.understands(Feature.FORGETTING));
+        rule.metSuspending(peer.actorId(), peer.understands(Feature.SUSPENDED_ADMISSION));
         rule.metRaising(peer.actorId(), !peer.understands(Feature.FETCH_LEDGER));
     }
 

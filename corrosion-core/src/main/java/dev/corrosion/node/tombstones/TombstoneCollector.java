@@ -12,6 +12,7 @@ import dev.corrosion.store.sqlite.SqlErrors;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.event.Level;
@@ -32,12 +33,14 @@ public final class TombstoneCollector {
     private final HorizonAlignment horizons;
     private final TombstoneRule rule;
     private final CoordinatorReports reports;
+    private final long startedAt;
     private final AtomicBoolean collecting = new AtomicBoolean();
 
     public TombstoneCollector(NodeContext context, MemberView members, HorizonAlignment horizons) {
         this.context = context;
         this.members = members;
         this.horizons = horizons;
+        this.startedAt = context.loop().now();
         this.rule = horizons.rule();
         this.reports = new CoordinatorReports(context.options().tombstoneRetention());
     }
@@ -114,11 +117,14 @@ public final class TombstoneCollector {
     }
 
     private @Nullable Map<ActorId, Long> collectable() {
-        Map<ActorId, Long> point = rule.collectable(
-                horizons.members(), context.ledger().snapshot(), context.clock().millis());
-        return point == null && otherCoordinator().isPresent()
-                ? rule.collectedByOthers(horizons.members(), context.clock().millis())
-                : point;
+        long now = context.clock().millis();
+        MemberPresence awaited = rule.awaited(
+                horizons.members(),
+                now,
+                Duration.ofNanos(context.loop().now() - startedAt).toMillis(),
+                TimeUnit.MILLISECONDS.convert(context.options().membership().retention()));
+        Map<ActorId, Long> point = rule.collectable(awaited, context.ledger().snapshot(), now);
+        return point == null && otherCoordinator().isPresent() ? rule.collectedByOthers(awaited, now) : point;
     }
 
     private TombstoneEpoch beginEpoch() {

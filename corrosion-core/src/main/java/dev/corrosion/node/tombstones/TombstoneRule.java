@@ -4,7 +4,9 @@ import dev.corrosion.ActorId;
 import dev.corrosion.ledger.ActorVersions;
 import dev.corrosion.ledger.Horizon;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -33,6 +35,9 @@ final class TombstoneRule {
         PARTED
     }
 
+    /** This part of the retention of members allows for finding a member down, and for a member's start after that of this node. */
+    private static final int MARGINS_PER_RETENTION = 96;
+
     private final ActorId self;
     private final long retentionMillis;
     private final Set<ActorId> admitted = new HashSet<>();
@@ -42,6 +47,9 @@ final class TombstoneRule {
 
     /** Peers that have asked under the present horizon. */
     private final Set<ActorId> aligned = new HashSet<>();
+
+    /** Members that have asked in this run, and whether each suspends the admission of a member that is down. */
+    private final Map<ActorId, Boolean> met = new HashMap<>();
 
     private volatile Horizon horizon;
     private volatile boolean hasMetAnybody;
@@ -160,6 +168,7 @@ final class TombstoneRule {
     synchronized void replaced(Horizon now, TombstoneEpoch begun) {
         horizon = now;
         epoch = begun;
+        forgetQuestions();
         aligned.clear();
         admitted.clear();
         behind.clear();
@@ -174,16 +183,40 @@ final class TombstoneRule {
         return horizon.isNone() ? !hasNothingOfOthers(here) : admitted.contains(peer);
     }
 
-    /** Records that a member restarted, perhaps with an older state. */
-    synchronized void restarted(ActorId peer) {
+    /** Records that a member is down, or has restarted, perhaps with an older state. */
+    synchronized void interrupted(ActorId peer) {
         admitted.remove(peer);
         aligned.remove(peer);
+    }
+
+    /**
+     * Returns the members that the epoch waits for. A member that is down and has never asked this node cannot show what it has, and
+     * where nodes are replaced there is always such a member. It counts until the epoch is as old as a forgotten member: then it has
+     * either been present since the epoch began, or been away for longer than a member may. If it lacks a deletion, G3 keeps it out.
+     *
+     * @param runMillis time since this node has started
+     * @param memberMillis time after which a member that is down is forgotten
+     */
+    synchronized MemberPresence awaited(MemberPresence known, long nowMillis, long runMillis, long memberMillis) {
+        met.keySet().retainAll(known.counted());
+        long margin = memberMillis / MARGINS_PER_RETENTION;
+        if (nowMillis - epoch.startedAt() - margin < memberMillis || runMillis < margin || met.containsValue(false)) {
+            return known;
+        }
+        Set<ActorId> counted = new LinkedHashSet<>(known.counted());
+        counted.removeIf(member -> !known.present().contains(member) && !met.containsKey(member));
+        return new MemberPresence(counted, known.present(), known.current());
+    }
+
+    /** Records whether a peer that has asked suspends the admission of a member that is down. Earlier releases would merge its pushes. */
+    synchronized void metSuspending(ActorId peer, boolean suspends) {
+        met.put(peer, suspends);
     }
 
     /** Returns the point up to which all members have received everything, if the epoch is complete; otherwise null. */
     synchronized @Nullable Map<ActorId, Long> collectable(
             MemberPresence known, Map<ActorId, ActorVersions> here, long nowMillis) {
-        admitted.retainAll(known.counted());
+        admitted.retainAll(known.present());
         behind.retainAll(known.counted());
         raising.retainAll(known.counted());
         aligned.retainAll(known.present()); // an absent member may move its horizon
@@ -272,6 +305,7 @@ final class TombstoneRule {
             return null;
         }
         if (theirs == null || theirs.startedAt() > nowMillis) {
+            forgetQuestions();
             return begin(here, nowMillis);
         }
         if (!theirs.isHeld(here)) {
@@ -279,7 +313,13 @@ final class TombstoneRule {
         }
         offered = null;
         epoch = theirs;
+        forgetQuestions();
         return epoch;
+    }
+
+    /** What members have shown so far counted for an epoch that is dropped. Earlier releases stay known. */
+    private void forgetQuestions() {
+        met.values().removeIf(suspends -> suspends);
     }
 
     private boolean isOfNewNode(TombstoneEpoch known) {

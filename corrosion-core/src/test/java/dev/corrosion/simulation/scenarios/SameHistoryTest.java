@@ -73,6 +73,7 @@ class SameHistoryTest {
             selectMethod(QuietHistoryTest.class, "slowNodesWithDifferentSchemas"),
             selectMethod(DeadLinksTest.class, "twoNodesStayAliveAndWritesArrive"),
             selectClass(LongAbsenceTest.class),
+            selectMethod(CrashedMembersTest.class, "collectsWithShortRetentions", Path.class.getName()),
             selectClass(WholeRowsTest.class));
 
     /** Scenarios that take ten seconds and more. */
