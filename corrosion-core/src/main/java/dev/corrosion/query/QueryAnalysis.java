@@ -63,7 +63,7 @@ public final class QueryAnalysis {
         SubscriptionPlan.Key key;
         try {
             key = ResultKey.of(connection, schema, compiled, plan);
-        } catch (SQLException | NotFollowed e) {
+        } catch (SQLException | NotFollowed | StackOverflowError e) {
             key = null; // SQLite does not accept it in parts
         }
         StringBuilder reason = new StringBuilder(reason());

@@ -6,6 +6,9 @@ package dev.corrosion.query.plan;
  */
 public final class NotFollowed extends RuntimeException {
 
+    /** Reason for a query that the parser and the planners, which are recursive, have no stack for. */
+    public static final String TOO_DEEP = "it is very long or deeply nested";
+
     public NotFollowed(String because) {
         super(because, null, false, false);
     }

@@ -36,7 +36,7 @@ public record ParsedSelect(String sql, ParseContext tree) {
      */
     public static ParsedSelect parse(String sql) {
         if (sql.length() > MAX_LENGTH || depth(sql) > MAX_DEPTH) {
-            throw new NotFollowed("it is very long or deeply nested");
+            throw new NotFollowed(NotFollowed.TOO_DEEP);
         }
         Fail fail = new Fail();
         SQLiteLexer lexer = new SQLiteLexer(CharStreams.fromString(sql));

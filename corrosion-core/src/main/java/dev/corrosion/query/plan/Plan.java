@@ -47,6 +47,8 @@ public sealed interface Plan permits KeyedPlan, GroupPlan, RerunPlan {
             return plan;
         } catch (NotFollowed e) {
             return rerun.because(String.valueOf(e.getMessage()));
+        } catch (StackOverflowError e) {
+            return rerun.because(NotFollowed.TOO_DEEP);
         } catch (SQLException e) {
             return rerun.because("SQLite does not accept it in parts");
         }

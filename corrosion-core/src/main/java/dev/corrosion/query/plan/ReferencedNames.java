@@ -25,7 +25,10 @@ final class ReferencedNames {
 
     static ReferencedNames of(String sql, DatabaseSchema catalog) {
         ReferencedNames names = new ReferencedNames();
-        names.add(sql, catalog);
+        names.texts.add(sql);
+        for (int i = 0; i < names.texts.size(); i++) { // no recursion, since views may form a long chain
+            names.add(names.texts.get(i), catalog);
+        }
         return names;
     }
 
@@ -59,7 +62,6 @@ final class ReferencedNames {
     }
 
     private void add(String sql, DatabaseSchema catalog) {
-        texts.add(sql);
         List<SqlToken> tokens = SqlTokenizer.tokenizeStored(sql);
         for (int i = 0; i < tokens.size(); i++) {
             SqlToken token = tokens.get(i);
@@ -74,7 +76,7 @@ final class ReferencedNames {
             if (name.isPresent() && words.add(name.get())) {
                 String view = catalog.view(name.get());
                 if (view != null) {
-                    add(view, catalog);
+                    texts.add(view);
                 }
             }
         }

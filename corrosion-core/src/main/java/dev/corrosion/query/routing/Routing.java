@@ -48,18 +48,22 @@ public record Routing(ReadSet readSet, Shape shape, List<Equality> slots, String
             Supplier<ParsedSelect> text,
             ReadSet read)
             throws SQLException {
-        List<TableUse> uses;
+        String obstacle;
         try {
-            uses = fixed == null
+            List<TableUse> uses = fixed == null
                     ? TableUses.of(connection, catalog, text.get())
                     : uses(fixed, new FixedPlans(connection, catalog, fixed));
+            return of(connection, uses, fixed, read);
         } catch (NotFollowed e) {
-            return new Routing(
-                    read,
-                    new Shape(read.tables(), read.everything(), Map.of(), 0),
-                    List.of(),
-                    String.valueOf(e.getMessage()));
+            obstacle = String.valueOf(e.getMessage());
+        } catch (StackOverflowError e) {
+            obstacle = NotFollowed.TOO_DEEP;
         }
+        return new Routing(read, new Shape(read.tables(), read.everything(), Map.of(), 0), List.of(), obstacle);
+    }
+
+    private static Routing of(Connection connection, List<TableUse> uses, @Nullable FixedQuery fixed, ReadSet read)
+            throws SQLException {
         RowConditions conditions = new RowConditions(connection, read);
         Map<String, Route> routes = new TreeMap<>();
         for (String table : read.tables()) {

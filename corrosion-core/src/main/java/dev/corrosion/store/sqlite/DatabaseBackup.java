@@ -137,5 +137,6 @@ public final class DatabaseBackup {
         if (code != 0) {
             throw new SQLException("the content of the database could not be replaced", null, code);
         }
+        ((DriverConnection) live).readSchema();
     }
 }

@@ -1,41 +1,274 @@
 package dev.corrosion.store.sqlite;
 
 import dev.corrosion.sql.PlainSql;
+import dev.corrosion.sql.SqliteMessages;
 import dev.corrosion.sql.Untraced;
+import dev.corrosion.store.sqlite.NativeStack.Call;
+import dev.corrosion.store.sqlite.SchemaDepths.Need;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
 import java.sql.PreparedStatement;
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.Properties;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
 import org.sqlite.SQLiteConnection;
+import org.sqlite.SQLiteErrorCode;
+import org.sqlite.SQLiteException;
+import org.sqlite.SQLiteLimits;
 import org.sqlite.jdbc4.JDBC4Connection;
 import org.sqlite.jdbc4.JDBC4PreparedStatement;
 import org.sqlite.jdbc4.JDBC4Statement;
 
 /**
- * The driver's connection, with statements that tracing agents do not record. An agent learns the SQL of a prepared statement from
- * {@code Connection.prepareStatement}, and ignores a statement that was made in another way.
+ * The driver's connection, with statements that get the {@link NativeStack} that they need, and that tracing agents do not record. An
+ * agent learns the SQL of a prepared statement from {@code Connection.prepareStatement}, and ignores a statement that was made in
+ * another way.
  */
 final class DriverConnection extends JDBC4Connection implements Untraced.Preparer {
 
     private static final String PREFIX = "jdbc:sqlite:";
 
+    private static final String DEFINITIONS = "SELECT sql FROM sqlite_schema WHERE sql IS NOT NULL"
+            + " AND NOT (type = 'trigger' AND substr(name, 1, 11) = '__corrosion')";
+
+    /** Bytes of a pattern of LIKE or GLOB, in which each wildcard takes a frame. The second is SQLite's own limit. */
+    private static final int PATTERN_BYTES = 2000;
+
+    private static final int PATTERN_BYTES_ON_LARGE_STACK = 50_000;
+
     /** False while the constructor of the driver applies the settings. */
     private final boolean configured;
 
-    DriverConnection(String database, Properties settings) throws SQLException {
+    private final SchemaDepths depths;
+    private final AtomicBoolean released = new AtomicBoolean();
+    private boolean knowsSchema;
+
+    private DriverConnection(String database, Properties settings, SchemaDepths depths) throws SQLException {
         super(PREFIX + database, database, settings);
+        this.depths = depths;
+        setLimit(SQLiteLimits.SQLITE_LIMIT_LIKE_PATTERN_LENGTH, PATTERN_BYTES);
         configured = true;
+    }
+
+    static DriverConnection open(String database, Properties settings) throws SQLException {
+        SchemaDepths depths = SchemaDepths.acquire(database);
+        try {
+            return NativeStack.run(depths.loading(), () -> new DriverConnection(database, settings, depths));
+        } catch (SQLException | RuntimeException e) {
+            depths.release();
+            throw e;
+        }
+    }
+
+    @Override
+    public void close() throws SQLException {
+        if (!configured) {
+            super.close();
+            return;
+        }
+        NativeStack.run(depths.loading(), () -> {
+            super.close();
+            return true;
+        });
+        if (!released.getAndSet(true)) {
+            depths.release();
+        }
     }
 
     @Override
     public PreparedStatement untracedStatement(String sql) throws SQLException {
         checkOpen();
-        return new JDBC4PreparedStatement(this, sql);
+        if (!configured) {
+            return new JDBC4PreparedStatement(this, sql);
+        }
+        Need need = need(sql);
+        return NativeStack.run(need.bytes(), () -> new Prepared(sql, need));
+    }
+
+    @Override
+    public PreparedStatement prepareStatement(String sql, int type, int concurrency, int holdability)
+            throws SQLException {
+        checkCursor(type, concurrency, holdability);
+        return untracedStatement(sql);
     }
 
     @Override
     public Statement createStatement(int type, int concurrency, int holdability) throws SQLException {
-        return configured ? super.createStatement(type, concurrency, holdability) : new Settings(this);
+        checkOpen();
+        checkCursor(type, concurrency, holdability);
+        return configured ? new Plain() : new Settings(this);
+    }
+
+    /** Learns the definitions of the file, which were not made by a statement of this process. */
+    void readSchema() throws SQLException {
+        NativeStack.run(SchemaDepths.MAX_LOADING, () -> {
+            try (PreparedStatement select = new JDBC4PreparedStatement(this, DEFINITIONS)) {
+                long version = schemaVersion();
+                try (ResultSet rows = select.executeQuery()) {
+                    while (rows.next()) {
+                        depths.define(rows.getString(1));
+                    }
+                }
+                depths.learned(version);
+                return true;
+            }
+        });
+    }
+
+    private long schemaVersion() throws SQLException {
+        try (PreparedStatement pragma = new JDBC4PreparedStatement(this, "PRAGMA schema_version");
+                ResultSet row = pragma.executeQuery()) {
+            return row.next() ? Integer.toUnsignedLong(row.getInt(1)) : 0;
+        }
+    }
+
+    private Need need(String sql) throws SQLException {
+        // Some settings must precede the first read of the file.
+        if (!knowsSchema && !(sql.startsWith("PRAGMA ") && !sql.contains("_check") && !sql.contains("table_"))) {
+            try {
+                if (!depths.knows(schemaVersion())) {
+                    readSchema();
+                }
+                knowsSchema = true;
+            } catch (SQLException e) {
+                if (!SqlErrors.isDamaged(e)) {
+                    throw e;
+                }
+                // Of a damaged file, the statement may still read something, or else fails with its own error.
+            }
+        }
+        Need need = depths.of(sql);
+        if (need.bytes() > NativeStack.MAX) {
+            throw new SQLiteException(
+                    "the statement is nested too deeply: with its views and triggers, SQLite might need "
+                            + (need.bytes() >> 20) + " MiB of stack, and gets " + (NativeStack.MAX >> 20)
+                            + ". Split it, or pass long lists as rows of VALUES or as JSON for json_each",
+                    SQLiteErrorCode.SQLITE_ERROR);
+        }
+        return need;
+    }
+
+    /** Runs a call that may match patterns, which SQLite refuses if they are too long for the thread. */
+    private <T> T matching(long bytes, Call<T> call) throws SQLException {
+        return NativeStack.run(bytes, () -> {
+            int limit = NativeStack.isLarge() ? PATTERN_BYTES_ON_LARGE_STACK : PATTERN_BYTES;
+            setLimit(SQLiteLimits.SQLITE_LIMIT_LIKE_PATTERN_LENGTH, limit);
+            try {
+                return call.run();
+            } finally {
+                // The other rows of a result are read without this method, unless they need a large thread.
+                setLimit(SQLiteLimits.SQLITE_LIMIT_LIKE_PATTERN_LENGTH, PATTERN_BYTES);
+            }
+        });
+    }
+
+    /** Returns a result whose further rows are computed with enough stack. */
+    private ResultSet withStack(ResultSet rows, long bytes) {
+        return (ResultSet) Proxy.newProxyInstance(
+                DriverConnection.class.getClassLoader(), new Class<?>[] {ResultSet.class}, (proxy, method, args) -> {
+                    try {
+                        return method.getName().equals("next")
+                                ? matching(bytes, rows::next)
+                                : method.invoke(rows, args);
+                    } catch (InvocationTargetException e) {
+                        throw e.getCause();
+                    }
+                });
+    }
+
+    private final class Prepared extends JDBC4PreparedStatement {
+
+        private Need need;
+
+        /** Whether a pattern of the present run may be long. */
+        private boolean longPattern;
+
+        Prepared(String sql, Need need) throws SQLException {
+            super(DriverConnection.this, sql);
+            this.need = need;
+        }
+
+        private <T> T run(Call<T> call) throws SQLException {
+            if (need.revision() != depths.revision()) {
+                need = need(sql);
+            }
+            longPattern = need.longPattern() || (need.computesPattern() && hasLongParameters());
+            if (!longPattern && !need.computesPattern()) {
+                return NativeStack.run(need.bytes(), call);
+            }
+            try {
+                return matching(Math.max(need.bytes(), longPattern ? NativeStack.LARGE : 0), call);
+            } catch (SQLException e) {
+                if (longPattern || need.writes() || !SqliteMessages.isLongPattern(e)) {
+                    throw e;
+                }
+                longPattern = true;
+                return matching(Math.max(need.bytes(), NativeStack.LARGE), () -> {
+                    getDatabase().prepare(this); // the driver has finalized it
+                    return call.run();
+                });
+            }
+        }
+
+        private boolean hasLongParameters() {
+            long length = 0;
+            for (int i = 0; batch != null && i < batch.length; i++) {
+                length += batch[i] instanceof String text ? text.length() : 0;
+            }
+            return length > SchemaDepths.SHORT_PATTERN;
+        }
+
+        private @Nullable ResultSet result(@Nullable ResultSet rows) {
+            boolean guarded = longPattern || !NativeStack.has(need.running());
+            return rows != null && guarded ? withStack(rows, longPattern ? NativeStack.LARGE : need.running()) : rows;
+        }
+
+        @Override
+        public boolean execute() throws SQLException {
+            return run(super::execute);
+        }
+
+        @Override
+        public @Nullable ResultSet executeQuery() throws SQLException {
+            run(super::executeQuery);
+            return result((ResultSet) rs);
+        }
+
+        @Override
+        public @Nullable ResultSet getResultSet() throws SQLException {
+            return result(super.getResultSet());
+        }
+
+        @Override
+        public long executeLargeUpdate() throws SQLException {
+            return run(super::executeLargeUpdate);
+        }
+
+        @Override
+        public long[] executeLargeBatch() throws SQLException {
+            return run(super::executeLargeBatch);
+        }
+    }
+
+    /** Serves the driver's {@code DatabaseMetaData}, which builds compound SELECTs. */
+    private final class Plain extends JDBC4Statement {
+
+        Plain() {
+            super(DriverConnection.this);
+        }
+
+        @Override
+        public boolean execute(String sql) throws SQLException {
+            return NativeStack.run(need(sql).bytes(), () -> super.execute(sql));
+        }
+
+        @Override
+        public ResultSet executeQuery(String sql) throws SQLException {
+            return NativeStack.run(need(sql).bytes(), () -> super.executeQuery(sql));
+        }
     }
 
     /** Runs the PRAGMAs with which the driver opens a connection. Agents record a plain statement unless it wraps another. */

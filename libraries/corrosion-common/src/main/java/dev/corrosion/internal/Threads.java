@@ -27,7 +27,11 @@ public final class Threads {
 
     /** Returns a thread that has not been started. */
     public static Thread daemon(String name, Runnable task) {
-        Thread thread = new Thread(task, name);
+        return daemon(new Thread(task, name));
+    }
+
+    /** Gives a thread that has not been started the settings of the others. */
+    public static Thread daemon(Thread thread) {
         thread.setDaemon(true);
         thread.setUncaughtExceptionHandler(Threads::uncaught);
         return thread;

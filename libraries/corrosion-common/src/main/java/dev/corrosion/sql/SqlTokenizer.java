@@ -6,6 +6,7 @@ import dev.corrosion.sql.SqlToken.Kind;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.Consumer;
 
 /**
  * Splits SQL text into tokens as SQLite does, without spaces and comments. Finds statements and parameters, which the
@@ -25,10 +26,11 @@ public final class SqlTokenizer {
     private final HeapMeter meter = new HeapMeter();
     private final String sql;
     private final boolean strict;
-    private final List<SqlToken> tokens = new ArrayList<>();
+    private final Consumer<SqlToken> tokens;
     private int at;
 
-    private SqlTokenizer(String sql, boolean strict) {
+    private SqlTokenizer(String sql, boolean strict, Consumer<SqlToken> tokens) {
+        this.tokens = tokens;
         this.sql = sql;
         this.strict = strict;
     }
@@ -41,12 +43,17 @@ public final class SqlTokenizer {
      */
     public static List<SqlToken> tokenize(String sql) {
         requireUnambiguous(sql);
-        return new SqlTokenizer(sql, true).all();
+        return all(sql, true);
     }
 
     /** Splits text that SQLite has accepted and stores in {@code sqlite_schema}, without these checks. */
     public static List<SqlToken> tokenizeStored(String sql) {
-        return new SqlTokenizer(sql, false).all();
+        return all(sql, false);
+    }
+
+    /** Like {@link #tokenizeStored}, without keeping the tokens. */
+    public static void forEachStored(String sql, Consumer<SqlToken> action) {
+        new SqlTokenizer(sql, false, action).run();
     }
 
     private static void requireUnambiguous(String sql) {
@@ -63,11 +70,16 @@ public final class SqlTokenizer {
         }
     }
 
-    private List<SqlToken> all() {
+    private static List<SqlToken> all(String sql, boolean strict) {
+        List<SqlToken> tokens = new ArrayList<>();
+        new SqlTokenizer(sql, strict, tokens::add).run();
+        return tokens;
+    }
+
+    private void run() {
         while (at < sql.length()) {
             next();
         }
-        return tokens;
     }
 
     private void next() {
@@ -118,7 +130,7 @@ public final class SqlTokenizer {
         if (strict) {
             meter.allocated((long) TOKEN_BYTES + end - at);
         }
-        tokens.add(new SqlToken(kind, sql.substring(at, end), at));
+        tokens.accept(new SqlToken(kind, sql.substring(at, end), at));
         at = end;
     }
 

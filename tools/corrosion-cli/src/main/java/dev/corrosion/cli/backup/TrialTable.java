@@ -1,5 +1,6 @@
 package dev.corrosion.cli.backup;
 
+import dev.corrosion.store.sqlite.NativeLibrary;
 import dev.corrosion.Row;
 import dev.corrosion.cli.data.TableShape;
 import dev.corrosion.cli.data.TableShape.Column;
@@ -26,7 +27,7 @@ final class TrialTable implements AutoCloseable {
 
     /** @param hidden packed keys of the rows that the node hides */
     TrialTable(TableShape table, Set<ByteBuffer> hidden) throws SQLException {
-        this.connection = new SQLiteConfig().createConnection("jdbc:sqlite::memory:");
+        this.connection = NativeLibrary.connect(new SQLiteConfig(), ":memory:");
         this.table = table;
         this.hidden = hidden;
     }

@@ -1,0 +1,246 @@
+package dev.corrosion.store.sqlite;
+
+import dev.corrosion.CorrosionException;
+import dev.corrosion.sql.SqlNames;
+import dev.corrosion.sql.SqlToken;
+import dev.corrosion.sql.SqlTokenizer;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.function.Consumer;
+
+/**
+ * Upper bound of the native stack that SQLite needs for one text, without the objects that it names. The sizes are those of the driver's
+ * library for Linux on x86-64, rounded up.
+ */
+final class SqlDepth {
+
+    /** One level of an expression. */
+    static final int OPERATOR = 1200;
+
+    /** One term of a compound SELECT, or one window. */
+    private static final int TERM = 1500;
+
+    private static final int SELECT = 2500;
+
+    /** One level of a tree that is only copied, checked or freed, and the levels of a subquery in it. */
+    static final int LEVEL = 256;
+
+    private static final int GROUP_LEVELS = 3;
+
+    /** SQLite refuses an expression that is deeper. */
+    private static final int MAX_OPERATORS = 1000;
+
+    /** For JSON with the 1000 levels that SQLite allows, and for a short pattern. */
+    private static final int VALUES = 144 << 10;
+
+    /** For the functions that build such JSON, and for a full-text search. */
+    private static final int BUILT_VALUES = 320 << 10;
+
+    /** SQLite's parser refuses a deeper nesting before it compiles anything. */
+    private static final int MAX_GROUPS = 10_000;
+
+    /** Has room for a trigger that lists all columns of a table. */
+    private static final int MAX_HEAD = 5000;
+
+    /** What stands in a pair of parentheses, or outside of all. */
+    private static final class Group {
+        /** Whether it follows AS. Common table expressions and generated columns can form a chain of any length. */
+        boolean named;
+
+        boolean compound;
+        boolean windowed;
+        long selects;
+        long operators;
+        long inExpression;
+        long longestExpression;
+        long children;
+        long allChildren;
+        long largestChild;
+        long chain;
+        long deepestChild;
+
+        long levels() {
+            return GROUP_LEVELS + Math.min(longestExpression, MAX_OPERATORS) + deepestChild;
+        }
+
+        long bytes() {
+            // SQLite puts an expression in the place of its alias, and a subquery in the place of its columns. So a
+            // path
+            // leads through at most two expressions and three children.
+            long expressions = Math.min(operators, 2 * Math.min(longestExpression, MAX_OPERATORS));
+            long rows = compound || windowed ? children * TERM : 0; // those of VALUES then become terms
+            return (1 + expressions) * OPERATOR
+                    + selects * SELECT
+                    + rows
+                    + Math.min(allChildren, 3 * largestChild)
+                    + chain;
+        }
+    }
+
+    private final Deque<Group> outer = new ArrayDeque<>();
+    private final Consumer<String> names;
+    private Group group = new Group();
+    private String previous = "";
+    private int previousEnd;
+    private boolean afterPattern;
+    private boolean inHead;
+    private long windows;
+
+    /** The tokens of a CREATE or ALTER that say what it defines; otherwise empty. */
+    final List<SqlToken> head = new ArrayList<>();
+
+    /** Needed to compile the text. */
+    long compiling;
+
+    /** Needed to read the text as a part of the schema. */
+    long loading;
+
+    /** Needed for the values that its functions may get. */
+    int running;
+
+    /** Number of its columns, if it defines a table. */
+    int commas;
+
+    int longestLiteral;
+    boolean writes;
+    boolean hasPattern;
+    boolean computesPattern;
+
+    /** Whether it may compile objects that it does not name. */
+    boolean readsSchema;
+
+    /** @param names receives, in lower case, all that may be the name of a table or view */
+    SqlDepth(String sql, Consumer<String> names) {
+        this.names = names;
+        try {
+            SqlTokenizer.forEachStored(sql, this::add);
+        } catch (CorrosionException e) {
+            running = 0; // a quote is not closed, which SQLite reports
+        }
+        while (!outer.isEmpty()) {
+            close();
+        }
+        compiling = group.bytes() + windows * TERM;
+        loading = group.levels() * LEVEL;
+        running = Math.max(running, computesPattern ? VALUES : 0);
+    }
+
+    private void add(SqlToken token) {
+        String text = token.kind() == SqlToken.Kind.WORD ? SqlNames.lower(token.text()) : token.text();
+        if (previous.isEmpty() ? text.equals("create") || text.equals("alter") : inHead) {
+            head.add(token);
+            inHead = !text.equals("(") && !text.equals("as") && !token.is("SELECT") && head.size() < MAX_HEAD;
+        }
+        boolean literal = token.kind() == SqlToken.Kind.LITERAL;
+        boolean pattern = previous.equals("like") || previous.equals("glob");
+        computesPattern |= (pattern && !literal)
+                || (afterPattern && token.kind() == SqlToken.Kind.SYMBOL && !"),;".contains(text))
+                || (afterPattern && text.equals("collate"));
+        afterPattern = pattern;
+        switch (token.kind()) {
+            case WORD -> word(text);
+            case QUOTED -> name(nameOf(token));
+            case LITERAL -> {
+                longestLiteral = Math.max(longestLiteral, text.length());
+                if (text.charAt(0) == '\'') { // SQLite takes a text for a name where it expects one
+                    names.accept(nameOf(token));
+                }
+            }
+            case SYMBOL -> symbol(text.charAt(0), token.start() == previousEnd);
+            default -> {}
+        }
+        previous = token.kind() == SqlToken.Kind.QUOTED ? quoted(nameOf(token)) : text;
+        previousEnd = token.end();
+    }
+
+    /** A name in quotes is no keyword, but may call a function. */
+    private static String quoted(String name) {
+        return name.equals("like") || name.equals("glob") ? name : "name";
+    }
+
+    static String nameOf(SqlToken token) {
+        String text = token.text();
+        return SqlNames.lower(
+                text.charAt(0) == '\'' ? text.substring(1, text.length() - 1).replace("''", "'") : token.name());
+    }
+
+    private void word(String word) {
+        switch (word) {
+            case "and", "or", "not", "is", "in", "between", "isnull", "notnull" -> operator();
+            case "like", "glob", "match", "regexp", "collate", "case", "join" -> operator();
+            case "select", "values" -> {
+                group.selects++;
+                group.inExpression = 0;
+            }
+            case "union", "intersect", "except" -> group.compound = true;
+            case "over" -> {
+                group.windowed = true;
+                windows++;
+            }
+            case "into", "update", "delete" -> writes = true;
+            case "alter", "vacuum", "reindex", "analyze" -> readsSchema |= previous.isEmpty();
+            default -> {}
+        }
+        name(word);
+    }
+
+    private void name(String name) {
+        names.accept(name);
+        switch (name) {
+            case "like", "glob" -> hasPattern = true;
+            case "integrity_check", "quick_check", "table_list", "optimize" ->
+                readsSchema |= previous.equals("pragma") || previous.equals(".");
+            case "match", "fts3", "fts4", "fts5" -> running = BUILT_VALUES;
+            default -> {
+                readsSchema |= name.startsWith("pragma_");
+                if (name.startsWith("json")) {
+                    boolean builds = name.endsWith("_set") || name.endsWith("_insert") || name.endsWith("_patch");
+                    running = Math.max(running, builds || name.endsWith("_replace") ? BUILT_VALUES : VALUES);
+                }
+            }
+        }
+    }
+
+    private void symbol(char symbol, boolean adjacent) {
+        if (symbol == '(') {
+            if (outer.size() < MAX_GROUPS) {
+                outer.push(group);
+                group = new Group();
+                group.named = previous.equals("as") || previous.equals("materialized");
+            }
+        } else if (symbol == ')') {
+            if (!outer.isEmpty()) {
+                close();
+            }
+        } else if (symbol == ',') {
+            group.inExpression = 0;
+            commas += outer.size() == 1 ? 1 : 0;
+        } else if (symbol == '>' && adjacent && previous.equals("-")) {
+            running = Math.max(running, VALUES);
+        } else if (symbol != '.' && !(adjacent && "|<>=".indexOf(symbol) >= 0 && "|<>=!".contains(previous))) {
+            operator();
+        }
+    }
+
+    private void operator() {
+        group.operators++;
+        group.longestExpression = Math.max(group.longestExpression, ++group.inExpression);
+    }
+
+    private void close() {
+        Group child = group;
+        group = outer.pop();
+        long bytes = child.bytes();
+        group.windowed |= child.windowed;
+        group.children++;
+        group.deepestChild = Math.max(group.deepestChild, child.levels());
+        if (child.named) {
+            group.chain += bytes + OPERATOR;
+        } else {
+            group.allChildren += bytes;
+            group.largestChild = Math.max(group.largestChild, bytes);
+        }
+    }
+}
