@@ -50,6 +50,11 @@ public record Change(
         return new SiteStamp(colVersion, site, dbVersion, seq, ts);
     }
 
+    /** Returns this change with the key of another change of its row. A key may be so large that a copy for each column fills the heap. */
+    public Change sharingKeyWith(Change other) {
+        return new Change(table, other.pk, cid, val, colVersion, dbVersion, site, cl, seq, ts);
+    }
+
     /** Returns the sentinel that this change of a cell implies. */
     public Change asSentinel() {
         return new Change(table, pk, SENTINEL, null, cl, dbVersion, site, cl, seq, ts);

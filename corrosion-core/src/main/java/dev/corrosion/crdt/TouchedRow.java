@@ -1,6 +1,7 @@
 package dev.corrosion.crdt;
 
 import dev.corrosion.ActorId;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -25,6 +26,9 @@ public record TouchedRow(
     /** Approximate heap of a row without its values. */
     public static final int BYTES = 400;
 
+    /** Size of the keys of a commit, beyond which its further rows are not reported one by one. */
+    public static final int MAX_KEY_BYTES = 16 << 20;
+
     /** What has happened to a row. */
     public enum Kind {
         /** It existed before, and only the written columns have changed. */
@@ -39,8 +43,13 @@ public record TouchedRow(
 
     /** Returns the approximate heap of the values. */
     public long valueBytes() {
+        return bytesOf(values.values());
+    }
+
+    /** Returns the approximate heap of a key or of other values. */
+    public static long bytesOf(Collection<? extends @Nullable Object> values) {
         long bytes = 0;
-        for (Object value : values.values()) {
+        for (Object value : values) {
             bytes += value instanceof String text ? text.length() : Change.valueBytes(value);
         }
         return bytes;

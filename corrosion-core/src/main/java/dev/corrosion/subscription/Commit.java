@@ -35,6 +35,7 @@ public final class Commit {
 
     private final Map<String, Integer> counts = new HashMap<>();
     private long valueBytes;
+    private long keyBytes;
 
     /** Creates a change of whole tables. */
     public static Commit whole(Set<String> tables, @Nullable Cause cause) {
@@ -44,10 +45,12 @@ public final class Commit {
     }
 
     public void add(TouchedRow row) {
-        if (counts.merge(row.table().name(), 1, Integer::sum) > MAX_ROWS) {
+        long key = TouchedRow.bytesOf(row.key());
+        if (counts.merge(row.table().name(), 1, Integer::sum) > MAX_ROWS || keyBytes + key > TouchedRow.MAX_KEY_BYTES) {
             whole.put(row.table().name(), new Cause(row.actor(), row.version()));
             return;
         }
+        keyBytes += key;
         long bytes = valueBytes + row.valueBytes();
         rows.add(bytes > MAX_VALUE_BYTES ? row.withoutValues() : row);
         valueBytes = bytes > MAX_VALUE_BYTES ? valueBytes : bytes;
@@ -105,7 +108,7 @@ public final class Commit {
     }
 
     long bytes() {
-        return valueBytes + (long) rows.size() * TouchedRow.BYTES;
+        return valueBytes + keyBytes + (long) rows.size() * TouchedRow.BYTES;
     }
 
     /** Returns all tables that may have changed. */

@@ -1,5 +1,6 @@
 package dev.corrosion.subscription;
 
+import dev.corrosion.crdt.TouchedRow;
 import dev.corrosion.query.rows.ChangedRows;
 import java.util.ArrayList;
 import java.util.List;
@@ -53,7 +54,8 @@ final class PendingWork {
             rows = 0;
         }
         changes.addAll(parts);
-        parts.forEach(part -> rows += part.size());
+        parts.forEach(
+                part -> rows += Math.max(part.size(), part.keyBytes() / TouchedRow.BYTES)); // large keys count as many
     }
 
     void addAll(PendingWork later) {

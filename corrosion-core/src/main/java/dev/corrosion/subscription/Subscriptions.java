@@ -13,6 +13,7 @@ import dev.corrosion.SubscriptionLostException;
 import dev.corrosion.SubscriptionOptions;
 import dev.corrosion.SubscriptionPlan;
 import dev.corrosion.TableUpdate;
+import dev.corrosion.crdt.TouchedRow;
 import dev.corrosion.internal.DeliveryScheduler;
 import dev.corrosion.internal.DiskWait;
 import dev.corrosion.internal.QueryReport;
@@ -46,6 +47,7 @@ import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -76,6 +78,8 @@ public final class Subscriptions implements AutoCloseable {
 
     /** Table updates that may wait for one subscriber. */
     static final int MAX_UPDATES = 10_000;
+
+    private static final int MAX_UPDATE_KEY_BYTES = 2 * TouchedRow.MAX_KEY_BYTES;
 
     private static final Duration CLEANING = Duration.ofSeconds(10);
 
@@ -235,10 +239,19 @@ public final class Subscriptions implements AutoCloseable {
         if (!observed.test(name)) {
             return Flux.error(new CorrosionException("there is no replicated table " + table));
         }
+        return Flux.defer(() -> updates(table, name, new AtomicLong()));
+    }
+
+    /** @param keyBytes size of the keys that wait for the subscriber */
+    private Flux<TableUpdate> updates(String table, String name, AtomicLong keyBytes) {
         return Flux.<TableUpdate>create(
                         sink -> {
                             Consumer<TableUpdate> listener = update -> {
-                                if (update.type() != TableUpdate.Type.ANY || observed.test(name)) {
+                                if (keyBytes.addAndGet(TouchedRow.bytesOf(update.key())) > MAX_UPDATE_KEY_BYTES) {
+                                    sink.error(new SubscriptionLagException("updates of " + table + " with more than "
+                                            + (MAX_UPDATE_KEY_BYTES >> 20) + " MiB of keys wait for a subscriber: take"
+                                            + " them faster, or subscribe again"));
+                                } else if (update.type() != TableUpdate.Type.ANY || observed.test(name)) {
                                     sink.next(update);
                                 } else {
                                     sink.error(
@@ -252,6 +265,7 @@ public final class Subscriptions implements AutoCloseable {
                         FluxSink.OverflowStrategy.IGNORE)
                 .takeUntilOther(closing.asMono())
                 .onBackpressureBuffer(MAX_UPDATES)
+                .doOnNext(update -> keyBytes.addAndGet(-TouchedRow.bytesOf(update.key())))
                 .onErrorMap(
                         Exceptions::isOverflow,
                         e -> new SubscriptionLagException("more than " + MAX_UPDATES + " updates of " + table

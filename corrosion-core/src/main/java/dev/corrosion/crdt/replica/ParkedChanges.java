@@ -7,6 +7,7 @@ import dev.corrosion.store.sqlite.PreparedStatements;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -113,12 +114,23 @@ final class ParkedChanges {
     static List<Change> next(PreparedStatements statements, String table, byte[] afterKey) throws SQLException {
         String select = SELECT + " WHERE tbl = ?1 AND pk = (SELECT min(n.pk) FROM " + TABLE
                 + " n WHERE n.tbl = ?1 AND n.pk > ?2) ORDER BY cid";
-        return statements.list(select, ParkedChanges::read, table, afterKey);
+        return ofOneRow(statements, select, table, afterKey);
     }
 
     /** Returns the stored changes of one row. */
     static List<Change> ofRow(PreparedStatements statements, String table, byte[] key) throws SQLException {
-        return statements.list(SELECT + " WHERE tbl = ? AND pk = ? ORDER BY cid", ParkedChanges::read, table, key);
+        return ofOneRow(statements, SELECT + " WHERE tbl = ? AND pk = ? ORDER BY cid", table, key);
+    }
+
+    private static List<Change> ofOneRow(PreparedStatements statements, String select, String table, byte[] key)
+            throws SQLException {
+        List<Change> changes = new ArrayList<>();
+        statements.forEach(
+                select,
+                row -> changes.add(changes.isEmpty() ? read(row) : read(row).sharingKeyWith(changes.get(0))),
+                table,
+                key);
+        return changes;
     }
 
     /** Returns whether changes of this table are stored. */

@@ -143,8 +143,14 @@ public final class Recorder {
             } else {
                 try (VersionCursor cursor =
                         new VersionCursor(List.of(table.changes()), own.id(), own.number(), transaction.version(), 0)) {
+                    long keyBytes = 0;
                     for (Change next = cursor.next(); next != null && rows.size() <= limit; next = cursor.next()) {
-                        add(rows, next, null);
+                        int known = rows.size();
+                        Written row = add(rows, next, null);
+                        keyBytes += rows.size() > known ? TouchedRow.bytesOf(row.key()) : 0;
+                        if (keyBytes > TouchedRow.MAX_KEY_BYTES) {
+                            break;
+                        }
                     }
                 }
             }
@@ -168,12 +174,12 @@ public final class Recorder {
 
     private record Written(List<@Nullable Object> key, long causalLength, Map<String, @Nullable Object> cells) {}
 
-    private static void add(Map<ByteBuffer, Written> rows, Change change, @Nullable Object value) {
-        rows.computeIfAbsent(
-                        ByteBuffer.wrap(change.pk()),
-                        pk -> new Written(PackedKey.unpack(change.pk()), change.cl(), new HashMap<>()))
-                .cells()
-                .put(change.cid(), value);
+    private static Written add(Map<ByteBuffer, Written> rows, Change change, @Nullable Object value) {
+        Written row = rows.computeIfAbsent(
+                ByteBuffer.wrap(change.pk()),
+                pk -> new Written(PackedKey.unpack(change.pk()), change.cl(), new HashMap<>()));
+        row.cells().put(change.cid(), value);
+        return row;
     }
 
     public VersionSizes sizes() {

@@ -22,6 +22,9 @@ public final class SetMerge {
     /** Estimated size of a set, which SQLite holds in memory up to three times. */
     private static final long MAX_SET_BYTES = 14L << 20;
 
+    /** A copy of such a key for each column does no harm. */
+    private static final int SMALL_KEY_BYTES = 64;
+
     /** Receives the work that is left, and the results. */
     public interface Target {
 
@@ -83,7 +86,8 @@ public final class SetMerge {
                 if (!row.isEmpty() && !row.get(0).isOfSameRow(change)) {
                     endRow();
                 }
-                row.add(change);
+                boolean repeatsMuch = !row.isEmpty() && change.pk().length > SMALL_KEY_BYTES;
+                row.add(repeatsMuch ? change.sharingKeyWith(row.get(0)) : change);
             }
             if (last) {
                 endRow();

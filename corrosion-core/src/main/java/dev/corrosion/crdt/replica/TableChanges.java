@@ -1,12 +1,14 @@
 package dev.corrosion.crdt.replica;
 
 import dev.corrosion.ActorId;
+import dev.corrosion.WriteException;
 import dev.corrosion.crdt.Change;
 import dev.corrosion.crdt.PackedKey;
 import dev.corrosion.crdt.ReplicatedTable;
 import dev.corrosion.sql.SqlNames;
 import dev.corrosion.sql.SqlValues;
 import dev.corrosion.store.sqlite.PreparedStatements;
+import dev.corrosion.store.sqlite.SizeLimits;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -17,9 +19,14 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
+import org.sqlite.SQLiteErrorCode;
+import org.sqlite.SQLiteException;
 
 /** Reads the changes of one table from its clock and its rows. */
 final class TableChanges {
+
+    /** What the changes of a row may repeat without being measured. */
+    private static final int NEGLIGIBLE_BYTES = 64 << 10;
 
     private final PreparedStatements statements;
     private final ReplicatedTable table;
@@ -109,6 +116,52 @@ final class TableChanges {
                 + of;
         return Objects.requireNonNull(
                 statements.number(sql, actor, version, table.columns().size()));
+    }
+
+    /**
+     * Refuses a version with a row that is too large as its changes, each of which repeats the key and has the names of table and
+     * column. SQLite limits the row as it is stored, so only rows for which that adds much are measured.
+     */
+    void requireFittingRows(long actor, long version) throws SQLException {
+        int changes = Math.max(1, table.columns().size());
+        long names = table.columns().stream()
+                .mapToLong(column -> Change.valueBytes(table.name()) + Change.valueBytes(column))
+                .sum();
+        if ((table.keyIsRowid() || changes == 1) && names <= NEGLIGIBLE_BYTES) {
+            return;
+        }
+        String key = bytes(IntStream.range(0, keyParts)
+                .mapToObj(i -> "r." + ClockTables.key(i))
+                .toList());
+        String values = bytes(table.columns().stream()
+                .map(column -> "t." + SqlNames.quote(column))
+                .toList());
+        String size = key + " * " + changes + " + " + names;
+        for (String records : List.of(clock.rows(), clock.cells())) {
+            Long found = statements.number(
+                    "SELECT " + size + " + " + values + " AS __corrosion_size FROM " + records + " r CROSS JOIN "
+                            + SqlNames.quote(table.name()) + " t ON " + clock.sameKey("r.", "t.")
+                            + " WHERE r.actor = ? AND r.version = ? AND " + size + " - " + key + " > "
+                            + NEGLIGIBLE_BYTES
+                            + " AND __corrosion_size > " + SizeLimits.MAX_VALUE_BYTES + " LIMIT 1",
+                    actor,
+                    version);
+            if (found != null) {
+                String why = "a row of the table " + table.name() + " is too large: it has " + found + " bytes, and"
+                        + " may have " + SizeLimits.MAX_VALUE_BYTES + ". Its key counts once for each of the " + changes
+                        + " other columns: use a shorter key, such as a hash of it. Nothing was written";
+                throw new WriteException(why, -1, new SQLiteException(why, SQLiteErrorCode.SQLITE_TOOBIG));
+            }
+        }
+    }
+
+    /** Returns the SQL for the size of columns, as a balanced sum, since SQLite limits the depth. */
+    private static String bytes(List<String> columns) {
+        int half = columns.size() / 2;
+        if (half == 0) {
+            return columns.isEmpty() ? "0" : "ifnull(octet_length(" + columns.get(0) + "), 0)";
+        }
+        return "(" + bytes(columns.subList(0, half)) + " + " + bytes(columns.subList(half, columns.size())) + ")";
     }
 
     long rowSeq(ResultSet row) throws SQLException {

@@ -19,13 +19,20 @@ public final class VersionSizes {
 
     VersionSizes() {}
 
-    /** Records the version that has just been written, in place of one with its number that was rolled back. */
+    /**
+     * Records the version that has just been written, in place of one with its number that was rolled back.
+     *
+     * @throws dev.corrosion.WriteException if a row of it is too large
+     */
     void written(LocalWrites local, long self, List<TableChanges> tables, ChangePage first, int maxBytes)
             throws SQLException {
         List<Change> changes = first.changes();
         if (first.last() && (changes.size() != 1 || changes.get(0).estimatedBytes() <= maxBytes)) {
             sizes.remove(local.version());
             return;
+        }
+        for (TableChanges table : tables) {
+            table.requireFittingRows(self, local.version());
         }
         long size = local.seqs();
         if (changes.get(changes.size() - 1).seq() >= changes.size()) { // seqs stay unused, as with INSERT OR REPLACE

@@ -19,6 +19,9 @@ final class ChangedKeys implements CommitWatcher {
     /** Keys of one table; beyond, any of its rows counts as changed. */
     static final int MAX_KEYS = 4096;
 
+    /** With a larger key, too, the whole table counts as changed. */
+    private static final int MAX_KEY_BYTES = 2048;
+
     private final Set<String> tables;
     private final Runnable onFirst;
 
@@ -51,7 +54,7 @@ final class ChangedKeys implements CommitWatcher {
             return;
         }
         Set<RowKey> known = keys.get(name);
-        if (key == null || known == null || known.size() >= MAX_KEYS) {
+        if (key == null || known == null || known.size() >= MAX_KEYS || TouchedRow.bytesOf(key) > MAX_KEY_BYTES) {
             keys.remove(name);
         } else {
             known.add(new RowKey(PackedKey.pack(key)));

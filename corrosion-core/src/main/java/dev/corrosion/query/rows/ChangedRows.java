@@ -1,5 +1,6 @@
 package dev.corrosion.query.rows;
 
+import dev.corrosion.memory.HeapMeter;
 import dev.corrosion.query.plan.ReadSet;
 import dev.corrosion.sql.SqlNames;
 import java.util.ArrayList;
@@ -58,6 +59,7 @@ public final class ChangedRows {
 
     private final Map<String, Table> tables;
     private final int size;
+    private final long keyBytes;
 
     /** Created when it is first needed, possibly by several threads. */
     private @Nullable ChangedRows whole;
@@ -65,9 +67,16 @@ public final class ChangedRows {
     private ChangedRows(Map<String, Table> tables) {
         this.tables = tables;
         int rows = 0;
+        long bytes = 0;
         for (Table table : tables.values()) {
             rows += table.keys().size();
+            for (Key key : table.keys()) {
+                for (Object part : key.key()) {
+                    bytes += HeapMeter.sizeOf(part);
+                }
+            }
         }
+        this.keyBytes = bytes;
         this.size = rows;
     }
 
@@ -83,6 +92,11 @@ public final class ChangedRows {
     /** Returns the number of individual rows. */
     public int size() {
         return size;
+    }
+
+    /** Returns the approximate heap of the keys. */
+    public long keyBytes() {
+        return keyBytes;
     }
 
     /** Returns whether all changed rows are known individually. */

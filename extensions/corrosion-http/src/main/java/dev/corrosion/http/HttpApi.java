@@ -12,6 +12,7 @@ import dev.corrosion.internal.access.Caller;
 import dev.corrosion.internal.access.ReadAccess;
 import dev.corrosion.internal.access.RefusedException;
 import dev.corrosion.memory.HeapFullException;
+import dev.corrosion.sql.SqliteMessages;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -349,7 +350,7 @@ public final class HttpApi implements ApiHandler, AutoCloseable {
                     ? ApiException.overloaded(reason)
                     : new ApiException(body.status(), reason, e);
         }
-        if (e instanceof HeapFullException full && !full.isTemporary()) {
+        if ((e instanceof HeapFullException full && !full.isTemporary()) || SqliteMessages.isTooBig(e)) {
             return ApiException.badRequest(String.valueOf(e.getMessage()));
         }
         if (e instanceof OverloadedException || e instanceof HeapFullException) {

@@ -153,7 +153,7 @@ final class Transactions {
         if (e.getCause() instanceof RefusedException) {
             return Mono.error(ApiException.forbidden(String.valueOf(e.getMessage())));
         }
-        boolean bad = e instanceof WriteException && isClientError(e.getCause());
+        boolean bad = SqliteMessages.isTooBig(e) || (e instanceof WriteException && isClientError(e.getCause()));
         return Mono.just(errorResponse(bad ? ApiException.BAD_REQUEST : ApiException.FAILED, message(e, statements)));
     }
 

@@ -116,6 +116,15 @@ class StatementsOverHttpTests {
     }
 
     @Test
+    void refusesARowThatIsTooLargeAsAnErrorOfTheClient() {
+        HttpResponse<String> response =
+                node.post("/v1/transactions", "[\"INSERT INTO todo (id, title) VALUES (1, hex(zeroblob(4400000)))\"]");
+
+        assertThat(response.statusCode()).isEqualTo(400);
+        assertThat(response.body()).contains("too big");
+    }
+
+    @Test
     void returnsPositionOfSqlError() {
         HttpResponse<String> write = node.post("/v1/transactions", "[\"INSERT INTO todo (id) VALUE (1)\"]");
         HttpResponse<String> query = node.post("/v1/queries", "\"SELECT id,\\n titel FROM todo\"");

@@ -1,12 +1,12 @@
 package dev.corrosion.cli.backup;
 
-import dev.corrosion.store.sqlite.NativeLibrary;
 import dev.corrosion.Row;
 import dev.corrosion.cli.data.TableShape;
 import dev.corrosion.cli.data.TableShape.Column;
 import dev.corrosion.crdt.PackedKey;
 import dev.corrosion.sql.PlainSql;
 import dev.corrosion.sql.SqlNames;
+import dev.corrosion.store.sqlite.NativeLibrary;
 import dev.corrosion.store.sqlite.SqlErrors;
 import java.nio.ByteBuffer;
 import java.sql.Connection;
