@@ -17,6 +17,8 @@
     <test.has-long>true</test.has-long>
     <maven.deploy.skip>true</maven.deploy.skip>
     <maven.install.skip>true</maven.install.skip>
+    <!-- The community dialects could not be resolved in the version that Spring Boot manages. They must match hibernate-core. -->
+    <hibernate.version>7.4.17.Final</hibernate.version>
   </properties>
 
   <dependencies>
@@ -35,6 +37,18 @@
     <dependency>
       <groupId>org.postgresql</groupId>
       <artifactId>postgresql</artifactId>
+    </dependency>
+    <dependency>
+      <!-- Without Spring Boot's starter, which would look for a database in the applications of the other benchmarks. -->
+      <groupId>org.hibernate.orm</groupId>
+      <artifactId>hibernate-core</artifactId>
+      <version>${hibernate.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>org.hibernate.orm</groupId>
+      <artifactId>hibernate-community-dialects</artifactId>
+      <version>${hibernate.version}</version>
+      <scope>runtime</scope>
     </dependency>
     <dependency>
       <!-- The applications that are stopped and killed, and those that call them. -->

@@ -24,6 +24,7 @@ import dev.corrosion.benchmarks.embedded.EmbeddedBenchmark;
 import dev.corrosion.benchmarks.embedded.EmbeddedMember;
 import dev.corrosion.benchmarks.figures.FiguresBenchmark;
 import dev.corrosion.benchmarks.growth.GrowthBenchmark;
+import dev.corrosion.benchmarks.interfaces.InterfacesBenchmark;
 import dev.corrosion.benchmarks.postgres.PostgresBenchmark;
 import dev.corrosion.benchmarks.propagation.PropagationBenchmark;
 import dev.corrosion.benchmarks.propagation.PropagationNode;
@@ -60,7 +61,7 @@ import org.springframework.boot.WebApplicationType;
 public final class Benchmarks {
 
     private static final String HELP = """
-            usage: java -jar benchmarks.jar figures|store|simulate|regional|propagation|embedded|subscriptions|users|webflux|stream-heap|discovery|consul-api|rolling|clients|backup|cost|http-write|postgres|crowd|loads|calls|healthy-calls|beside-consul|start|growth [options]
+            usage: java -jar benchmarks.jar figures|store|simulate|regional|propagation|embedded|subscriptions|users|webflux|stream-heap|discovery|consul-api|rolling|clients|backup|cost|http-write|postgres|interfaces|crowd|loads|calls|healthy-calls|beside-consul|start|growth [options]
 
             Prints the results as lines of the form "name: value", followed by a line for each target.
 
@@ -73,7 +74,8 @@ public final class Benchmarks {
             + DiscoveryBenchmarkOptions.HELP + "\n" + ConsulApiBenchmark.HELP + "\n"
             + RollingOptions.HELP + "\n" + ClientsBenchmark.HELP + "\n"
             + BackupBenchmark.HELP + "\n" + CostOptions.HELP + "\n" + HttpWriteBenchmark.HELP + "\n"
-            + PostgresBenchmark.HELP + "\n" + CrowdBenchmark.HELP + "\n" + LoadsBenchmark.HELP + "\n"
+            + PostgresBenchmark.HELP + "\n" + InterfacesBenchmark.HELP + "\n" + CrowdBenchmark.HELP + "\n"
+            + LoadsBenchmark.HELP + "\n"
             + CallsBenchmark.HELP + "\n" + HealthyCallsBenchmark.HELP + "\n"
             + BesideConsulBenchmark.HELP + "\n" + StartBenchmark.HELP + "\n" + GrowthBenchmark.HELP;
 
@@ -144,6 +146,9 @@ public final class Benchmarks {
                 case CostNode.COMMAND -> Answers.give(new CostNode(Path.of(options.get(0))));
                 case "postgres" ->
                     Arguments.parse(options, given -> new PostgresBenchmark(given, report))
+                            .run();
+                case "interfaces" ->
+                    Arguments.parse(options, given -> new InterfacesBenchmark(given, report))
                             .run();
                 case "crowd" ->
                     Arguments.parse(options, given -> new CrowdBenchmark(given, report))

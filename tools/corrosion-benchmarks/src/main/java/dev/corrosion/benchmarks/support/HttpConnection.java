@@ -46,8 +46,17 @@ public final class HttpConnection implements AutoCloseable {
 
     /** Sends a request, whose body must be ASCII. */
     public void send(String method, String path, String body) throws IOException {
-        String request = method + " " + path + " HTTP/1.1\r\nHost: localhost\r\nContent-Length: " + body.length()
-                + "\r\n\r\n" + body;
+        send(method, path, "", body);
+    }
+
+    /** Sends a POST with JSON, which must be ASCII. */
+    public void post(String path, String json) throws IOException {
+        send("POST", path, "Content-Type: application/json\r\n", json);
+    }
+
+    private void send(String method, String path, String headers, String body) throws IOException {
+        String request = method + " " + path + " HTTP/1.1\r\nHost: localhost\r\n" + headers + "Content-Length: "
+                + body.length() + "\r\n\r\n" + body;
         socket.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
     }
 
@@ -66,6 +75,18 @@ public final class HttpConnection implements AutoCloseable {
             throw new IOException("the server answered " + status + ": " + body);
         }
         return new Response(index, body);
+    }
+
+    /** Reads a response that has no end, up to a line that begins with this text. Returns the lines before it. */
+    public String receiveUntil(String start) throws IOException {
+        StringBuilder before = new StringBuilder();
+        for (String line = line(); !line.startsWith(start); line = line()) {
+            if (line.startsWith("HTTP/1.1 ") && !line.startsWith("HTTP/1.1 200")) {
+                throw new IOException("the server answered " + line);
+            }
+            before.append(line);
+        }
+        return before.toString();
     }
 
     private String chunks() throws IOException {
