@@ -34,7 +34,7 @@ final class QueryUpdater {
 
     private static final QueuedLog log = new QueuedLog(QueryUpdater.class);
 
-    /** Pause after a step that affected no query. The writer need not wake a thread meanwhile, and several commits share a step. */
+    /** Pause after commits that affected no query. The writer need not wake a thread meanwhile, and several commits share a step. */
     private static final Duration REST = Duration.ofMillis(1);
 
     /** Delay after a failed read. */
@@ -87,6 +87,7 @@ final class QueryUpdater {
         private @Nullable Connection snapshot;
         private boolean routed;
         private boolean concerned;
+        private boolean hadCommits;
 
         /** Longest time from a commit to the update of a query. */
         private long lag = -1;
@@ -337,7 +338,7 @@ final class QueryUpdater {
         if (step.lag >= 0) {
             engine.meter().followed(step.lag);
         }
-        if (!step.concerned) {
+        if (step.hadCommits && !step.concerned && arrivals.isEmpty()) {
             engine.pause().accept(REST);
         }
     }
@@ -426,6 +427,7 @@ final class QueryUpdater {
         routed.forEach((query, parts) ->
                 add(query, step, work -> work.add(parts, query.evaluation().maxKeys(), commits)));
         step.concerned |= updates.tell(batch);
+        step.hadCommits = batch.backlog().commits() > 0;
         feed.routed();
         step.batch = null;
     }

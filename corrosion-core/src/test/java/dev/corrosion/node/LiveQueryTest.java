@@ -12,7 +12,9 @@ import dev.corrosion.SubscriptionEvent.Columns;
 import dev.corrosion.SubscriptionEvent.EndOfQuery;
 import dev.corrosion.SubscriptionEvent.RowChange;
 import dev.corrosion.SubscriptionEvent.RowSnapshot;
+import dev.corrosion.node.snapshot.SnapshotPolicy;
 import java.nio.file.Path;
+import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -45,6 +47,18 @@ class LiveQueryTest {
     @AfterEach
     void close() {
         cluster.close();
+    }
+
+    @Test
+    void firstResultWaitsForNoPauseAfterAnotherSubscriberHasLeft() {
+        TestHost host = new TestHost(Clock.systemUTC());
+        Corrosion alone = cluster.start(
+                cluster.options("alone", TestCluster.NO_SECRET).bootstrap(List.of()), SnapshotPolicy.DEFAULT, host);
+        for (int i = 0; i < 200; i++) {
+            alone.live(Statement.of("SELECT id FROM todo WHERE done = ?", i)).blockFirst();
+            alone.status();
+        }
+        assertThat(host.pauses()).isZero();
     }
 
     @Test

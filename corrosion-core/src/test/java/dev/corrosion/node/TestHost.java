@@ -21,6 +21,7 @@ import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import reactor.core.scheduler.Scheduler;
 
@@ -33,6 +34,7 @@ final class TestHost implements Host {
     private static final Duration LOOK_INTERVAL = Duration.ofMillis(100);
 
     private final ProcessHost process = new ProcessHost();
+    private final AtomicInteger pauses = new AtomicInteger();
     private final Clock clock;
     private boolean separateLoop;
     private final AtomicReference<EventLoop> loop = new AtomicReference<>();
@@ -105,7 +107,12 @@ final class TestHost implements Host {
 
     @Override
     public void pause(Duration duration) {
+        pauses.incrementAndGet();
         process.pause(duration);
+    }
+
+    int pauses() {
+        return pauses.get();
     }
 
     @Override

@@ -20,7 +20,7 @@ public record CompiledQuery(String sql, List<String> columns, ReadSet readSet, R
     public static CompiledQuery of(Connection connection, DatabaseSchema schema, Statement query) throws SQLException {
         // EXPLAIN uses the schema that the connection has read last. Only reading a table makes SQLite look for a newer
         // one.
-        PlainSql.number(connection, "SELECT count(*) FROM sqlite_schema");
+        PlainSql.number(connection, "SELECT 1 FROM sqlite_schema LIMIT 1");
         Program program = new SqlCheck(connection, query.sql()).compile();
         ReferencedNames names = ReferencedNames.of(query.sql(), schema);
         Determinism determinism = new Determinism(query.sql(), program);
