@@ -46,7 +46,7 @@ final class AgentConnection implements AutoCloseable {
     private final URI agent;
     private final Socket socket;
     private final LineReader in;
-    private final Outbox outbox = new Outbox();
+    private final Outbox outbox;
     private final AgentMessage.Welcome welcome;
     private final AtomicLong lastId = new AtomicLong();
     private final Map<Long, RunningCall> calls = new ConcurrentHashMap<>();
@@ -74,7 +74,8 @@ final class AgentConnection implements AutoCloseable {
             throw new IOException("agent " + agent + " did not begin the session");
         }
         socket.setSoTimeout(SILENCE_MILLIS);
-        outbox.start(SlicedIo.output(socket.getOutputStream()), this::close);
+        this.outbox = new Outbox(SlicedIo.output(socket.getOutputStream()), this::close);
+        outbox.start();
     }
 
     /** Receives the first message. */
@@ -191,8 +192,9 @@ final class AgentConnection implements AutoCloseable {
         } else {
             synchronized (outbox) { // a call that is known has its message in the outbox, or has been sent
                 calls.put(id, call);
-                send(message);
+                outbox.addCall(id, message);
             }
+            lastSentNanos = System.nanoTime();
             if (closed && finish(id) != null) {
                 results.failed(disconnected(!call.withdraw()));
             }
@@ -202,11 +204,7 @@ final class AgentConnection implements AutoCloseable {
 
     /** Sends a message. If that fails, the connection ends, and with it all operations. */
     void send(ClientMessage message) {
-        send(SessionCodec.encode(message));
-    }
-
-    private void send(byte[] message) {
-        outbox.add(message);
+        outbox.add(SessionCodec.encode(message));
         lastSentNanos = System.nanoTime();
     }
 
@@ -299,6 +297,7 @@ final class AgentConnection implements AutoCloseable {
         @Override
         public void message(AgentMessage message) {
             if (message instanceof AgentMessage.End end) {
+                outbox.answered(end.id());
                 RunningCall call = finish(end.id());
                 if (call != null) {
                     call.results().end();
@@ -315,6 +314,7 @@ final class AgentConnection implements AutoCloseable {
 
         @Override
         public void result(long id, Object result) {
+            outbox.answered(id);
             RunningCall call = calls.get(id);
             if (call != null) {
                 call.results().next(result);

@@ -8,21 +8,41 @@ import java.util.Deque;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
+import reactor.core.scheduler.Schedulers;
 
-/** Sends messages on a thread of its own, so that an agent that does not read blocks nobody. Calls that end withdraw their message. */
+/**
+ * Sends messages so that an agent that does not read blocks nobody: on a thread of its own, unless the socket is sure to have room.
+ * Calls that end withdraw their message.
+ */
 final class Outbox {
     private static final int PIECE = 512 << 10;
 
+    /** Bytes that fit into the send buffer of any socket. */
+    private static final int SURE_ROOM = 2 << 10;
+
+    private final OutputStream out;
+    private final Runnable onEnd;
     private final Deque<byte[]> waiting = new ArrayDeque<>();
     private final AtomicBoolean progress = new AtomicBoolean();
     private boolean sending;
     private boolean closed;
 
-    void start(OutputStream out, Runnable onEnd) {
-        Threads.daemon("corrosion-client-sender", () -> run(out, onEnd)).start();
+    /** Bytes that the agent may not have read yet, and those of them that follow the last call. */
+    private long unread;
+
+    private long afterLastCall;
+    private long lastCall;
+
+    Outbox(OutputStream out, Runnable onEnd) {
+        this.out = out;
+        this.onEnd = onEnd;
     }
 
-    private void run(OutputStream out, Runnable onEnd) {
+    void start() {
+        Threads.daemon("corrosion-client-sender", this::run).start();
+    }
+
+    private void run() {
         try {
             for (byte[] line = take(); line != null; line = take()) {
                 for (int from = 0; from < line.length; from += PIECE) {
@@ -51,8 +71,33 @@ final class Outbox {
     }
 
     synchronized void add(byte[] line) {
-        waiting.add(line);
-        notifyAll();
+        unread += line.length;
+        afterLastCall += line.length;
+        if (unread > SURE_ROOM || sending || closed || !waiting.isEmpty() || Schedulers.isInNonBlockingThread()) {
+            waiting.add(line);
+            notifyAll();
+            return;
+        }
+        try {
+            out.write(line);
+            out.flush();
+        } catch (IOException e) {
+            onEnd.run(); // the calls fail when the connection ends
+        }
+    }
+
+    /** Adds the message that begins a call. */
+    synchronized void addCall(long id, byte[] line) {
+        add(line);
+        lastCall = id;
+        afterLastCall = 0;
+    }
+
+    /** Notes that the agent has answered a call, and so has read all messages up to it. */
+    synchronized void answered(long id) {
+        if (id == lastCall) {
+            unread = afterLastCall;
+        }
     }
 
     /** Returns true if nothing of the message has been sent, and nothing will be. */
