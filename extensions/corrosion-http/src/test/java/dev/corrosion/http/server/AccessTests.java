@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.corrosion.CorrosionException;
+import dev.corrosion.CorrosionOptions.SchemaSource;
 import dev.corrosion.Statement;
 import dev.corrosion.http.AccessToken;
 import dev.corrosion.http.AccessToken.Scope;
@@ -80,6 +81,21 @@ class AccessTests {
         assertThat(post("wrong-0123456789abcdef", "/v1/queries", "\"SELECT 1\"").statusCode())
                 .isEqualTo(401);
         assertThat(post(ALL, "/v1/queries", "\"SELECT 1\"").statusCode()).isEqualTo(200);
+    }
+
+    @Test
+    void restrictsTokenAfterTablesHaveChangedTheirPlaces() {
+        String todo = json("SELECT * FROM todo");
+        String other = "CREATE TABLE other (id INTEGER PRIMARY KEY);";
+        assertThat(post(LIMITED, "/v1/queries", todo).statusCode()).isEqualTo(200);
+
+        node.corrosion.migrate(List.of(), true);
+        node.corrosion.migrate(List.of(new SchemaSource("new", other)), true);
+        node.corrosion.migrate(List.of(new SchemaSource("new", other + other.replace("other", "todo"))), true);
+
+        assertThat(post(LIMITED, "/v1/queries", todo).statusCode()).isEqualTo(200);
+        assertThat(post(LIMITED, "/v1/queries", json("SELECT * FROM other")).statusCode())
+                .isEqualTo(403);
     }
 
     @Test

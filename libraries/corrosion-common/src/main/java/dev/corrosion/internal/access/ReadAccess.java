@@ -3,6 +3,7 @@ package dev.corrosion.internal.access;
 import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.Statement;
+import dev.corrosion.internal.BoundedMap;
 import dev.corrosion.internal.access.RefusedException.Reason;
 import dev.corrosion.sql.PlainSql;
 import dev.corrosion.sql.SqlToken;
@@ -11,7 +12,7 @@ import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.util.HashMap;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
@@ -19,6 +20,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
 import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Checks whether a client that is restricted to some tables may run a query. The tables that the query reads are taken from the
@@ -46,8 +48,13 @@ public final class ReadAccess {
     /** Query by which the diagnosis of a client asks whether the database has a part of the catalogue. */
     private static final Pattern EXISTS = Pattern.compile("SELECT 1 FROM sqlite_schema WHERE name = '\\w+'");
 
+    private static final int MAX_SCHEMA_ROWS = 4096;
+
     private final Corrosion corrosion;
     private final DataSource database;
+
+    /** Where a root page was last found in the schema table, which has no index. Each use checks it. */
+    private final Map<Integer, Long> schemaRows = Collections.synchronizedMap(BoundedMap.lru(MAX_SCHEMA_ROWS));
 
     public ReadAccess(Corrosion corrosion, DataSource database) {
         this.corrosion = corrosion;
@@ -68,10 +75,11 @@ public final class ReadAccess {
         requireQuery(caller, query);
         try (Connection connection = database.getConnection()) {
             connection.setReadOnly(true);
+            connection.setAutoCommit(false); // for one version of the schema
             // Read first: that makes SQLite notice a changed schema, which EXPLAIN does not.
-            Map<Integer, String> owners = owners(connection);
+            PlainSql.number(connection, "SELECT 1 FROM sqlite_schema LIMIT 1");
             for (int page : pages(connection, caller, query)) {
-                String owner = owners.get(page);
+                String owner = owner(connection, page);
                 if (owner == null) {
                     throw noTable(caller); // root page of the schema table, which does not contain itself
                 }
@@ -152,13 +160,20 @@ public final class ReadAccess {
         return addresses;
     }
 
-    private static Map<Integer, String> owners(Connection connection) throws SQLException {
-        Map<Integer, String> owners = new HashMap<>();
-        PlainSql.forEach(
-                connection,
-                "SELECT rootpage, tbl_name FROM sqlite_master",
-                row -> owners.put(row.getInt(1), row.getString(2)));
-        return owners;
+    /** Returns the table that has this root page, or one of whose indexes has it. */
+    private @Nullable String owner(Connection connection, int page) throws SQLException {
+        String select = "SELECT rowid, tbl_name FROM sqlite_schema WHERE rootpage = ?";
+        PlainSql.Mapping<String> owner = row -> {
+            schemaRows.put(page, row.getLong(1));
+            return row.getString(2);
+        };
+        Long known = schemaRows.get(page);
+        List<String> found =
+                known == null ? List.of() : PlainSql.list(connection, select + " AND rowid = ?", owner, page, known);
+        if (found.isEmpty()) {
+            found = PlainSql.list(connection, select, owner, page);
+        }
+        return found.isEmpty() ? null : found.get(0);
     }
 
     private static RefusedException noTable(Caller caller) {
