@@ -2,7 +2,10 @@ package dev.corrosion.internal.access;
 
 import dev.corrosion.internal.Pool;
 import java.io.BufferedReader;
+import java.io.FilterInputStream;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.InputStreamReader;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
@@ -124,7 +127,8 @@ public final class SocketOwners {
 
     /** Answers and removes the lookups whose sockets a table has. */
     private static void read(Path table, Map<String, List<Lookup>> wanted) throws IOException {
-        try (BufferedReader lines = Files.newBufferedReader(table, StandardCharsets.ISO_8859_1)) {
+        try (BufferedReader lines = new BufferedReader(
+                new InputStreamReader(new GrowingReads(Files.newInputStream(table)), StandardCharsets.ISO_8859_1))) {
             String line;
             while (!wanted.isEmpty() && (line = lines.readLine()) != null) {
                 StringTokenizer fields = new StringTokenizer(line);
@@ -136,6 +140,33 @@ public final class SocketOwners {
                     found.forEach(lookup -> lookup.user().complete(user));
                 }
             }
+        }
+    }
+
+    /**
+     * Reads little at first. The kernel searches its sparse table until a read is full, which a large one seldom is before the end.
+     * Many small reads would cost more on a machine with many sockets.
+     */
+    private static final class GrowingReads extends FilterInputStream {
+
+        private static final int LINE_BYTES = 150;
+
+        private long done;
+
+        GrowingReads(InputStream in) {
+            super(in);
+        }
+
+        @Override
+        public int read(byte[] into, int offset, int length) throws IOException {
+            int read = in.read(into, offset, (int) Math.min(length, LINE_BYTES + done / 16));
+            done += Math.max(0, read);
+            return read;
+        }
+
+        @Override
+        public int available() {
+            return 0; // so that a reader does not read ahead
         }
     }
 
