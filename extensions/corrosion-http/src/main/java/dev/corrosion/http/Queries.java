@@ -61,11 +61,21 @@ final class Queries {
         return Mono.defer(() -> {
             Gate.Place permit = results.enter();
             return workers.call(() -> open(caller, query, timeout))
-                    .map(result -> Responses.lines(Map.of(), lines(result).doFinally(signal -> permit.close())))
+                    .map(result -> response(result, permit))
                     .doOnDiscard(QueryResult.class, QueryResult::close)
                     .doOnError(e -> permit.close())
                     .doOnCancel(permit::close);
         });
+    }
+
+    /** A small result goes out in one write, without the changes of thread that each chunk of a stream takes. */
+    private ApiResponse response(QueryResult result, Gate.Place permit) {
+        byte[] whole = result.whole();
+        if (whole == null) {
+            return Responses.lines(Map.of(), lines(result).doFinally(signal -> permit.close()));
+        }
+        permit.close();
+        return Responses.lines(whole);
     }
 
     private QueryResult open(Caller caller, Statement query, Duration timeout) {

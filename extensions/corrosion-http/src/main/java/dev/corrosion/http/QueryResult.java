@@ -113,6 +113,18 @@ final class QueryResult implements AutoCloseable {
         return chunk;
     }
 
+    /** Returns the whole result if it has been read without failure and is small, otherwise null. */
+    byte @Nullable [] whole() {
+        if (rows != null
+                || failed
+                || ahead.stream().mapToInt(chunk -> chunk.length).sum() > PIECE) {
+            return null;
+        }
+        ByteArrayOutputStream all = new ByteArrayOutputStream();
+        ahead.forEach(all::writeBytes);
+        return all.toByteArray();
+    }
+
     /** Whether the query failed, so that the last chunk contains an error. */
     boolean hasFailed() {
         return failed;
@@ -137,6 +149,7 @@ final class QueryResult implements AutoCloseable {
                     limited = true;
                 }
                 if (!from.next()) {
+                    from.close(); // which keeps the statement prepared
                     chunk.writeBytes(JsonLines.endOfQuery(Duration.ofNanos(System.nanoTime() - start), null));
                     close();
                     break;

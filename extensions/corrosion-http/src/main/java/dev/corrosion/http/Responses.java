@@ -29,6 +29,11 @@ final class Responses {
         return new ApiResponse(200, with(headers, LINES), new ApiResponse.Stream(lines, false));
     }
 
+    /** Returns a response with all its lines of JSON. */
+    static ApiResponse lines(byte[] lines) {
+        return new ApiResponse(200, with(Map.of(), LINES), new ApiResponse.Content(lines));
+    }
+
     /**
      * Returns a response with newline-delimited JSON that continues until the client disconnects. If the source ends, the last line
      * contains the error, if there is one, and the response is marked as incomplete.

@@ -145,6 +145,18 @@ class StatementsOverHttpTests {
     }
 
     @Test
+    void sendsSmallResultInOnePieceAndStreamsLargeOne() {
+        HttpResponse<String> small = node.post("/v1/queries", "\"SELECT 1 AS one\"");
+        HttpResponse<String> large = node.post("/v1/queries", "\"SELECT hex(zeroblob(50000))\"");
+
+        assertThat(small.headers().firstValueAsLong("content-length"))
+                .hasValue(small.body().length());
+        assertThat(small.headers().firstValue("content-type")).contains("application/x-ndjson");
+        assertThat(small.body()).startsWith("{\"columns\":[\"one\"]}\n{\"row\":[1,[1]]}\n{\"eoq\":");
+        assertThat(large.headers().firstValue("transfer-encoding")).contains("chunked");
+    }
+
+    @Test
     void returnsColumnsOfEmptyResult() {
         assertThat(node.post("/v1/queries", "[\"SELECT id, title AS t FROM todo WHERE id = ?\", [7]]")
                         .body()
