@@ -4,6 +4,7 @@ import dev.corrosion.internal.Caller;
 import dev.corrosion.internal.Quietly;
 import dev.corrosion.sql.PlainSql;
 import dev.corrosion.store.ConnectionInterrupter;
+import dev.corrosion.store.sqlite.IdleStatements;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
@@ -206,16 +207,17 @@ abstract class BorrowedConnection {
 
     /** Creates a statement, or takes it from a cache. */
     PreparedStatement createStatement(Connection driver, DriverSql sql) throws SQLException {
-        return PlainSql.prepare(driver, sql.text(), sql.traced());
+        PreparedStatement known = IdleStatements.of(driver).take(sql.text(), sql.traced());
+        return known != null ? known : PlainSql.prepare(driver, sql.text(), sql.traced());
     }
 
-    /** Closes a statement, or returns it to a cache. */
+    /** Returns a statement to the cache. */
     void recycle(DriverSql sql, PreparedStatement statement) throws SQLException {
-        statement.close();
+        IdleStatements.of(requireAttached()).put(sql.text(), sql.traced(), statement);
     }
 
     /**
-     * Releases a statement that has succeeded and has no open result, so that it can be reused. No effect after the
+     * Releases a statement that has succeeded, so that it can be reused, and closes its result. No effect after the
      * end.
      */
     final void releaseStatement(DriverSql sql, PreparedStatement statement) {

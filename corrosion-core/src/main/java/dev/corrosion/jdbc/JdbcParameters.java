@@ -133,8 +133,7 @@ final class JdbcParameters {
         }
         try {
             Statement bound = BINDER.bindByIndex(sql.text(), values);
-            return new StatementExecution.BoundStatement(
-                    new JdbcSql(bound.sql(), sql.writes(), sql.inserts()), bound.parameters());
+            return new StatementExecution.BoundStatement(sql.withText(bound.sql()), bound.parameters());
         } catch (IllegalArgumentException | CorrosionException e) {
             throw new SQLDataException(e.getMessage(), "22000", e);
         }

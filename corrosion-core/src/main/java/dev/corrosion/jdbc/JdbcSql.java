@@ -3,9 +3,11 @@ package dev.corrosion.jdbc;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.sql.MultipleStatementsException;
 import dev.corrosion.sql.Nesting;
+import dev.corrosion.sql.RecentTexts;
 import dev.corrosion.sql.SingleStatement;
 import dev.corrosion.sql.SqlToken;
 import dev.corrosion.sql.StatementRules;
+import dev.corrosion.store.sqlite.IdleStatements;
 import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;
 import java.sql.SQLSyntaxErrorException;
@@ -23,8 +25,11 @@ import java.util.Set;
  * @param text the statement without trailing semicolons and comments
  * @param writes whether it needs the writer
  * @param inserts whether it inserts rows that may have generated keys
+ * @param keepable whether it is a query that may stay prepared
  */
-record JdbcSql(String text, boolean writes, boolean inserts) {
+record JdbcSql(String text, boolean writes, boolean inserts, boolean keepable) {
+
+    private static final RecentTexts<JdbcSql, SQLException> RECENT = new RecentTexts<>(JdbcSql::parseAnew);
 
     private static final Set<String> READS = Set.of("SELECT", "VALUES", "EXPLAIN");
     private static final Set<String> WRITES = Set.of("INSERT", "REPLACE", "UPDATE", "DELETE");
@@ -75,17 +80,26 @@ record JdbcSql(String text, boolean writes, boolean inserts) {
      * @throws SQLException if it is not a single statement, or not permitted; the message names the alternative
      */
     static JdbcSql parse(String sql) throws SQLException {
+        return RECENT.get(sql);
+    }
+
+    private static JdbcSql parseAnew(String sql) throws SQLException {
         SingleStatement statement = single(sql);
         List<SqlToken> tokens = statement.tokens();
         String verb = verb(tokens);
         String text = statement.text();
         if (WRITES.contains(verb)) {
-            return new JdbcSql(text, true, verb.equals("INSERT") || verb.equals("REPLACE"));
+            return new JdbcSql(text, true, verb.equals("INSERT") || verb.equals("REPLACE"), false);
         }
         if (READS.contains(verb) || (verb.equals("PRAGMA") && reads(tokens))) {
-            return new JdbcSql(text, false, false);
+            return new JdbcSql(text, false, false, IdleStatements.mayKeep(verb, text));
         }
         throw rejection(verb, sql);
+    }
+
+    /** Returns the same statement after its parameters were rewritten. */
+    JdbcSql withText(String other) {
+        return new JdbcSql(other, writes, inserts, keepable && IdleStatements.mayKeep("SELECT", other));
     }
 
     private static SingleStatement single(String sql) throws SQLException {

@@ -1,6 +1,7 @@
 package dev.corrosion.jdbc;
 
 import dev.corrosion.jdbc.BorrowedConnection.DriverSql;
+import dev.corrosion.sql.PlainSql;
 import dev.corrosion.sql.SqlValues;
 import java.sql.Connection;
 import java.sql.ParameterMetaData;
@@ -93,7 +94,7 @@ final class StatementExecution implements JdbcResultSet.Owner {
     private @Nullable ResultSet result;
     private long updateCount = -1;
 
-    /** Whether the driver's statement has succeeded and returned no rows. */
+    /** Whether the driver's statement has not failed, and has returned no rows or is a query that may be kept. */
     private boolean reusable;
 
     StatementExecution(JdbcStatement statement, JdbcSql sql) {
@@ -113,6 +114,7 @@ final class StatementExecution implements JdbcResultSet.Owner {
             } else {
                 rows = JdbcResultSet.of(connection.lock(), current, found, this);
                 result = rows.proxy();
+                reusable = sql.keepable();
             }
         });
     }
@@ -224,7 +226,15 @@ final class StatementExecution implements JdbcResultSet.Owner {
     /** Prepares the statement without running it. */
     void describe() throws SQLException {
         begin(connection.borrowToDescribe(), current -> {
-            open = current.use(driver -> current.prepare(driver, forDriver(sql.text())));
+            open = current.use(driver -> {
+                if (sql.writes()) {
+                    return current.prepare(driver, forDriver(sql.text()));
+                }
+                // A query that was kept does not know its columns.
+                PreparedStatement query = PlainSql.prepare(driver, sql.text(), statement.isTraced());
+                current.track(query);
+                return query;
+            });
         });
     }
 
@@ -294,6 +304,7 @@ final class StatementExecution implements JdbcResultSet.Owner {
             try {
                 return noted.next(found);
             } catch (SQLException e) {
+                reusable = false;
                 noted.failed(e);
                 throw e;
             }

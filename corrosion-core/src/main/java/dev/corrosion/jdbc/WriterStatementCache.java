@@ -3,12 +3,10 @@ package dev.corrosion.jdbc;
 import dev.corrosion.jdbc.BorrowedConnection.DriverSql;
 import dev.corrosion.sql.GeneratedIds;
 import dev.corrosion.sql.PlainSql;
+import dev.corrosion.store.sqlite.IdleStatements;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
-import java.util.Iterator;
-import java.util.LinkedHashMap;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,20 +15,19 @@ import org.jspecify.annotations.Nullable;
  */
 final class WriterStatementCache {
 
-    /** Maximum number of statements; the least recently used one is closed first. */
     private static final int CAPACITY = 128;
 
     private final GeneratedIds ids = new GeneratedIds();
-    private final Map<DriverSql, PreparedStatement> idle = new LinkedHashMap<>();
+    private IdleStatements idle = new IdleStatements(CAPACITY);
     private @Nullable Connection connection;
 
     /** Returns a statement for this SQL, for exclusive use. */
     PreparedStatement take(Connection writer, DriverSql sql) throws SQLException {
         if (!writer.equals(connection)) {
-            idle.clear();
+            idle = new IdleStatements(CAPACITY);
             connection = writer;
         }
-        PreparedStatement known = idle.remove(sql);
+        PreparedStatement known = idle.take(sql.text(), sql.traced());
         return known != null ? known : PlainSql.prepare(writer, complete(writer, sql.text()), sql.traced());
     }
 
@@ -39,18 +36,8 @@ final class WriterStatementCache {
         return ids.complete(writer, sql);
     }
 
-    /** Returns a statement that has succeeded and has no open result to the cache. */
+    /** Returns a statement that has succeeded to the cache. */
     void put(DriverSql sql, PreparedStatement statement) throws SQLException {
-        statement.clearParameters();
-        statement.setLargeMaxRows(0);
-        PreparedStatement twin = idle.put(sql, statement);
-        if (twin != null) {
-            twin.close();
-        }
-        if (idle.size() > CAPACITY) {
-            Iterator<PreparedStatement> eldest = idle.values().iterator();
-            eldest.next().close();
-            eldest.remove();
-        }
+        idle.put(sql.text(), sql.traced(), statement);
     }
 }

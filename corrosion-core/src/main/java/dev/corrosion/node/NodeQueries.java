@@ -7,6 +7,7 @@ import dev.corrosion.SubscriptionOptions;
 import dev.corrosion.node.antientropy.DataGate;
 import dev.corrosion.sql.MemberQueries;
 import dev.corrosion.sql.Untraced;
+import dev.corrosion.store.ReadTask;
 import dev.corrosion.store.sqlite.Statements;
 import java.util.List;
 import java.util.function.Consumer;
@@ -31,18 +32,19 @@ final class NodeQueries {
             return parts.membership().rows().query(statement);
         }
         boolean traced = beforeRead();
-        return parts.context()
-                .database()
-                .read(connection -> Statements.query(connection, statement, Integer.MAX_VALUE, traced));
+        ReadTask.Single<List<Row>> read =
+                connection -> Statements.query(connection, statement, Integer.MAX_VALUE, traced);
+        return parts.context().database().read(read);
     }
 
     void forEachRow(Statement statement, Consumer<Row> action) {
         requireOpen.run();
         boolean traced = beforeRead();
-        parts.context().database().read(connection -> {
+        ReadTask.Single<Boolean> read = connection -> {
             Statements.forEachRow(connection, statement, traced, action);
             return true;
-        });
+        };
+        parts.context().database().read(read);
     }
 
     /** Returns whether the statement is one of the application. */

@@ -13,4 +13,8 @@ public interface ReadTask<T> {
     /** A read that nobody waits for, and that is repeated later. It is cancelled as soon as the writer must empty the WAL. */
     @FunctionalInterface
     interface Background<T> extends ReadTask<T> {}
+
+    /** A read that runs one statement, which has one snapshot without a transaction. */
+    @FunctionalInterface
+    interface Single<T> extends ReadTask<T> {}
 }

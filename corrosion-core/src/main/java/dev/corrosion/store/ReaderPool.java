@@ -187,6 +187,9 @@ final class ReaderPool implements AutoCloseable {
 
     private <T> T snapshot(Reader reader, ReadTask<T> task, RunningRead read, @Nullable Runnable between, Runnable lock)
             throws SQLException {
+        if (between == null && task instanceof ReadTask.Single) {
+            return read.run(task, reader.connection());
+        }
         PreparedStatements statements = reader.statements();
         if (between == null) {
             statements.get("BEGIN").execute();

@@ -5,24 +5,25 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** Read in progress, which is interrupted at its deadline. */
 final class RunningRead implements Watchdog.Watched {
 
     private final ConnectionInterrupter<CorrosionException> interrupter = new ConnectionInterrupter<>();
     private final boolean background;
+    private final Duration timeout;
 
-    /** Guarded by this, as is {@link #timeoutMessage}. */
+    /** Guarded by this, as is {@link #shortenedBy}. */
     private long deadline;
 
-    private String timeoutMessage;
+    private @Nullable String shortenedBy;
 
     /** @param started {@link System#nanoTime} at which the read started to wait for a connection */
     RunningRead(long started, Duration timeout, boolean background) {
         this.background = background;
         this.deadline = started + timeout.toNanos();
-        this.timeoutMessage = "the read did not finish within " + DatabaseOptions.seconds(timeout)
-                + " and was cancelled. Make the query cheaper, by an index or a LIMIT, or raise the query timeout";
+        this.timeout = timeout;
     }
 
     <T> T run(ReadTask<T> task, Connection connection) throws SQLException {
@@ -33,7 +34,7 @@ final class RunningRead implements Watchdog.Watched {
     synchronized void shortenDeadline(long earlier, String message) {
         if (earlier - deadline < 0) {
             deadline = earlier;
-            timeoutMessage = message;
+            shortenedBy = message;
         }
     }
 
@@ -54,7 +55,10 @@ final class RunningRead implements Watchdog.Watched {
     public synchronized void check(long now) {
         interrupter.repeat();
         if (now - deadline >= 0) {
-            String message = timeoutMessage;
+            String message = shortenedBy != null
+                    ? shortenedBy
+                    : "the read did not finish within " + DatabaseOptions.seconds(timeout)
+                            + " and was cancelled. Make the query cheaper, by an index or a LIMIT, or raise the query timeout";
             interrupter.interrupt(() -> new DeadlineException(message));
         }
     }

@@ -44,6 +44,7 @@ final class DriverConnection extends JDBC4Connection implements Untraced.Prepare
 
     private final SchemaDepths depths;
     private final AtomicBoolean released = new AtomicBoolean();
+    private final IdleStatements queries = new IdleStatements(IdleStatements.QUERIES);
     private boolean knowsSchema;
 
     private DriverConnection(String database, Properties settings, SchemaDepths depths) throws SQLException {
@@ -76,6 +77,10 @@ final class DriverConnection extends JDBC4Connection implements Untraced.Prepare
         if (!released.getAndSet(true)) {
             depths.release();
         }
+    }
+
+    IdleStatements queries() {
+        return queries;
     }
 
     @Override

@@ -3,6 +3,7 @@ package dev.corrosion.store.sqlite;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.Row;
 import dev.corrosion.Statement;
+import dev.corrosion.internal.Quietly;
 import dev.corrosion.memory.HeapMeter;
 import dev.corrosion.sql.ParameterBinder;
 import dev.corrosion.sql.ParsedStatement;
@@ -18,6 +19,7 @@ import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.sqlite.core.CoreResultSet;
 
 /** Runs statements of users. */
 public final class Statements {
@@ -107,10 +109,20 @@ public final class Statements {
             throws SQLException {
         ParsedStatement parsed = ParsedStatement.parse(statement);
         parsed.requireQuery();
-        try (PreparedStatement prepared = PlainSql.prepare(connection, parsed.sql(), traced)) {
+        IdleStatements idle = IdleStatements.of(connection);
+        PreparedStatement known = idle.take(parsed.sql(), traced);
+        PreparedStatement prepared = known == null ? PlainSql.prepare(connection, parsed.sql(), traced) : known;
+        boolean kept = false;
+        try {
             parsed.bind(prepared);
-            try (ResultSet rows = prepared.executeQuery()) {
-                read(rows, action);
+            read(prepared.executeQuery(), action);
+            if (known != null || IdleStatements.mayKeep(parsed.verb(), parsed.sql())) {
+                idle.put(parsed.sql(), traced, prepared);
+                kept = true;
+            }
+        } finally {
+            if (!kept) {
+                Quietly.close(prepared); // SQLite would repeat the error of the execution
             }
         }
     }
@@ -150,7 +162,8 @@ public final class Statements {
     }
 
     private static void read(ResultSet rows, Consumer<Row> action) throws SQLException {
-        List<String> columns = PlainSql.columns(rows);
+        // The driver has just read the names, and its metadata would ask SQLite again.
+        List<String> columns = rows instanceof CoreResultSet own ? List.of(own.colsMeta) : PlainSql.columns(rows);
         while (rows.next()) {
             HeapMeter meter = new HeapMeter();
             @Nullable Object[] values = new @Nullable Object[columns.size()];

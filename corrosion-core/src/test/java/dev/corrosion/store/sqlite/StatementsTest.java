@@ -48,6 +48,17 @@ class StatementsTest {
     }
 
     @Test
+    void keepsABoundedNumberOfQueriesPrepared() throws SQLException {
+        try (Connection own = ConnectionFactory.openInMemory()) {
+            for (int i = 0; i <= IdleStatements.QUERIES; i++) {
+                Statements.query(own, Statement.of("SELECT " + i));
+            }
+            assertThat(IdleStatements.of(own).take("SELECT 0", false)).isNull();
+            assertThat(IdleStatements.of(own).take("SELECT 1", false)).isNotNull();
+        }
+    }
+
+    @Test
     void refusesResultBeyondItsShareOfTheHeap() {
         Statement endless = Statement.of(
                 "WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n) SELECT zeroblob(40000) FROM n");

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /** What a statement does with each of its parameters, as far as the tokens around it show. Immutable. */
 final class ParameterUses {
 
-    private static final RecentTexts<ParameterUses> RECENT = new RecentTexts<>(ParameterUses::new);
+    private static final RecentTexts<ParameterUses, RuntimeException> RECENT = new RecentTexts<>(ParameterUses::new);
 
     record Comparison(Span left, String operator, Span right) {
 

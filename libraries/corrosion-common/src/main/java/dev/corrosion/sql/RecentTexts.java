@@ -2,10 +2,14 @@ package dev.corrosion.sql;
 
 import dev.corrosion.internal.BoundedMap;
 import java.util.Map;
-import java.util.function.Function;
 
 /** Keeps what was derived from recent SQL texts, since applications repeat their statements. Thread-safe. */
-final class RecentTexts<T> {
+public final class RecentTexts<T, E extends Exception> {
+
+    /** Derives an immutable value from a text. */
+    public interface Parser<T, E extends Exception> {
+        T apply(String sql) throws E;
+    }
 
     private static final int MAX_TEXTS = 256;
 
@@ -13,13 +17,13 @@ final class RecentTexts<T> {
     private static final int MAX_LENGTH = 4096;
 
     private final Map<String, T> recent = BoundedMap.lru(MAX_TEXTS);
-    private final Function<String, T> parser;
+    private final Parser<T, E> parser;
 
-    RecentTexts(Function<String, T> parser) {
+    public RecentTexts(Parser<T, E> parser) {
         this.parser = parser;
     }
 
-    T get(String sql) {
+    public T get(String sql) throws E {
         if (sql.length() > MAX_LENGTH) {
             return parser.apply(sql);
         }

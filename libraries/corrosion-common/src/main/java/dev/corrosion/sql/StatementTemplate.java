@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class StatementTemplate {
 
-    private static final RecentTexts<StatementTemplate> RECENT = new RecentTexts<>(StatementTemplate::parse);
+    private static final RecentTexts<StatementTemplate, RuntimeException> RECENT =
+            new RecentTexts<>(StatementTemplate::parse);
 
     private final String original;
     private final String sql;

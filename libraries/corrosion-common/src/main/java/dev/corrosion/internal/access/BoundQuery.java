@@ -5,6 +5,7 @@ import dev.corrosion.Statement;
 import dev.corrosion.internal.access.RefusedException.Reason;
 import dev.corrosion.sql.ParameterNumbers;
 import dev.corrosion.sql.PlainSql;
+import dev.corrosion.sql.RecentTexts;
 import dev.corrosion.sql.SqlTokenizer;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -20,6 +21,9 @@ import org.jspecify.annotations.Nullable;
  * occurrence. JDBC does not support named parameters.
  */
 public final class BoundQuery {
+
+    private static final RecentTexts<ParameterNumbers, RuntimeException> RECENT =
+            new RecentTexts<>(sql -> ParameterNumbers.ofSqlite(SqlTokenizer.tokenize(sql)));
 
     private final String sql;
     private final List<@Nullable Object> values;
@@ -37,7 +41,7 @@ public final class BoundQuery {
     public static BoundQuery of(Statement statement) {
         ParameterNumbers numbers;
         try {
-            numbers = ParameterNumbers.ofSqlite(SqlTokenizer.tokenize(statement.sql()));
+            numbers = RECENT.get(statement.sql());
         } catch (CorrosionException e) {
             throw new RefusedException(Reason.INVALID, String.valueOf(e.getMessage()), e);
         }
