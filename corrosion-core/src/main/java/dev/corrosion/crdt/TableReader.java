@@ -13,7 +13,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
 
 /** Reads the structure of a table from SQLite, and assigns numbers to its columns. */
 public final class TableReader {
@@ -96,28 +95,16 @@ public final class TableReader {
 
     /** Returns the columns in order, without generated ones; empty if the table does not exist. */
     public static List<Column> columns(Connection connection, String table) throws SQLException {
-        return columnsByTable(connection, table).values().stream().findFirst().orElse(List.of());
-    }
-
-    /** Reads one table, or for null all replicated tables, since SQLite reads all of them to find one. */
-    public static Map<String, List<Column>> columnsByTable(Connection connection, @Nullable String table)
-            throws SQLException {
-        Map<String, List<Column>> columns = new HashMap<>();
-        String select = "SELECT c.*, t.strict, t.wr, t.name AS tbl"
-                + " FROM pragma_table_list(?1) t CROSS JOIN pragma_table_xinfo(t.name) c"
-                + " WHERE t.schema = 'main' AND t.type = 'table' AND c.hidden = 0"
-                + " AND (?1 IS NOT NULL OR t.name IN (SELECT name FROM __corrosion_table))"
-                + " ORDER BY t.name, c.cid";
-        PlainSql.Action add = rows -> {
-            TableColumn column = TableColumn.of(rows);
-            String affinity =
-                    Affinity.of(column.type(), rows.getBoolean("strict")).name();
-            boolean mayBeRowid = !rows.getBoolean("wr") && column.type().equalsIgnoreCase("INTEGER");
-            columns.computeIfAbsent(rows.getString("tbl"), name -> new ArrayList<>())
-                    .add(new Column(column, affinity, mayBeRowid));
-        };
-        PlainSql.forEach(connection, select, add, table);
-        return columns;
+        List<TableColumn> declared = TableColumn.read(connection, table);
+        boolean strict = TableColumn.hasStrictAny(connection, table, declared);
+        boolean hasRowid = !TableColumn.isWithoutRowid(connection, table);
+        return declared.stream()
+                .filter(column -> column.kind() == TableColumn.Kind.ORDINARY)
+                .map(column -> new Column(
+                        column,
+                        Affinity.of(column.type(), strict).name(),
+                        hasRowid && column.type().equalsIgnoreCase("INTEGER")))
+                .toList();
     }
 
     /** Returns the numbers that the columns of a table have been given, by name. */

@@ -86,7 +86,7 @@ final class JdbcReaderPool implements PausableReaders, AutoCloseable {
         Runnable giveBack = acquire(limits, options.waitTimeout());
         Connection connection;
         try {
-            connection = take(snapshot, IdleReaders.patience(options.waitTimeout()));
+            connection = take(snapshot, options.waitTimeout());
         } catch (SQLException e) {
             giveBack.run();
             throw SqlExceptions.translate(e);
@@ -136,11 +136,11 @@ final class JdbcReaderPool implements PausableReaders, AutoCloseable {
         }
     }
 
-    private Connection take(boolean snapshot, Duration patience) throws SQLException {
+    private Connection take(boolean snapshot, Duration wait) throws SQLException {
         if (closed) {
             throw SqlExceptions.nodeClosed();
         }
-        Connection connection = idle.take(patience);
+        Connection connection = idle.take(wait);
         try {
             if (snapshot) {
                 PlainSql.execute(connection, "BEGIN");

@@ -7,6 +7,7 @@ import dev.corrosion.sql.PlainSql;
 import dev.corrosion.sql.SqlNames;
 import java.nio.ByteBuffer;
 import java.sql.Connection;
+import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -117,9 +118,11 @@ public final class ClusterTables {
 
     void write(Connection connection) throws SQLException {
         PlainSql.execute(connection, "DELETE FROM " + TABLE);
-        String insert = "INSERT INTO " + TABLE + " VALUES (?, ?, ?)";
-        for (Map.Entry<Long, TableDeclaration> entry : declarations.entrySet()) {
-            PlainSql.update(connection, insert, entry.getKey(), entry.getValue().bytes(), own.contains(entry.getKey()));
+        try (PreparedStatement insert = PlainSql.prepare(connection, "INSERT INTO " + TABLE + " VALUES (?, ?, ?)")) {
+            for (Map.Entry<Long, TableDeclaration> entry : declarations.entrySet()) {
+                PlainSql.bind(insert, entry.getKey(), entry.getValue().bytes(), own.contains(entry.getKey()))
+                        .executeUpdate();
+            }
         }
     }
 

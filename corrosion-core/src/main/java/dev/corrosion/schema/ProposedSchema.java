@@ -2,6 +2,7 @@ package dev.corrosion.schema;
 
 import dev.corrosion.CorrosionOptions.SchemaSource;
 import dev.corrosion.SchemaException;
+import dev.corrosion.crdt.replica.ClockTables;
 import dev.corrosion.internal.ReservedTables;
 import dev.corrosion.protocol.TableDeclaration;
 import dev.corrosion.sql.PlainSql;
@@ -16,8 +17,6 @@ import java.util.Map;
 
 /** A schema that has been read but not applied, with the declarations that other nodes would learn. Immutable. */
 public final class ProposedSchema {
-
-    private static final String CHANGED = "SELECT 1 FROM corrosion_changes WHERE \"table\" = ? LIMIT 1";
 
     final List<SchemaSource> sources;
     final DeclaredSchema declared;
@@ -61,13 +60,16 @@ public final class ProposedSchema {
         }
         for (TableDeclaration one : ClusterTables.readIfPresent(connection).all()) {
             String table = one.shape().name();
-            if (isOfApplication(one)
-                    && declared.table(table).isEmpty()
-                    && PlainSql.number(connection, CHANGED, table) > 0) {
+            if (isOfApplication(one) && declared.table(table).isEmpty() && hasChanges(connection, table)) {
                 leftovers.add(new TableDeclaration(application, one.shape(), since));
             }
         }
         return leftovers;
+    }
+
+    private static boolean hasChanges(Connection connection, String table) throws SQLException {
+        Long id = PlainSql.numberOrNull(connection, "SELECT id FROM __corrosion_table WHERE name = ?", table);
+        return id != null && PlainSql.number(connection, "SELECT 1 FROM " + ClockTables.rows(id) + " LIMIT 1") == 1;
     }
 
     private static boolean isOfApplication(TableDeclaration declaration) {

@@ -5,6 +5,7 @@ import dev.corrosion.internal.ReservedTables;
 import dev.corrosion.sql.PlainSql;
 import dev.corrosion.sql.SqlNames;
 import java.sql.Connection;
+import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -89,9 +90,10 @@ record SchemaMemory(Set<Entry> entries) {
                 "CREATE TABLE IF NOT EXISTS " + NAME + " (type TEXT NOT NULL, name TEXT NOT NULL,"
                         + " sql TEXT NOT NULL, PRIMARY KEY (type, name)) WITHOUT ROWID");
         PlainSql.execute(connection, "DELETE FROM " + NAME);
-        for (Entry entry : entries) {
-            PlainSql.update(
-                    connection, "INSERT INTO " + NAME + " VALUES (?, ?, ?)", entry.type(), entry.name(), entry.sql());
+        try (PreparedStatement insert = PlainSql.prepare(connection, "INSERT INTO " + NAME + " VALUES (?, ?, ?)")) {
+            for (Entry entry : entries) {
+                PlainSql.bind(insert, entry.type(), entry.name(), entry.sql()).executeUpdate();
+            }
         }
     }
 }

@@ -12,6 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -37,14 +38,18 @@ public final class IdleReaders<T> {
     /** Connections that are opened without waiting, however large the schema is. */
     private static final int MIN_READERS = 4;
 
-    /** Time after which a read opens a connection all the same: the others may be held for long, even by its own thread. */
+    /** Time in which no connection returns, after which a read opens one: they may be held for long, even by its own thread. */
     private static final Duration PATIENCE = Duration.ofSeconds(2);
 
     private static final Logger log = LoggerFactory.getLogger(IdleReaders.class);
 
+    private final Duration patience;
     private final Supplier<T> opener;
     private final Function<T, Connection> connection;
     private final Scheduler timer;
+
+    /** Connections that have gone from one read to a waiting one. */
+    private final AtomicLong passed = new AtomicLong();
 
     /** The most recently used first. This and the following fields are guarded by this. */
     private final Deque<T> idle;
@@ -53,7 +58,7 @@ public final class IdleReaders<T> {
     private final Deque<CompletableFuture<@Nullable T>> waiting = new ArrayDeque<>();
 
     private int open;
-    private long objects;
+    private long objects = MAX_OBJECTS; // until the first connection has counted them
 
     /** Fewest idle connections since the last sweep. */
     private int unused;
@@ -63,23 +68,24 @@ public final class IdleReaders<T> {
 
     /** @param idle an empty queue */
     public IdleReaders(Supplier<T> opener, Function<T, Connection> connection, Scheduler timer, Deque<T> idle) {
+        this(opener, connection, timer, idle, PATIENCE);
+    }
+
+    IdleReaders(
+            Supplier<T> opener, Function<T, Connection> connection, Scheduler timer, Deque<T> idle, Duration patience) {
+        this.patience = patience;
         this.opener = opener;
         this.connection = connection;
         this.timer = timer;
         this.idle = idle;
     }
 
-    /** Returns the patience of a read with this timeout. */
-    public static Duration patience(Duration timeout) {
-        return timeout.getSeconds() >= 4 * PATIENCE.getSeconds() ? PATIENCE : timeout.dividedBy(4);
-    }
-
     /**
      * Returns a connection for {@link #put} or {@link #discard}.
      *
-     * @param patience maximum wait for a connection that is in use
+     * @param timeout of the read, of which it waits at most half for a connection that is in use
      */
-    public T take(Duration patience) throws SQLException {
+    public T take(Duration timeout) throws SQLException {
         CompletableFuture<@Nullable T> turn = null;
         synchronized (this) {
             T kept = idle.pollFirst();
@@ -87,31 +93,41 @@ public final class IdleReaders<T> {
             if (kept != null) {
                 return kept;
             }
-            if (open >= MIN_READERS && (open + 1) * objects > MAX_OBJECTS && !patience.isZero()) {
+            if (!hasRoom() && !timeout.isZero()) {
                 turn = new CompletableFuture<>();
                 waiting.add(turn);
             } else {
                 open++;
             }
         }
-        T passed = turn == null ? null : await(turn, patience);
-        return passed != null ? passed : open();
+        T given = turn == null ? null : await(turn, timeout.toNanos() / 2);
+        return given != null ? given : open();
+    }
+
+    private boolean hasRoom() {
+        return open < MIN_READERS || (open + 1) * objects <= MAX_OBJECTS;
     }
 
     /** Returns null if the caller is to open a connection, which is then counted. */
-    private @Nullable T await(CompletableFuture<@Nullable T> turn, Duration patience) {
-        try {
-            return turn.get(patience.toNanos(), TimeUnit.NANOSECONDS);
-        } catch (InterruptedException | ExecutionException | TimeoutException e) {
-            if (e instanceof InterruptedException) {
+    private @Nullable T await(CompletableFuture<@Nullable T> turn, long maxNanos) {
+        long end = System.nanoTime() + maxNanos;
+        long seen;
+        do {
+            seen = passed.get();
+            try {
+                return turn.get(Math.min(patience.toNanos(), end - System.nanoTime()), TimeUnit.NANOSECONDS);
+            } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
+                break;
+            } catch (ExecutionException | TimeoutException e) {
+                // the queue may have moved
             }
-            synchronized (this) {
-                if (waiting.remove(turn)) {
-                    open++;
-                }
-                return turn.getNow(null);
+        } while (seen != passed.get() && end - System.nanoTime() > 0);
+        synchronized (this) {
+            if (waiting.remove(turn)) {
+                open++;
             }
+            return turn.getNow(null);
         }
     }
 
@@ -123,6 +139,10 @@ public final class IdleReaders<T> {
             PlainSql.execute(connection.apply(opened), "PRAGMA shrink_memory"); // the pages of the schema
             synchronized (this) {
                 objects = count;
+                while (hasRoom() && !waiting.isEmpty()) {
+                    open++;
+                    waiting.remove().complete(null);
+                }
             }
             return opened;
         } catch (Throwable e) {
@@ -136,6 +156,7 @@ public final class IdleReaders<T> {
         synchronized (this) {
             CompletableFuture<@Nullable T> next = waiting.poll();
             if (next != null) {
+                passed.incrementAndGet();
                 next.complete(reader);
                 return;
             }

@@ -77,9 +77,9 @@ final class ReaderPool implements AutoCloseable {
         idle.put(take(Duration.ZERO));
     }
 
-    private Reader take(Duration patience) {
+    private Reader take(Duration wait) {
         try {
-            return idle.take(patience);
+            return idle.take(wait);
         } catch (SQLException e) {
             throw new CorrosionException(SqlErrors.explain(e), e);
         }
@@ -105,7 +105,7 @@ final class ReaderPool implements AutoCloseable {
 
         acquire(unreserved, timeout);
         try {
-            return read(task, timeout, between, read, this::lockUnlessStalled, IdleReaders.patience(timeout));
+            return read(task, timeout, between, read, this::lockUnlessStalled, timeout);
         } finally {
             unreserved.release();
         }
@@ -117,10 +117,10 @@ final class ReaderPool implements AutoCloseable {
             @Nullable Runnable between,
             RunningRead read,
             Runnable lock,
-            Duration patience) {
+            Duration wait) {
         acquire(permits, timeout);
         try {
-            Reader reader = take(patience);
+            Reader reader = take(wait);
             begin(read);
             boolean reusable = false;
             try {

@@ -3,6 +3,7 @@ package dev.corrosion.schema;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.corrosion.Row;
 import dev.corrosion.crdt.Change;
 import dev.corrosion.sql.PlainSql;
 import java.nio.file.Path;
@@ -10,6 +11,7 @@ import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -115,6 +117,58 @@ class ManyTablesTest extends SchemaTestBase {
                     "ALTER TABLE t0 DROP COLUMN c1")) {
                 assertThatThrownBy(() -> PlainSql.execute(other, sql), sql).isInstanceOf(SQLException.class);
             }
+        }
+    }
+
+    @Test
+    void recordsKeyThatIsSetUnderNameOfRowid() {
+        migrate(tables(1, 1, "c"));
+        write("INSERT INTO t0 VALUES (1, 'x')");
+
+        write("UPDATE t0 SET ROWID = 2", "UPDATE t0 SET \"oid\" = 3", "UPDATE t0 SET (_rowid_, c0) = (4, 'y')");
+        write("INSERT INTO t0 VALUES (4, 'z') ON CONFLICT DO UPDATE SET rowid = 5");
+
+        assertThat(query("SELECT pk || val FROM corrosion_changes WHERE cid = 'c0'"))
+                .extracting(row -> row.values().get(0))
+                .containsExactly("[5]y");
+        assertThat(query("SELECT 1 FROM corrosion_changes WHERE cl = 2")).hasSize(4);
+    }
+
+    @Test
+    void recordsCellsInOrderOfColumns() {
+        migrate(tables(1, 300, "c"));
+        write("INSERT INTO t0 (id) VALUES (1)");
+
+        write("UPDATE t0 SET c299 = 1, c17 = 1, c256 = 1, c3 = NULL, c0 = 1");
+
+        assertThat(query("SELECT seq || cid FROM corrosion_changes WHERE db_version = 2 ORDER BY seq"))
+                .extracting(row -> row.values().get(0))
+                .containsExactly("0c0", "1c17", "2c256", "3c299");
+    }
+
+    @Test
+    void migratesFileOfEarlierRelease() throws SQLException {
+        migrate(tables(1, 0, "c"));
+        write("INSERT INTO t0 VALUES (1)");
+        List<Row> schema = schemaRows();
+        database.close();
+        try (Connection earlier = otherProgram()) {
+            PlainSql.execute(
+                    earlier,
+                    List.of(
+                            "DELETE FROM __corrosion_meta WHERE name = 'migration'",
+                            "DELETE FROM __corrosion_column WHERE tbl = 0",
+                            "DROP TRIGGER __corrosion_1_insert",
+                            "CREATE TRIGGER __corrosion_insert_t0 AFTER INSERT ON t0 BEGIN SELECT RAISE(ABORT, 'old'); END"));
+        }
+
+        SchemaTestBase again = new SchemaTestBase(Objects.requireNonNull(file.getParent()));
+        try {
+            again.write("INSERT INTO t0 VALUES (2)");
+            assertThat(again.query("SELECT 1 FROM corrosion_changes")).hasSize(2);
+            assertThat(again.schemaRows()).isEqualTo(schema);
+        } finally {
+            again.close();
         }
     }
 

@@ -23,7 +23,12 @@ import java.util.Objects;
 public final class ChangeReader implements AutoCloseable {
 
     private final PreparedStatements statements;
-    private final List<TableChanges> tables = new ArrayList<>();
+    private final List<ReplicatedTable> tables;
+
+    /** Two for each table, in their order. */
+    private final List<String> clocks = new ArrayList<>();
+
+    private final Map<ReplicatedTable, TableChanges> changes = new HashMap<>();
     private final UnknownTableRecords unexplained;
     private final boolean parked;
     private boolean namesInserts;
@@ -37,13 +42,12 @@ public final class ChangeReader implements AutoCloseable {
     /** Two cursors and two searches per table; the rest are a few common ones and the probes for unknown tables. */
     private static final int STATEMENTS_PER_TABLE = 8;
 
-    private ChangeReader(Connection connection, Collection<ReplicatedTable> tables) throws SQLException {
+    private ChangeReader(Connection connection, Collection<ReplicatedTable> tables, boolean all) throws SQLException {
         this.statements =
                 new PreparedStatements(connection, PreparedStatements.CAPACITY + STATEMENTS_PER_TABLE * tables.size());
-        for (ReplicatedTable table : tables) {
-            this.tables.add(new TableChanges(statements, table));
-        }
-        this.unexplained = UnknownTableRecords.read(statements, tables);
+        this.tables = List.copyOf(tables);
+        this.unexplained = all ? UnknownTableRecords.read(statements, tables) : new UnknownTableRecords(statements);
+        clocks.addAll(ClockTables.names(tables.stream().map(ReplicatedTable::id).toList()));
         this.parked = statements.exists("SELECT 1 FROM " + ParkedChanges.TABLE + " LIMIT 1");
     }
 
@@ -53,7 +57,12 @@ public final class ChangeReader implements AutoCloseable {
      * @param tables replicated tables; records of others are left out, see {@link ChangePage#complete}
      */
     public static ChangeReader of(Connection connection, Collection<ReplicatedTable> tables) throws SQLException {
-        return new ChangeReader(connection, tables);
+        return new ChangeReader(connection, tables, true);
+    }
+
+    /** Like {@link #of}, for a caller that needs only some tables, and does not ask whether a page is complete. */
+    public static ChangeReader ofSome(Connection connection, Collection<ReplicatedTable> tables) throws SQLException {
+        return new ChangeReader(connection, tables, false);
     }
 
     /** Makes this reader read a sentinel for each insert whose cells are all overwritten (R8). */
@@ -77,14 +86,15 @@ public final class ChangeReader implements AutoCloseable {
         boolean complete = unexplained.isNothingOf(actor, version);
         boolean stored = parked && nextSurviving(ParkedChanges.TABLE, actor, version, version) != 0;
         List<TableChanges> touched = new ArrayList<>();
-        for (TableChanges table : tables) {
-            if (nextSurviving(table.clock().rows(), actor, version, version) != 0
-                    || nextSurviving(table.clock().cells(), actor, version, version) != 0) {
-                touched.add(table);
+        for (int i = 0; i < tables.size(); i++) {
+            if (stored
+                    || nextSurviving(clocks.get(2 * i), actor, version, version) != 0
+                    || nextSurviving(clocks.get(2 * i + 1), actor, version, version) != 0) {
+                touched.add(changes.computeIfAbsent(tables.get(i), table -> new TableChanges(statements, table)));
             }
         }
-        try (VersionCursor cursor = new VersionCursor(
-                stored ? tables : touched, stored ? statements : null, site, actor, version, fromSeq)) {
+        try (VersionCursor cursor =
+                new VersionCursor(touched, stored ? statements : null, site, actor, version, fromSeq)) {
             if (namesInserts) {
                 cursor.nameInserts();
             }
@@ -120,10 +130,7 @@ public final class ChangeReader implements AutoCloseable {
             if (parked) {
                 clocks.add(ParkedChanges.TABLE);
             }
-            for (TableChanges table : tables) {
-                clocks.add(table.clock().rows());
-                clocks.add(table.clock().cells());
-            }
+            clocks.addAll(this.clocks);
             for (String clock : clocks) {
                 long next = nextSurviving(clock, actor, from, lowest == 0 ? to : lowest - 1);
                 lowest = next == 0 ? lowest : next;

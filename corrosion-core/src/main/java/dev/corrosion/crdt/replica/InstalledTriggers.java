@@ -1,17 +1,19 @@
 package dev.corrosion.crdt.replica;
 
-import static dev.corrosion.sql.SqlNames.quote;
-
 import dev.corrosion.crdt.ReplicatedTable;
+import dev.corrosion.crdt.TableReader;
 import dev.corrosion.sql.PlainSql;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * Puts the {@link Triggers} in their places. Those that record are temporary triggers of the writer, since every
@@ -19,70 +21,84 @@ import java.util.Set;
  *
  * <p>An earlier release replaces the guards by its own triggers when it opens the file, since their names have the same
  * prefix, and this class does the reverse.
+ *
+ * <p>It writes the schema as a table, and has SQLite read it once, as in <a
+ * href="https://www.sqlite.org/lang_altertable.html#otheralter">"Making Other Kinds Of Table Schema Changes"</a>. Each
+ * CREATE and DROP would search all of it, and no DROP finds a temporary trigger whose table a snapshot has removed.
  */
 final class InstalledTriggers {
+
+    private record Trigger(String name, String table, String sql) {}
 
     private InstalledTriggers() {}
 
     /** @param self number of this database among the actors */
     static void install(Connection connection, Collection<ReplicatedTable> tables, long self) throws SQLException {
-        guard(connection, tables);
-        record(connection, tables, self);
+        Set<String> kept = new HashSet<>(PlainSql.texts(connection, TableRoles.KEPT));
+        List<Trigger> guards = new ArrayList<>();
+        List<Trigger> recording = new ArrayList<>();
+        for (ReplicatedTable table : tables) {
+            add(guards, table, Triggers.guards(table, kept.contains(table.name())));
+            if (HiddenRows.exist(connection, table.name())) {
+                add(guards, table, Triggers.ofHiddenRows(table));
+            }
+            if (!kept.contains(table.name())) {
+                long birth = Tombstones.birth(connection, table.name());
+                add(recording, table, Triggers.of(table, self, birth, typeless(connection, table)));
+            }
+        }
+        keep(connection, "main", guards);
+        keep(connection, "temp", recording);
+        PlainSql.execute(connection, "SELECT 1 FROM sqlite_schema LIMIT 1"); // a fault shows before the COMMIT
     }
 
     /** Removes the triggers that record, which name columns, and which SQLite would parse again for each ALTER TABLE. */
     static void suspend(Connection connection) throws SQLException {
-        record(connection, Set.of(), 0);
+        keep(connection, "temp", List.of());
     }
 
-    private static void guard(Connection connection, Collection<ReplicatedTable> tables) throws SQLException {
-        Map<String, String> wanted = new LinkedHashMap<>();
-        for (ReplicatedTable table : tables) {
-            wanted.putAll(Triggers.guards(table));
-            if (HiddenRows.exist(connection, table.name())) {
-                wanted.putAll(Triggers.ofHiddenRows(table));
-            }
-        }
-        Map<String, String> present = new LinkedHashMap<>();
+    private static void add(List<Trigger> all, ReplicatedTable table, Map<String, String> byName) {
+        byName.forEach((name, sql) -> all.add(new Trigger(name, table.name(), sql)));
+    }
+
+    /** Makes these the node's only triggers in a database of the connection. */
+    private static void keep(Connection connection, String database, List<Trigger> triggers) throws SQLException {
+        String schema = database + ".sqlite_schema";
+        Set<Trigger> missing = new LinkedHashSet<>(triggers);
+        List<String> surplus = new ArrayList<>();
         PlainSql.forEach(
                 connection,
-                "SELECT name, sql FROM main.sqlite_schema WHERE type = 'trigger' AND name GLOB ?",
-                row -> present.put(row.getString(1), row.getString(2)),
+                "SELECT name, tbl_name, sql, rowid FROM " + schema + " WHERE type = 'trigger' AND name GLOB ?",
+                row -> {
+                    if (!missing.remove(new Trigger(row.getString(1), row.getString(2), row.getString(3)))) {
+                        surplus.add(row.getString(4));
+                    }
+                },
                 InternalTables.PREFIX + "*");
-        for (Map.Entry<String, String> trigger : present.entrySet()) {
-            if (!wanted.remove(trigger.getKey(), trigger.getValue())) {
-                PlainSql.execute(connection, "DROP TRIGGER main." + quote(trigger.getKey()));
-            }
+        if (missing.isEmpty() && surplus.isEmpty()) {
+            return;
         }
-        PlainSql.execute(connection, wanted.values());
-    }
-
-    /**
-     * Writes the temporary schema as a table, and has SQLite read it once. Each CREATE and DROP would search all of it,
-     * and no DROP finds a trigger whose table a snapshot has removed.
-     */
-    private static void record(Connection connection, Collection<ReplicatedTable> tables, long self)
-            throws SQLException {
-        Set<String> kept = new HashSet<>(PlainSql.texts(connection, TableRoles.KEPT));
-        long version = PlainSql.number(connection, "PRAGMA temp.schema_version");
+        long version = PlainSql.number(connection, "PRAGMA " + database + ".schema_version");
         PlainSql.execute(connection, "PRAGMA writable_schema = ON");
         try (PreparedStatement insert =
-                PlainSql.prepare(connection, "INSERT INTO sqlite_temp_schema VALUES ('trigger', ?, ?, 0, ?)")) {
-            PlainSql.execute(connection, "DELETE FROM sqlite_temp_schema WHERE type = 'trigger'");
-            for (ReplicatedTable table : tables) {
-                Map<String, String> triggers = kept.contains(table.name())
-                        ? Triggers.ofKept(table)
-                        : Triggers.of(table, self, Tombstones.birth(connection, table.name()));
-                for (Map.Entry<String, String> trigger : triggers.entrySet()) {
-                    PlainSql.bind(insert, trigger.getKey(), table.name(), trigger.getValue())
-                            .executeUpdate();
-                }
+                PlainSql.prepare(connection, "INSERT INTO " + schema + " VALUES ('trigger', ?, ?, 0, ?)")) {
+            PlainSql.execute(
+                    connection, "DELETE FROM " + schema + " WHERE rowid IN (" + String.join(",", surplus) + ")");
+            for (Trigger trigger : missing) {
+                PlainSql.bind(insert, trigger.name(), trigger.table(), trigger.sql())
+                        .executeUpdate();
             }
         } finally {
             PlainSql.execute(connection, "PRAGMA writable_schema = RESET");
         }
-        // From this SQLite knows that prepared statements are outdated, and that a rollback changes the schema.
-        PlainSql.execute(connection, "PRAGMA temp.schema_version = " + (version + 1));
-        PlainSql.execute(connection, "SELECT 1 FROM sqlite_temp_schema LIMIT 1"); // a fault shows now
+        // After the RESET, which would make SQLite forget that a rollback must read the schema again.
+        PlainSql.execute(connection, "PRAGMA " + database + ".schema_version = " + (version + 1));
+    }
+
+    private static Set<String> typeless(Connection connection, ReplicatedTable table) throws SQLException {
+        return TableReader.columns(connection, table.name()).stream()
+                .filter(column -> column.affinity().equals("BLOB"))
+                .map(TableReader.Column::name)
+                .collect(Collectors.toSet());
     }
 }

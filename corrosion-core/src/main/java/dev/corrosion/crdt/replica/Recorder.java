@@ -4,6 +4,7 @@ import dev.corrosion.crdt.Change;
 import dev.corrosion.crdt.ChangePage;
 import dev.corrosion.crdt.LocalTransaction;
 import dev.corrosion.crdt.PackedKey;
+import dev.corrosion.crdt.ReplicatedTable;
 import dev.corrosion.crdt.TouchedRow;
 import dev.corrosion.crdt.TouchedRow.Kind;
 import dev.corrosion.store.sqlite.PreparedStatements;
@@ -75,6 +76,11 @@ public final class Recorder {
     /** Returns the version that the running transaction becomes if it records something. */
     public long runningVersion() {
         return local.version();
+    }
+
+    /** Returns the tables that the running transaction has written. */
+    public List<ReplicatedTable> runningTables() {
+        return local.tables().stream().map(catalog::get).toList();
     }
 
     /** Stops recording. The recorded changes become a version with the COMMIT. */

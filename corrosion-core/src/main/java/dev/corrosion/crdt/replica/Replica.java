@@ -18,6 +18,11 @@ import java.util.function.Supplier;
  */
 public final class Replica implements ConnectionSetup {
 
+    /** Statements that the writer keeps prepared, so that writes to many tables in turn do not compile theirs each time. */
+    private static final int STATEMENTS_PER_TABLE = 8;
+
+    private static final int MAX_STATEMENTS = 2500;
+
     private final WriterConnection writer = new WriterConnection();
     private final ReplicatedTables catalog = new ReplicatedTables();
     private final HiddenRows hidden = new HiddenRows(writer, catalog);
@@ -144,6 +149,7 @@ public final class Replica implements ConnectionSetup {
         versions.commit(); // whatever happens next, a version is used only once
         local.transactionEnded();
         catalog.commit();
+        writer.statements().enlarge(Math.min(STATEMENTS_PER_TABLE * tables().size(), MAX_STATEMENTS));
         hidden.publish();
     }
 

@@ -4,7 +4,6 @@ import dev.corrosion.CorrosionException;
 import dev.corrosion.crdt.ReplicatedTable;
 import dev.corrosion.crdt.TableOptions;
 import dev.corrosion.crdt.TableReader;
-import dev.corrosion.crdt.TableReader.Column;
 import dev.corrosion.crdt.UnfitRowsException;
 import dev.corrosion.sql.PlainSql;
 import dev.corrosion.store.sqlite.PreparedStatements;
@@ -131,7 +130,6 @@ final class ReplicatedTables {
     static List<ReplicatedTable> read(Connection connection, Consumer<CorrosionException> failures)
             throws SQLException {
         List<ReplicatedTable> tables = new ArrayList<>();
-        Map<String, List<Column>> columns = TableReader.columnsByTable(connection, null);
         Map<String, TableOptions> options = TableOptions.read(connection);
         String select = "SELECT id, name, name IN (SELECT name FROM sqlite_schema WHERE type = 'table')"
                 + " FROM __corrosion_table ORDER BY id";
@@ -142,7 +140,7 @@ final class ReplicatedTables {
             } else {
                 try {
                     tables.add(TableReader.read(
-                            connection, row.getLong(1), name, columns.getOrDefault(name, List.of()), options));
+                            connection, row.getLong(1), name, TableReader.columns(connection, name), options));
                 } catch (CorrosionException e) {
                     failures.accept(e);
                 }

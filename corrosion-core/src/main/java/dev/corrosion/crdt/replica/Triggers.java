@@ -8,9 +8,11 @@ import dev.corrosion.crdt.ReplicatedTable;
 import dev.corrosion.crdt.Sql;
 import dev.corrosion.sql.SqlNames;
 import dev.corrosion.sql.SqliteMessages;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -19,8 +21,8 @@ import java.util.stream.IntStream;
  *
  * <p>Three properties of SQLite shape them. The OR clause of the user's statement overrides those inside triggers, so
  * inner inserts resolve conflicts with ON CONFLICT only. "Changed" is stricter than SQLite's {@code =}: types matter,
- * the collation of the column does not. And {@code UPDATE OF} ignores a key that is set under the name {@code rowid};
- * where that is possible, the trigger for moved rows runs on every update.
+ * the collation of the column does not. And {@code UPDATE OF} compares names, so it must list the
+ * names of the rowid if the key can be set under them.
  *
  * <p>They are temporary triggers ({@link InstalledTriggers}). SQLite runs those before the user's, so a trigger of the
  * user that writes the same row again finds it recorded. Among them it has no defined order, so one trigger records all
@@ -62,7 +64,8 @@ final class Triggers {
     /** SQL function that notes that a row is moved, and packs its old or new key, which the arguments are. */
     static final String MOVED = InternalTables.PREFIX + "moved";
 
-    private static final List<String> EVENTS = List.of("INSERT", "UPDATE", "DELETE");
+    /** Terms of a compound SELECT, each of which takes native stack. */
+    private static final int MAX_TERMS = 16;
 
     static final String STAMP =
             " actor = excluded.actor, version = excluded.version, seq = excluded.seq, ts = excluded.ts";
@@ -71,9 +74,11 @@ final class Triggers {
     private final ClockTables clock;
     private final long self;
     private final long birth;
+    private final Set<String> typeless;
     private final boolean timed;
 
-    private Triggers(ReplicatedTable table, long self, long birth) {
+    private Triggers(ReplicatedTable table, long self, long birth, Set<String> typeless) {
+        this.typeless = typeless;
         this.table = table;
         this.clock = new ClockTables(table);
         this.self = self;
@@ -86,9 +91,10 @@ final class Triggers {
      *
      * @param self number of this database among the actors
      * @param birth initial causal length of an unknown key, see {@link Tombstones#birth}
+     * @param typeless columns with the affinity BLOB
      */
-    static Map<String, String> of(ReplicatedTable table, long self, long birth) {
-        Triggers triggers = new Triggers(table, self, birth);
+    static Map<String, String> of(ReplicatedTable table, long self, long birth, Set<String> typeless) {
+        Triggers triggers = new Triggers(table, self, birth, typeless);
         Map<String, String> all = new LinkedHashMap<>();
         List<String> texts = WrittenText.columns(table);
         triggers.add(all, "insert", "AFTER INSERT", recording(table, texts, WrittenText.ALL), triggers.onInsert());
@@ -101,50 +107,41 @@ final class Triggers {
                     "update",
                     "AFTER UPDATE OF " + Sql.names(table.columns()),
                     triggers.stays(),
-                    triggers.changedCells(true));
+                    triggers.changedCells());
         }
         triggers.add(
                 all,
                 "move",
                 triggers.afterKeyUpdate(),
                 "(" + triggers.moved() + ") AND " + recording(table, table.key(), WrittenText.KEY),
-                triggers.onMove() + triggers.changedCells(false));
+                triggers.onMove() + triggers.changedCells());
         return all;
     }
 
     /**
-     * Returns the triggers of a table that the node keeps for others, by name. They only note the write, for which
-     * {@link TableRoles#requireDeclared} refuses the transaction.
+     * Returns the triggers for the file, by name. Another program cannot compile a write, since it lacks their function.
+     *
+     * @param kept whether the table is read-only and has no other triggers. Then they note a local write, for which
+     *     {@link TableRoles#requireDeclared} refuses the transaction; otherwise they do nothing
      */
-    static Map<String, String> ofKept(ReplicatedTable table) {
-        Triggers triggers = new Triggers(table, 0, 1);
+    static Map<String, String> guards(ReplicatedTable table, boolean kept) {
+        String body = kept
+                ? LOCAL + "() BEGIN SELECT " + SEQ + "(" + table.id() + ", 1)"
+                : "0 BEGIN SELECT " + RECORDING + "()";
         Map<String, String> all = new LinkedHashMap<>();
-        for (String event : EVENTS) {
-            triggers.add(
-                    all, SqlNames.lower(event), "AFTER " + event, LOCAL + "()", "SELECT " + triggers.seq(1) + "; ");
-        }
-        return all;
-    }
-
-    /**
-     * Returns the triggers for the file, by name. They do nothing, but another program cannot compile a write, since it
-     * lacks the function.
-     */
-    static Map<String, String> guards(ReplicatedTable table) {
-        Map<String, String> all = new LinkedHashMap<>();
-        for (String event : EVENTS) {
+        for (String event : List.of("INSERT", "UPDATE", "DELETE")) {
             String name = InternalTables.PREFIX + table.id() + "_" + SqlNames.lower(event);
             all.put(
                     name,
-                    "CREATE TRIGGER " + name + " AFTER " + event + " ON " + quote(table.name())
-                            + " WHEN 0 BEGIN SELECT " + RECORDING + "(); END");
+                    "CREATE TRIGGER " + name + " AFTER " + event + " ON " + quote(table.name()) + " WHEN " + body
+                            + "; END");
         }
         return all;
     }
 
     /** Returns the trigger that only a table with hidden rows has, since it slows down each insert. */
     static Map<String, String> ofHiddenRows(ReplicatedTable table) {
-        Triggers triggers = new Triggers(table, 0, 1);
+        Triggers triggers = new Triggers(table, 0, 1, Set.of());
         Map<String, String> all = new LinkedHashMap<>();
         triggers.add(
                 all,
@@ -180,7 +177,7 @@ final class Triggers {
     }
 
     private String afterKeyUpdate() {
-        return table.keyIsRowid() ? "AFTER UPDATE" : "AFTER UPDATE OF " + Sql.list(table.key(), SqlNames::quote);
+        return "AFTER UPDATE OF " + Sql.names(table.key()) + (table.keyIsRowid() ? ", rowid, oid, _rowid_" : "");
     }
 
     private void add(Map<String, String> all, String event, String when, String condition, String body) {
@@ -285,30 +282,31 @@ final class Triggers {
      * L2 for all cells that differ. A cell gets its own record, even if it is the only one. The row's stamp goes on saying
      * who has inserted it, see {@link RowLookup}.
      *
-     * <p>The plus keeps the affinity of one column from affecting the comparison of others.
-     *
-     * @param fast whether to rule out most cells early, which takes twice the memory: only equal numbers can differ
+     * <p>The plus keeps the affinity of one column from converting the values of others.
      */
-    private String changedCells(boolean fast) {
-        if (table.columns().isEmpty()) {
-            return "";
+    private String changedCells() {
+        List<String> terms = IntStream.range(0, table.columns().size())
+                .mapToObj(i -> "SELECT " + table.columnIds().get(i) + (i % MAX_TERMS == 0 ? " AS id" : "") + ", +NEW."
+                        + quote(table.columns().get(i)) + (i % MAX_TERMS == 0 ? " AS val" : "") + " WHERE "
+                        + changed(table.columns().get(i)))
+                .toList();
+        return terms.isEmpty()
+                ? ""
+                : insertCell() + "SELECT " + changedCell("c.id", WrittenText.sql("c.", List.of("val"))) + " FROM ("
+                        + union(terms) + ") c WHERE 1" + countOnConflict();
+    }
+
+    private static String union(List<String> terms) {
+        if (terms.size() <= MAX_TERMS) {
+            return String.join(" UNION ALL ", terms);
         }
-        String cells = IntStream.range(0, table.columns().size())
-                .mapToObj(i -> {
-                    String column = table.columns().get(i);
-                    String now = "NEW." + quote(column);
-                    String before = "OLD." + quote(column);
-                    int id = table.columnIds().get(i);
-                    String mayDiffer = now + " COLLATE BINARY IS NOT " + before
-                            + (table.untyped().contains(column) ? " OR +" + now + " < ''" : "");
-                    return "(" + (fast ? "CASE WHEN " + mayDiffer + " THEN " + id + " END" : id) + ", +" + now + ", +"
-                            + before + ")";
-                })
-                .collect(Collectors.joining(", "));
-        // With a LIMIT, SQLite does not copy the condition into each row of the values.
-        return insertCell() + "SELECT " + changedCell("c.column1", WrittenText.sql("c.", List.of("column2")))
-                + " FROM (SELECT * FROM (VALUES " + cells + ") LIMIT -1) c WHERE c.column1 IS NOT NULL AND ("
-                + differ("c.column2", "c.column3") + ")" + countOnConflict();
+        List<String> groups = new ArrayList<>();
+        for (int i = 0; i < terms.size(); i += MAX_TERMS) {
+            // The OFFSET keeps SQLite from flattening the groups.
+            groups.add("SELECT * FROM (" + union(terms.subList(i, Math.min(i + MAX_TERMS, terms.size())))
+                    + " LIMIT -1 OFFSET 0)");
+        }
+        return union(groups);
     }
 
     /**
@@ -424,17 +422,22 @@ final class Triggers {
         return table.key().stream().map(this::changed).collect(Collectors.joining(" OR "));
     }
 
-    /** L17. In a column with a type, equal values are identical, so only other columns need more than IS NOT. */
+    /**
+     * L17, D2. Each update asks this of all columns, so it calls a function only where equal values can differ: for any
+     * number in a column without a type, where all nodes must also end with the same of the two zeros, and for -2^63,
+     * the only integral REAL that a numeric column does not convert.
+     */
     private String changed(String column) {
         String now = "NEW." + quote(column);
         String before = "OLD." + quote(column);
-        return table.untyped().contains(column) ? differ(now, before) : now + " COLLATE BINARY IS NOT " + before;
-    }
-
-    /** D2. Among equal values of one type only the two zeros can differ, and all nodes must end with the same one. */
-    private static String differ(String now, String before) {
-        return now + " COLLATE BINARY IS NOT " + before + " OR typeof(" + now + ") <> typeof(" + before
-                + ") OR (typeof(" + now + ") = 'real' AND " + now + " = 0 AND atan2(" + now + ", -1) <> atan2(" + before
-                + ", -1))";
+        String unequal = now + " COLLATE BINARY IS NOT " + before;
+        String otherType = "typeof(" + now + ") <> typeof(" + before + ")";
+        if (typeless.contains(column)) {
+            return unequal + " OR " + now + " < '' AND (" + otherType + " OR " + now + " = 0 AND atan2(" + now
+                    + ", -1) <> atan2(" + before + ", -1))";
+        }
+        return table.untyped().contains(column)
+                ? unequal + " OR " + now + " = " + Long.MIN_VALUE + " AND " + otherType
+                : unequal;
     }
 }

@@ -22,7 +22,8 @@ final class UnknownTableRecords {
     private final Set<Long> tables = new LinkedHashSet<>();
     private final List<String> probes = new ArrayList<>();
 
-    private UnknownTableRecords(PreparedStatements statements) {
+    /** Creates one that knows of no such records. */
+    UnknownTableRecords(PreparedStatements statements) {
         this.statements = statements;
     }
 

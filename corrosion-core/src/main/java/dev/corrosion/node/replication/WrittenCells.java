@@ -2,6 +2,7 @@ package dev.corrosion.node.replication;
 
 import dev.corrosion.crdt.Change;
 import dev.corrosion.crdt.ChangePage;
+import dev.corrosion.crdt.ReplicatedTable;
 import dev.corrosion.crdt.replica.ChangeReader;
 import dev.corrosion.crdt.replica.Replica;
 import dev.corrosion.jdbc.RunningTransaction;
@@ -11,6 +12,7 @@ import java.sql.SQLException;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
@@ -39,6 +41,9 @@ final class WrittenCells implements RunningTransaction.Draft {
     /** The version that the transaction would have become, and that the first passing write has taken. */
     private final long version;
 
+    /** The tables that it has written. What others write elsewhere cannot conflict. */
+    private final List<ReplicatedTable> tables;
+
     /** Sorted hashes of rows, cells and cells with their values. */
     private final long[] written;
 
@@ -49,6 +54,7 @@ final class WrittenCells implements RunningTransaction.Draft {
         this.replica = replica;
         this.version = version;
         this.written = written;
+        this.tables = replica.recorder().runningTables();
     }
 
     /** See {@link RunningTransaction#draft}. */
@@ -61,7 +67,7 @@ final class WrittenCells implements RunningTransaction.Draft {
     @Override
     public void noteRehearsal(Connection connection, BooleanSupplier succeeded) throws SQLException {
         LongStream.Builder values = LongStream.builder();
-        forEach(replica, connection, version, version, change -> {
+        forEach(replica, tables, connection, version, version, change -> {
             if (has(written, cell(change))) {
                 values.add(value(change));
             }
@@ -80,12 +86,18 @@ final class WrittenCells implements RunningTransaction.Draft {
     public @Nullable String findLostWrite(Connection connection, RunningTransaction.Replay replay) throws SQLException {
         long own = replica.recorder().runningVersion();
         PassingWrites passing = new PassingWrites();
-        forEach(replica, connection, version, own - 1, change -> {
+        forEach(replica, tables, connection, version, own - 1, change -> {
             passing.add(change);
             return true;
         });
         boolean readsChanged = replay.run();
-        Change lost = forEach(replica, connection, own, own, change -> !passing.conflictsWith(change));
+        Change lost = forEach(
+                replica,
+                replica.recorder().runningTables(),
+                connection,
+                own,
+                own,
+                change -> !passing.conflictsWith(change));
         if (lost != null) {
             return lost.table();
         }
@@ -145,7 +157,7 @@ final class WrittenCells implements RunningTransaction.Draft {
             throws SQLException {
         LongStream.Builder hashes = LongStream.builder();
         long[] left = {maxChanges};
-        Change beyond = forEach(replica, connection, version, version, change -> {
+        Change beyond = forEach(replica, replica.recorder().runningTables(), connection, version, version, change -> {
             hashes.add(row(change)).add(cell(change)).add(value(change));
             return left[0]-- > 0;
         });
@@ -154,11 +166,17 @@ final class WrittenCells implements RunningTransaction.Draft {
 
     /** Passes on the surviving changes of own versions, and returns the first for which the visitor returns false. */
     private static @Nullable Change forEach(
-            Replica replica, Connection connection, long from, long to, Predicate<Change> visitor) throws SQLException {
+            Replica replica,
+            List<ReplicatedTable> tables,
+            Connection connection,
+            long from,
+            long to,
+            Predicate<Change> visitor)
+            throws SQLException {
         if (from == 0 || from > to) {
             return null;
         }
-        try (ChangeReader reader = ChangeReader.of(connection, replica.tables())) {
+        try (ChangeReader reader = ChangeReader.ofSome(connection, tables)) {
             long version = reader.nextSurviving(replica.own().id(), from, to);
             long seq = 0;
             while (version != 0) {

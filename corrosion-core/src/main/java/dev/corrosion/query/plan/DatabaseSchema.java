@@ -14,8 +14,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Immutable snapshot of the schema of a database. */
@@ -23,6 +23,9 @@ public final class DatabaseSchema {
 
     /** The schema table itself, whose root is always the first page. */
     static final String SCHEMA_TABLE = "sqlite_schema";
+
+    /** The two tables of records that each replicated table has. No query on them is maintained. */
+    private static final Pattern CLOCK = Pattern.compile("__corrosion_\\d+_(row|cell)");
 
     private final long version;
     private final boolean utf8;
@@ -49,6 +52,7 @@ public final class DatabaseSchema {
         boolean utf8 = PlainSql.texts(connection, "PRAGMA encoding").stream().anyMatch("UTF-8"::equalsIgnoreCase);
         DatabaseSchema catalog = new DatabaseSchema(version(connection), utf8);
         catalog.owners.put(1L, SCHEMA_TABLE);
+        List<String> names = new ArrayList<>();
         PlainSql.forEach(connection, "SELECT type, name, tbl_name, rootpage, sql FROM sqlite_schema", row -> {
             if (!row.getString(1).equals("trigger")) {
                 catalog.definitions.add(row.getLong(4) + " " + row.getString(5));
@@ -57,6 +61,10 @@ public final class DatabaseSchema {
                 catalog.views.put(SqlNames.lower(row.getString(2)), Objects.requireNonNullElse(row.getString(5), ""));
             } else if (row.getLong(4) > 0) {
                 catalog.owners.put(row.getLong(4), SqlNames.lower(row.getString(3)));
+                if (row.getString(1).equals("table")
+                        && !CLOCK.matcher(row.getString(2)).matches()) {
+                    names.add(row.getString(2));
+                }
             }
         });
         PlainSql.forEach(
@@ -64,20 +72,17 @@ public final class DatabaseSchema {
                 "SELECT name, narg FROM pragma_function_list WHERE type <> 's'",
                 row -> catalog.aggregates.add(aggregate(SqlNames.lower(row.getString(1)), row.getInt(2))));
         String indexed = "SELECT s.rootpage, i.name FROM sqlite_schema s,"
-                + " pragma_index_xinfo(s.name) i WHERE s.type = 'index' AND i.cid <> -1";
+                + " pragma_index_xinfo(s.name) i WHERE s.type = 'index' AND i.cid <> -1"
+                + " AND s.name NOT GLOB '__corrosion_[0-9]*'";
         PlainSql.forEach(connection, indexed, row -> {
             String column = row.getString(2);
             catalog.indexes
                     .computeIfAbsent(row.getLong(1), root -> new HashSet<>())
                     .add(column == null ? null : SqlNames.lower(column));
         });
-        Map<String, Boolean> strict = new TreeMap<>();
-        PlainSql.forEach(
-                connection,
-                "SELECT name, strict FROM pragma_table_list WHERE schema = 'main' AND type = 'table'",
-                row -> strict.put(row.getString(1), row.getBoolean(2)));
-        for (Map.Entry<String, Boolean> table : strict.entrySet()) {
-            catalog.tables.put(SqlNames.lower(table.getKey()), table(connection, table.getKey(), table.getValue()));
+        names.add(SCHEMA_TABLE);
+        for (String name : names) {
+            catalog.tables.put(SqlNames.lower(name), table(connection, name));
         }
         return catalog;
     }
@@ -136,8 +141,9 @@ public final class DatabaseSchema {
         return function + "/" + arguments;
     }
 
-    private static Table table(Connection connection, String name, boolean strict) throws SQLException {
+    private static Table table(Connection connection, String name) throws SQLException {
         List<TableColumn> declared = TableColumn.read(connection, name);
+        boolean strict = TableColumn.hasStrictAny(connection, name, declared);
         List<Column> columns = new ArrayList<>();
         for (TableColumn column : declared) {
             boolean hidden = column.kind() == TableColumn.Kind.HIDDEN;

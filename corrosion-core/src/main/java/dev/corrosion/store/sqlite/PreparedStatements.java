@@ -26,7 +26,7 @@ public final class PreparedStatements implements AutoCloseable {
     public static final int MAX_KEPT_LENGTH = 16 << 10;
 
     private final Connection connection;
-    private final int capacity;
+    private int capacity;
     private final boolean traced;
     private final LinkedHashMap<String, PreparedStatement> statements = new LinkedHashMap<>(64, 0.75f, true);
     private @Nullable PreparedStatements ofApplication;
@@ -56,6 +56,12 @@ public final class PreparedStatements implements AutoCloseable {
             ofApplication = new PreparedStatements(connection, capacity, true);
         }
         return ofApplication;
+    }
+
+    /** Raises the capacity, also that of {@link #traced}. */
+    public void enlarge(int statements) {
+        capacity = Math.max(capacity, statements);
+        traced().capacity = capacity;
     }
 
     /** Returns whether the statements belong to this connection. */

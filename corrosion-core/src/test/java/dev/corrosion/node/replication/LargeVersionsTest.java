@@ -158,7 +158,8 @@ class LargeVersionsTest {
 
         assertThat(number("SELECT count(*) FROM t")).isEqualTo(2 * ROWS);
         assertThat(statements).hasValue(1 + ROWS);
-        assertThat(number("SELECT count(*) FROM temp.sqlite_schema")).isZero();
+        assertThat(number("SELECT count(*) FROM temp.sqlite_schema WHERE type = 'table'"))
+                .isZero();
         assertThat(database.diskError()).isEmpty();
     }
 

@@ -131,12 +131,21 @@ public final class InsertStatement {
     }
 
     private static List<Column> columns(Connection connection, String table) throws SQLException {
-        return PlainSql.list(
-                connection,
-                "SELECT c.name, c.pk, upper(c.type) = 'INTEGER' AND NOT l.wr, c.hidden FROM pragma_table_xinfo(?1) c"
-                        + " JOIN pragma_table_list(?1) l WHERE l.schema = 'main' AND l.type = 'table'",
-                row -> new Column(row.getString(1), row.getInt(2) > 0, row.getBoolean(3), row.getInt(4) > 0),
-                table);
+        List<TableColumn> declared = TableColumn.read(connection, table);
+        String isTable = "SELECT 1 FROM pragma_table_list(?) WHERE schema = 'main' AND type = 'table'";
+        // Only a table has a key, and the query takes longer with many tables.
+        if (declared.stream().allMatch(column -> column.key() == 0)
+                && PlainSql.number(connection, isTable, table) == 0) {
+            return List.of();
+        }
+        boolean hasRowid = !TableColumn.isWithoutRowid(connection, table);
+        return declared.stream()
+                .map(column -> new Column(
+                        column.name(),
+                        column.key() > 0,
+                        hasRowid && column.type().equalsIgnoreCase("INTEGER"),
+                        column.kind() != TableColumn.Kind.ORDINARY))
+                .toList();
     }
 
     /** Returns the column that SQLite fills if the statement does not: a primary key of one INTEGER column. */

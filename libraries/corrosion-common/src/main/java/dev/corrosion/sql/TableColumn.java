@@ -33,6 +33,18 @@ public record TableColumn(
         return PlainSql.list(connection, "SELECT * FROM pragma_table_xinfo(?) ORDER BY cid", TableColumn::of, table);
     }
 
+    /** Unlike {@code pragma_table_list}, this takes the same time with any number of tables. */
+    public static boolean isWithoutRowid(Connection connection, String table) throws SQLException {
+        return PlainSql.number(connection, "SELECT 1 FROM pragma_index_info(?)", table) == 1;
+    }
+
+    /** Returns whether STRICT changes the affinity of a column. SQLite goes through all tables to tell, so it is asked last. */
+    public static boolean hasStrictAny(Connection connection, String table, List<TableColumn> columns)
+            throws SQLException {
+        return columns.stream().anyMatch(column -> column.type.equalsIgnoreCase("ANY"))
+                && PlainSql.number(connection, "SELECT strict FROM pragma_table_list(?)", table) == 1;
+    }
+
     /** Converts a row that starts with all columns of {@code pragma_table_xinfo}. */
     public static TableColumn of(ResultSet row) throws SQLException {
         Kind kind =
