@@ -93,6 +93,7 @@ class DeepSqlTest {
             all.put(Statement.of("SELECT a FROM t WHERE " + times(990, " OR ", i -> "id = " + i)), 2);
             all.put(Statement.of("SELECT " + "abs(".repeat(800) + "id" + ")".repeat(800) + " FROM t"), 2);
             all.put(Statement.of("SELECT " + "abs(".repeat(60) + "id" + ")".repeat(60) + " FROM t"), 2);
+            all.put(Statement.of("SELECT " + "iif(id, ".repeat(450) + "a" + ", 1)".repeat(450) + " FROM t"), 2);
             all.put(Statement.of("SELECT id" + " IN (1, 2)".repeat(900) + " FROM t"), 2);
             all.put(Statement.of("SELECT a" + "||1".repeat(900) + " x FROM t WHERE 1 + x" + "||1".repeat(900)), 2);
             all.put(Statement.of("SELECT * FROM (".repeat(400) + "SELECT a FROM t" + " LIMIT 5)".repeat(400)), 2);

@@ -10,6 +10,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 
 /**
@@ -72,7 +73,7 @@ final class SchemaDepths {
     }
 
     private final String file;
-    private final Map<String, Definitions> byName = new HashMap<>();
+    private final Map<String, Definitions> byName = new ConcurrentHashMap<>();
     private final Map<String, Need> recent = BoundedMap.lru(512);
     private int connections;
     private long loading;
@@ -134,13 +135,13 @@ final class SchemaDepths {
                 return known;
             }
         }
-        if (OWN_TRIGGER.matcher(sql).lookingAt()) {
+        if (sql.startsWith("CREATE ") && OWN_TRIGGER.matcher(sql).lookingAt()) {
             return new Need(MAX_LOADING, 0, false, false, true, revision);
         }
         int before = revision;
         Set<String> names = new HashSet<>();
         SqlDepth own = new SqlDepth(sql, name -> {
-            if (isDefined(name)) {
+            if (byName.containsKey(name)) {
                 names.add(name);
             }
         });
@@ -155,10 +156,6 @@ final class SchemaDepths {
             }
             return need;
         }
-    }
-
-    private synchronized boolean isDefined(String name) {
-        return byName.containsKey(name);
     }
 
     private Need sum(SqlDepth own, Set<String> names, boolean defines, int revision) {

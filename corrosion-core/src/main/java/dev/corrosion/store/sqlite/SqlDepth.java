@@ -19,6 +19,9 @@ final class SqlDepth {
     /** One level of an expression. */
     static final int OPERATOR = 1200;
 
+    /** A call of a function, or a trigger. */
+    private static final int GROUP = 2000;
+
     /** One term of a compound SELECT, or one window. */
     private static final int TERM = 1500;
 
@@ -71,7 +74,8 @@ final class SqlDepth {
             // leads through at most two expressions and three children.
             long expressions = Math.min(operators, 2 * Math.min(longestExpression, MAX_OPERATORS));
             long rows = compound || windowed ? children * TERM : 0; // those of VALUES then become terms
-            return (1 + expressions) * OPERATOR
+            return GROUP
+                    + expressions * OPERATOR
                     + selects * SELECT
                     + rows
                     + Math.min(allChildren, 3 * largestChild)
