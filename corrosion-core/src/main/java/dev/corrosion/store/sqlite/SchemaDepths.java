@@ -122,7 +122,7 @@ final class SchemaDepths {
         return version < 0 ? MAX_LOADING : loading;
     }
 
-    private void changed() {
+    private synchronized void changed() {
         recent.clear();
         revision++;
     }
