@@ -47,16 +47,24 @@ final class SqlDepth {
     /** Has room for a trigger that lists all columns of a table. */
     private static final int MAX_HEAD = 5000;
 
-    /** What stands in a pair of parentheses, or outside of all. */
+    /** What stands in a pair of parentheses, between CASE and END, or outside of all. */
     private static final class Group {
         /** Whether it follows AS. Common table expressions and generated columns can form a chain of any length. */
         boolean named;
 
+        boolean isCase;
+        boolean joins;
         boolean compound;
         boolean windowed;
         long selects;
         long operators;
-        long inExpression;
+
+        // Of the present expression: its ANDs and ORs, the operators since the last of them, and the most between two.
+        long junctions;
+        long inOperand;
+        long longestOperand;
+        long openBetweens;
+
         long longestExpression;
         long children;
         long allChildren;
@@ -64,21 +72,34 @@ final class SqlDepth {
         long chain;
         long deepestChild;
 
-        long levels() {
-            return GROUP_LEVELS + Math.min(longestExpression, MAX_OPERATORS) + deepestChild;
+        void operator(boolean junction) {
+            operators++;
+            junctions += junction ? 1 : 0;
+            inOperand = junction ? 0 : inOperand + 1;
+            longestOperand = Math.max(longestOperand, inOperand);
+            longestExpression = Math.min(MAX_OPERATORS, Math.max(longestExpression, junctions + longestOperand));
         }
 
-        long bytes() {
+        void endExpression() {
+            junctions = 0;
+            inOperand = 0;
+            longestOperand = 0;
+        }
+
+        long levels() {
+            return GROUP_LEVELS + longestExpression + deepestChild;
+        }
+
+        long bytes(boolean isStatement) {
             // SQLite puts an expression in the place of its alias, and a subquery in the place of its columns. So a
-            // path
-            // leads through at most two expressions and three children.
-            long expressions = Math.min(operators, 2 * Math.min(longestExpression, MAX_OPERATORS));
+            // path through a statement leads through at most two expressions and three children.
+            long expressions = Math.min(operators, (isStatement ? 2 : 1) * longestExpression);
             long rows = compound || windowed ? children * TERM : 0; // those of VALUES then become terms
             return GROUP
                     + expressions * OPERATOR
                     + selects * SELECT
                     + rows
-                    + Math.min(allChildren, 3 * largestChild)
+                    + Math.min(allChildren, (isStatement ? 3 : 1) * largestChild)
                     + chain;
         }
     }
@@ -126,7 +147,7 @@ final class SqlDepth {
         while (!outer.isEmpty()) {
             close();
         }
-        compiling = group.bytes() + windows * TERM;
+        compiling = group.bytes(true) + windows * TERM;
         loading = group.levels() * LEVEL;
         running = Math.max(running, computesPattern ? VALUES : 0);
     }
@@ -172,11 +193,36 @@ final class SqlDepth {
 
     private void word(String word) {
         switch (word) {
-            case "and", "or", "not", "is", "in", "between", "isnull", "notnull" -> operator();
-            case "like", "glob", "match", "regexp", "collate", "case", "join" -> operator();
+            case "not", "is", "in", "isnull", "notnull" -> group.operator(false);
+            case "like", "glob", "match", "regexp", "collate" -> group.operator(false);
+            case "or" -> group.operator(group.openBetweens == 0);
+            case "and" -> {
+                group.operator(group.openBetweens == 0);
+                group.openBetweens = Math.max(0, group.openBetweens - 1);
+            }
+            case "between" -> {
+                group.operator(false);
+                group.openBetweens++;
+            }
+            case "join" -> {
+                group.operator(true);
+                group.joins = true;
+            }
+            case "case" -> open().isCase = true;
+            case "end" -> {
+                if (group.isCase) {
+                    close();
+                }
+            }
+            case "when", "then", "else" -> {
+                if (group.isCase) {
+                    group.endExpression();
+                }
+            }
+            case "where", "having" -> group.endExpression();
             case "select", "values" -> {
                 group.selects++;
-                group.inExpression = 0;
+                group.endExpression();
             }
             case "union", "intersect", "except" -> group.compound = true;
             case "over" -> {
@@ -209,34 +255,33 @@ final class SqlDepth {
 
     private void symbol(char symbol, boolean adjacent) {
         if (symbol == '(') {
-            if (outer.size() < MAX_GROUPS) {
-                outer.push(group);
-                group = new Group();
-                group.named = previous.equals("as") || previous.equals("materialized");
-            }
+            open().named = previous.equals("as") || previous.equals("materialized");
         } else if (symbol == ')') {
             if (!outer.isEmpty()) {
                 close();
             }
         } else if (symbol == ',') {
-            group.inExpression = 0;
+            group.endExpression();
             commas += outer.size() == 1 ? 1 : 0;
         } else if (symbol == '>' && adjacent && previous.equals("-")) {
             running = Math.max(running, VALUES);
         } else if (symbol != '.' && !(adjacent && "|<>=".indexOf(symbol) >= 0 && "|<>=!".contains(previous))) {
-            operator();
+            group.operator(false);
         }
     }
 
-    private void operator() {
-        group.operators++;
-        group.longestExpression = Math.max(group.longestExpression, ++group.inExpression);
+    private Group open() {
+        if (outer.size() < MAX_GROUPS) {
+            outer.push(group);
+            group = new Group();
+        }
+        return group;
     }
 
     private void close() {
         Group child = group;
         group = outer.pop();
-        long bytes = child.bytes();
+        long bytes = child.bytes(child.selects > 0 || child.joins);
         group.windowed |= child.windowed;
         group.children++;
         group.deepestChild = Math.max(group.deepestChild, child.levels());
