@@ -103,8 +103,17 @@ final class JdbcResultSet extends ProxyHandler {
                     int column = column(args);
                     return rows.getBoolean(column) || "true".equalsIgnoreCase(rows.getString(column));
                 });
-            case "getObject" ->
-                args.length == 2 && args[1] instanceof Class<?> type ? value(args, type) : forward(method, args);
+            // Reflection would take as long as these getters.
+            case "getLong" -> borrowed.use(driver -> rows.getLong(column(args)));
+            case "getDouble" -> borrowed.use(driver -> rows.getDouble(column(args)));
+            case "getString" -> borrowed.use(driver -> rows.getString(column(args)));
+            case "wasNull" -> borrowed.use(driver -> rows.wasNull());
+            case "getObject" -> {
+                if (args.length == 1) {
+                    yield borrowed.use(driver -> rows.getObject(column(args)));
+                }
+                yield args[1] instanceof Class<?> type ? value(args, type) : forward(method, args);
+            }
             default -> method.isDefault() ? unhandled(self, method, args) : forward(method, args);
         };
     }
