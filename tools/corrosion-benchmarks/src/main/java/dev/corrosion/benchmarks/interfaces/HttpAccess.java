@@ -56,6 +56,7 @@ record HttpAccess(HttpConnection connection, int port) implements Access {
     }
 
     private static String subscribe(HttpConnection stream, long shelf, long unused) throws IOException {
+        stream.resetOnClose();
         stream.post("/v1/subscriptions", statement(SHELF, shelf, unused));
         return stream.receiveUntil("{\"eoq\":");
     }

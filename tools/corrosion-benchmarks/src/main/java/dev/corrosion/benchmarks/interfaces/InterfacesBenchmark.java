@@ -19,6 +19,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 
 /**
@@ -35,8 +36,8 @@ public final class InterfacesBenchmark {
               --tables "N ..."    tables in the database (default "3 300")
               --rows "N ..."      rows in the table that is used (default "1000 100000")
               --rounds N          turns of each measurement (default 20)
-              --warm-up N         reads through each interface before the turns, and a tenth as many of the other operations (default 20000)
-              --millis N          duration of a turn (default 40)
+              --warm-up N         reads through each interface before the turns, a hundredth as many batches, and a tenth of the rest (default 20000)
+              --millis N          duration of a turn (default 20)
 
               read: a row by its key. page: 100 rows from a key. write: an UPDATE of a row. batch: 100 of them in a transaction.
               subscribe: the first result of a new live query of 20 rows. update: from the start of a write until such a query has it.
@@ -92,7 +93,7 @@ public final class InterfacesBenchmark {
         this.rowCounts = numbers(given, "--rows", List.of(1000, 100_000), 2 * Access.PAGE_ROWS);
         this.rounds = given.number("--rounds", 20, 1, 1000);
         this.warmUp = given.number("--warm-up", 20_000, 0, 10_000_000);
-        this.millis = given.number("--millis", 40, 1, 60_000);
+        this.millis = given.number("--millis", 20, 1, 60_000);
         this.report = report;
     }
 
@@ -142,16 +143,23 @@ public final class InterfacesBenchmark {
         List<Integer> order = new ArrayList<>();
         for (int i = 0; i < subjects.size(); i++) {
             all.add(new Turns(new ArrayList<>(), new ArrayList<>()));
-            order.add(i);
+            if (subjects.get(i).tables() == tableCounts.get(0)) {
+                order.add(i);
+            }
         }
-        int times = (operation == Operation.READ ? warmUp : warmUp / 10) / tableCounts.size() / rowCounts.size();
+        int share = operation == Operation.READ ? 1 : operation == Operation.BATCH ? 100 : 10;
+        int times = warmUp / share / tableCounts.size() / rowCounts.size();
         for (Subject subject : subjects) {
             turn(operation, subject, new Turns(new ArrayList<>(), new ArrayList<>()), times, 0);
         }
         for (int round = 0; round < rounds; round++) {
             Collections.shuffle(order, random);
             for (int i : order) {
-                turn(operation, subjects.get(i), all.get(i), 1, millis);
+                // Those that differ only in their tables follow each other, and each is first as often.
+                for (int more = round; more < round + tableCounts.size(); more++) {
+                    int next = i + more % tableCounts.size() * interfaces.size();
+                    turn(operation, subjects.get(next), all.get(next), 1, millis);
+                }
             }
         }
         return all;
@@ -242,7 +250,10 @@ public final class InterfacesBenchmark {
         }
     }
 
-    private static double ratio(Turns some, Turns others) {
-        return Report.median(some.medians()) / Report.median(others.medians());
+    /** Returns the median of the ratios within each round. */
+    private double ratio(Turns some, Turns others) {
+        return Report.median(IntStream.range(0, rounds)
+                .mapToObj(round -> some.medians().get(round) / others.medians().get(round))
+                .toList());
     }
 }

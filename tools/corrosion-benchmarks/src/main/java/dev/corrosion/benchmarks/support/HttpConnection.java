@@ -115,6 +115,11 @@ public final class HttpConnection implements AutoCloseable {
         return line.toString().strip();
     }
 
+    /** Makes {@link #close} leave no socket in the system's table, which a node searches for each new local connection. */
+    public void resetOnClose() throws IOException {
+        socket.setSoLinger(true, 0);
+    }
+
     @Override
     public void close() throws IOException {
         socket.close();
