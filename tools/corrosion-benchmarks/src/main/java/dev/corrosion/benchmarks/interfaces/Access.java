@@ -10,7 +10,7 @@ import reactor.core.publisher.Flux;
 interface Access {
 
     int PAGE_ROWS = 100;
-    int GROUP_ROWS = 20;
+    int SHELF_ROWS = 20;
 
     String SELECT = "SELECT id, shelf, name, price, note FROM item ";
     String BY_KEY = SELECT + "WHERE id = ?";
@@ -20,7 +20,7 @@ interface Access {
     /** Query of the rows of one shelf. The second parameter makes it differ from all earlier queries. */
     String SHELF = SELECT + "WHERE shelf = ? AND id <> ?";
 
-    /** Live query of the first shelf, which has the row 0. */
+    /** Live query of one shelf. */
     interface Watch {
 
         /** Returns when the result has changed once more. */
@@ -39,7 +39,7 @@ interface Access {
     /** Starts a live query of {@link #SHELF}, takes its first result, and ends it. */
     int firstResult(long shelf, long unused) throws Exception;
 
-    Watch watch() throws Exception;
+    Watch watch(long shelf) throws Exception;
 
     /** Subscribes to the results of a live query, and waits for the first. */
     static Watch watch(Flux<?> results) throws Exception {

@@ -37,7 +37,7 @@ record ApiAccess(Corrosion corrosion) implements Access {
     }
 
     @Override
-    public Watch watch() throws Exception {
-        return Access.watch(corrosion.live(Statement.of(SHELF, 0, -1)));
+    public Watch watch(long shelf) throws Exception {
+        return Access.watch(corrosion.live(Statement.of(SHELF, shelf, -1)));
     }
 }

@@ -19,6 +19,7 @@ import java.io.IOException;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.Deque;
 import java.util.List;
 import java.util.Locale;
@@ -65,7 +66,7 @@ final class Databases {
             for (int from = 0; from < rows; from += FILL_ROWS) {
                 String insert = "WITH RECURSIVE ids (id) AS (SELECT " + from
                         + " UNION ALL SELECT id + 1 FROM ids LIMIT "
-                        + Math.min(FILL_ROWS, rows - from) + ") INSERT INTO item SELECT id, id / " + Access.GROUP_ROWS
+                        + Math.min(FILL_ROWS, rows - from) + ") INSERT INTO item SELECT id, id / " + Access.SHELF_ROWS
                         + ", 'item ' || id, -0.5, 'a note of some length on item ' || id FROM ids";
                 statement.executeUpdate(insert);
                 node.write(Statement.of(insert));
@@ -95,7 +96,9 @@ final class Databases {
                         keep(CorrosionClient.connect(ClientOptions.of(List.of("http://127.0.0.1:" + serveHttp())))));
             case HTTP -> {
                 int port = serveHttp();
-                yield new HttpAccess(keep(new HttpConnection(port)), port);
+                HttpAccess access = new HttpAccess(keep(new HttpConnection(port)), port);
+                access.read(0); // the server waits only briefly for a first request
+                yield access;
             }
             case POSTGRES -> {
                 int port = keep(PostgresServer.start(node, PostgresOptions.local(0)))
@@ -109,9 +112,11 @@ final class Databases {
 
     private int serveHttp() {
         HttpApi api = keep(new HttpApi(node, HttpApiOptions.DEFAULT));
-        return keep(HttpServer.start(api, HttpServerOptions.of("127.0.0.1", 0)))
-                .address()
-                .getPort();
+        HttpServerOptions usual = HttpServerOptions.of("127.0.0.1", 0);
+        Duration idle = Duration.ofDays(1); // a connection waits while the other interfaces warm up
+        HttpServerOptions options = new HttpServerOptions(
+                usual.host(), 0, null, false, usual.maxConnections(), usual.maxHeaderBytes(), usual.requestTimeout(), idle);
+        return keep(HttpServer.start(api, options)).address().getPort();
     }
 
     private <T extends AutoCloseable> T keep(T resource) {

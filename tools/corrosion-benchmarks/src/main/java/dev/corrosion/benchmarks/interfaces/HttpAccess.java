@@ -39,9 +39,9 @@ record HttpAccess(HttpConnection connection, int port) implements Access {
     }
 
     @Override
-    public Watch watch() throws IOException {
+    public Watch watch(long shelf) throws IOException {
         HttpConnection stream = new HttpConnection(port);
-        subscribe(stream, 0, -1);
+        subscribe(stream, shelf, -1);
         return new Watch() {
             @Override
             public void awaitChange() throws IOException {

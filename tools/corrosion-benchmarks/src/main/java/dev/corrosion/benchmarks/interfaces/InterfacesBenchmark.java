@@ -60,7 +60,13 @@ public final class InterfacesBenchmark {
         }
     }
 
-    private record Subject(Interface way, int tables, int rows, Access access) {}
+    private record Subject(Interface way, int tables, int rows, Access access) {
+
+        /** Each interface watches other rows, since the node keeps the queries of some up to date after their end. */
+        long shelf() {
+            return way.ordinal();
+        }
+    }
 
     /** Results of the turns of a subject, in microseconds for an operation. */
     private record Turns(List<Double> medians, List<Double> cpu) {}
@@ -167,7 +173,7 @@ public final class InterfacesBenchmark {
 
     /** Repeats an operation at least so many times, and so long. */
     private void turn(Operation operation, Subject subject, Turns turns, int times, int duration) throws Exception {
-        Access.Watch watch = operation == Operation.UPDATE ? subject.access().watch() : () -> {};
+        Access.Watch watch = operation == Operation.UPDATE ? subject.access().watch(subject.shelf()) : () -> {};
         LongStream.Builder took = LongStream.builder();
         Map<Long, Long> cpuBefore = cpuNanos();
         long now = System.nanoTime();
@@ -201,11 +207,11 @@ public final class InterfacesBenchmark {
                 access.write(
                         serial + 0.5, LongStream.range(from, from + BATCH_ROWS).toArray());
             }
-            case UPDATE -> access.write(serial + 0.5, 0);
+            case UPDATE -> access.write(serial + 0.5, subject.shelf() * Access.SHELF_ROWS);
             case SUBSCRIBE ->
                 require(
-                        Access.GROUP_ROWS,
-                        access.firstResult(random.nextInt(rows / Access.GROUP_ROWS), -serial),
+                        Access.SHELF_ROWS,
+                        access.firstResult(random.nextInt(rows / Access.SHELF_ROWS), -serial),
                         subject);
         }
     }

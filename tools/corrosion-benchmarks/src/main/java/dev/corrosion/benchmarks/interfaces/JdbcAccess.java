@@ -48,8 +48,8 @@ class JdbcAccess implements Access {
     }
 
     @Override
-    public Watch watch() throws SQLException {
-        return () -> query(SHELF, 0, -1);
+    public Watch watch(long shelf) throws SQLException {
+        return () -> query(SHELF, shelf, -1);
     }
 
     final int query(String sql, long... parameters) throws SQLException {

@@ -68,8 +68,8 @@ record JpaAccess(EntityManagerFactory factory) implements Access {
     }
 
     @Override
-    public Watch watch() {
-        return () -> firstResult(0, -1);
+    public Watch watch(long shelf) {
+        return () -> firstResult(shelf, -1);
     }
 
     private int query(String jpql, long... parameters) {

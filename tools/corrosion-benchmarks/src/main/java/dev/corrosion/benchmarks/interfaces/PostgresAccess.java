@@ -24,8 +24,8 @@ final class PostgresAccess extends JdbcAccess {
     }
 
     @Override
-    public Watch watch() throws SQLException {
-        execute("LISTEN \"" + Access.shelf(0, -1) + "\"");
+    public Watch watch(long shelf) throws SQLException {
+        execute("LISTEN \"" + Access.shelf(shelf, -1) + "\"");
         PGConnection listening = connection.unwrap(PGConnection.class);
         return new Watch() {
             @Override

@@ -33,7 +33,7 @@ record TemplateAccess(CorrosionTemplate template) implements Access {
     }
 
     @Override
-    public Watch watch() throws Exception {
-        return Access.watch(template.live(Item.class, SHELF, 0, -1));
+    public Watch watch(long shelf) throws Exception {
+        return Access.watch(template.live(Item.class, SHELF, shelf, -1));
     }
 }
