@@ -115,7 +115,14 @@ final class Databases {
         HttpServerOptions usual = HttpServerOptions.of("127.0.0.1", 0);
         Duration idle = Duration.ofDays(1); // a connection waits while the other interfaces warm up
         HttpServerOptions options = new HttpServerOptions(
-                usual.host(), 0, null, false, usual.maxConnections(), usual.maxHeaderBytes(), usual.requestTimeout(), idle);
+                usual.host(),
+                0,
+                null,
+                false,
+                usual.maxConnections(),
+                usual.maxHeaderBytes(),
+                usual.requestTimeout(),
+                idle);
         return keep(HttpServer.start(api, options)).address().getPort();
     }
 
