@@ -47,14 +47,6 @@ final class ChangesView {
     private static final String HEAD =
             "CREATE VIEW " + NAME + " (\"table\", pk, cid, val, col_version, db_version, site_id, cl, seq, ts) AS ";
 
-    /** The stamp of a row applies where a cell or the sentinel has no record, see {@link ClockTables}. */
-    private static final String CHANGES = "SELECT name, json_array(%s), CAST(cid AS TEXT), val,"
-            + " iif(id < 0, cl, coalesce(ccv, cv)), coalesce(cversion, version), (SELECT lower(hex(a.actor))"
-            + " FROM __corrosion_actor a WHERE a.id = coalesce(r.cactor, r.actor)), CAST(cl AS INTEGER),"
-            + " coalesce(cseq, seq + iif(id < 0, -(n > 0), id)), CAST(coalesce(cts, ts) AS TEXT) FROM (%s) r"
-            + " WHERE cid IS NOT NULL"
-            + " AND (col IS NOT NULL OR iif(id < 0, version IS NOT NULL AND (n = 0 OR cl > 1), n > id))";
-
     private ChangesView() {}
 
     static void drop(Connection connection) throws SQLException {
@@ -106,7 +98,13 @@ final class ChangesView {
                 .collect(Collectors.joining(", ", "SELECT ", ""));
         String pk = Sql.list(
                 key, part -> "CASE typeof(" + part + ") WHEN 'blob' THEN hex(" + part + ") ELSE " + part + " END");
-        return String.format(Locale.ROOT, CHANGES, pk, tree(terms, names, false, views));
+        // The stamp of a row applies where a cell or the sentinel has no record, see ClockTables.
+        return "SELECT name, json_array(" + pk + "), CAST(cid AS TEXT), val,"
+            + " iif(id < 0, cl, coalesce(ccv, cv)), coalesce(cversion, version), (SELECT lower(hex(a.actor))"
+            + " FROM __corrosion_actor a WHERE a.id = coalesce(r.cactor, r.actor)), CAST(cl AS INTEGER),"
+            + " coalesce(cseq, seq + iif(id < 0, -(n > 0), id)), CAST(coalesce(cts, ts) AS TEXT) FROM (" + tree(terms, names, false, views) + ") r"
+            + " WHERE cid IS NOT NULL"
+            + " AND (col IS NOT NULL OR iif(id < 0, version IS NOT NULL AND (n = 0 OR cl > 1), n > id))";
     }
 
     /**

@@ -74,7 +74,7 @@ final class LocalWrites {
         Function.create(connection, Triggers.RECORDING, function(f -> f.number(skipsTriggers ? 0 : recording())), 0, 0);
         Function.create(connection, Triggers.RECORDING, function(f -> f.number(recording(f))), 3, 0);
         Function.create(connection, Triggers.LOCAL, function(f -> f.number(recording())), 0, 0);
-        Function.create(connection, Triggers.CELL, function(f -> f.number(cell(f))), 3, 0);
+        Function.create(connection, Triggers.WRITTEN, function(f -> f.number(written(f))), 2, 0);
         Function.create(connection, Triggers.VERSION, function(f -> f.number(version)), 0, perStatement);
         Function.create(connection, Triggers.NOW, function(f -> f.number(micros)), 0, perStatement);
         Function.create(connection, Triggers.REPLACED, function(this::replaced), -1, 0);
@@ -191,22 +191,23 @@ final class LocalWrites {
     private long recording(Call texts) throws SQLException {
         long recording = recording();
         if (recording == 1) {
-            hasOverwritten = hasOverwritten || texts.argument(2) != WrittenText.ALL;
-            requireValid(texts);
+            note(texts.bytes(0), texts.argument(1), (int) texts.argument(2));
         }
         return recording;
     }
 
-    private long cell(Call text) throws SQLException {
-        hasOverwritten = true;
-        requireValid(text);
-        return nextSeq(text.argument(1), 1);
+    private long written(Call call) throws SQLException {
+        long fields = call.argument(1);
+        long mask = (1L << Triggers.FIELD_BITS) - 1;
+        long table = fields >> (2 * Triggers.FIELD_BITS);
+        note(call.bytes(0), table, (int) (fields & mask) - 2);
+        return nextSeq(table, (fields >> Triggers.FIELD_BITS) & mask);
     }
 
-    private void requireValid(Call texts) throws SQLException {
-        byte[] bytes = texts.bytes(0);
-        if (!UnicodeText.isValid(bytes)) {
-            throw new SQLException(WrittenText.problem(bytes, catalog.get(texts.argument(1)), (int) texts.argument(2)));
+    private void note(byte[] texts, long table, int column) throws SQLException {
+        hasOverwritten = hasOverwritten || column != WrittenText.ALL;
+        if (!UnicodeText.isValid(texts)) {
+            throw new SQLException(WrittenText.problem(texts, catalog.get(table), column));
         }
     }
 

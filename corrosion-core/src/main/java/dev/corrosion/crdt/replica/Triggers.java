@@ -38,13 +38,16 @@ final class Triggers {
      */
     static final String RECORDING = InternalTables.PREFIX + "recording";
 
-    private static final String RECORDING_WITHOUT_TEXT = RECORDING + "(NULL, 0, 0)";
-
     /** Like {@link #RECORDING}, but checks and notes nothing. */
     static final String LOCAL = InternalTables.PREFIX + "local";
 
-    /** SQL function that returns the seq for the update of a cell; it checks its arguments like {@link #RECORDING}. */
-    static final String CELL = InternalTables.PREFIX + "cell";
+    /**
+     * Like {@link #SEQ}, and checks a text like {@link #RECORDING}. Each argument costs a call from Java into SQLite, so the
+     * second has the table, the number of seqs, and the column plus 2, in fields of {@link #FIELD_BITS}.
+     */
+    static final String WRITTEN = InternalTables.PREFIX + "written";
+
+    static final int FIELD_BITS = 20;
 
     /** SQL function that returns the version of the running transaction. */
     static final String VERSION = InternalTables.PREFIX + "version";
@@ -96,9 +99,8 @@ final class Triggers {
     static Map<String, String> of(ReplicatedTable table, long self, long birth, Set<String> typeless) {
         Triggers triggers = new Triggers(table, self, birth, typeless);
         Map<String, String> all = new LinkedHashMap<>();
-        List<String> texts = WrittenText.columns(table);
-        triggers.add(all, "insert", "AFTER INSERT", recording(table, texts, WrittenText.ALL), triggers.onInsert());
-        triggers.add(all, "delete", "AFTER DELETE", RECORDING_WITHOUT_TEXT, triggers.onDelete());
+        triggers.add(all, "insert", "AFTER INSERT", LOCAL + "()", triggers.onInsert());
+        triggers.add(all, "delete", "AFTER DELETE", LOCAL + "()", triggers.onDelete());
         if (triggers.timed) {
             triggers.addColumns(all);
         } else if (!table.columns().isEmpty()) {
@@ -113,7 +115,7 @@ final class Triggers {
                 all,
                 "move",
                 triggers.afterKeyUpdate(),
-                "(" + triggers.moved() + ") AND " + recording(table, table.key(), WrittenText.KEY),
+                "(" + triggers.moved() + ") AND " + triggers.recordingKey(),
                 triggers.onMove() + triggers.changedCells());
         return all;
     }
@@ -171,9 +173,19 @@ final class Triggers {
         return "NOT (" + moved() + ") AND " + LOCAL + "()";
     }
 
-    /** @param which the constant of {@link WrittenText} for these columns */
-    private static String recording(ReplicatedTable table, List<String> columns, int which) {
-        return RECORDING + "(" + WrittenText.sql("NEW.", columns) + ", " + table.id() + ", " + which + ")";
+    private String recordingKey() {
+        return RECORDING + "(" + WrittenText.sql("NEW.", table.key()) + ", " + table.id() + ", " + WrittenText.KEY
+                + ")";
+    }
+
+    /** @param column SQL for the number of a column, or a constant of {@link WrittenText} */
+    private String written(String text, int count, String column) {
+        long fields = (((table.id() << FIELD_BITS) + count) << FIELD_BITS) + 2;
+        return WRITTEN + "(" + text + ", " + fields + " + " + column + ")";
+    }
+
+    private String inserted(int count) {
+        return written(WrittenText.sql("NEW.", WrittenText.columns(table)), count, String.valueOf(WrittenText.ALL));
     }
 
     private String afterKeyUpdate() {
@@ -198,7 +210,7 @@ final class Triggers {
         }
         int cells = clock.width();
         int ahead = cells > 0 && birth > 1 ? 1 : 0;
-        String first = seq(Math.max(cells, 1) + ahead) + (ahead == 0 ? "" : " + 1");
+        String first = inserted(Math.max(cells, 1) + ahead) + (ahead == 0 ? "" : " + 1");
         String again = cells == 0 || ahead == 1 ? "excluded.seq" : seq(1) + " - " + (cells - 1);
         return refuseUnfitKey()
                 + insertRow() + "VALUES (" + key("NEW") + ", " + birth + ", " + cells + ", "
@@ -241,7 +253,7 @@ final class Triggers {
         String replaced = "cl % 2 = 0 AND cv IS NOT NULL AND actor = excluded.actor AND version = excluded.version";
         return refuseUnfitKey()
                 + insertRow() + "VALUES (" + key("NEW") + ", " + birth + ", " + cells + ", "
-                + next("0") + ", " + self + ", " + VERSION + "(), " + seq(cells + 1)
+                + next("0") + ", " + self + ", " + VERSION + "(), " + inserted(cells + 1)
                 + " + 1, " + TS + "()) ON CONFLICT DO UPDATE SET cl = iif(" + replaced
                 + ", cl - 1, " + nextLife() + "), n = excluded.n, cv = max(excluded.cv, iif(" + replaced
                 + ", cv + 1, 0))," + STAMP + "; " + firstSentinel();
@@ -270,7 +282,8 @@ final class Triggers {
                 + clock.sameKey("c.", "OLD.") + "), 0))"; // for an insert that follows (W2)
         return "UPDATE " + clock.rows() + " SET cl = cl + 1, n = 0, cv = " + (timed ? highest : "NULL") + ", actor = "
                 + self + ", version = "
-                + VERSION + "(), seq = " + seq(1) + ", ts = " + TS + "() WHERE " + clock.sameKey("", "OLD.") + "; "
+                + VERSION + "(), seq = " + written("NULL", 1, "0") + ", ts = " + TS + "() WHERE "
+                + clock.sameKey("", "OLD.") + "; "
                 + refuse(
                         "a row of the replicated table " + table.name()
                                 + " has no record: something has changed the file without the node",
@@ -361,7 +374,7 @@ final class Triggers {
         return key("NEW") + ", " + id + ", "
                 + next("coalesce((SELECT r.cv FROM " + clock.rows() + " r WHERE " + clock.sameKey("r.", "NEW.")
                         + " AND r.n > " + id + "), 0)")
-                + ", " + self + ", " + VERSION + "(), " + CELL + "(" + text + ", " + table.id() + ", " + id + "), "
+                + ", " + self + ", " + VERSION + "(), " + written(text, 1, id) + ", "
                 + TS + "()";
     }
 
