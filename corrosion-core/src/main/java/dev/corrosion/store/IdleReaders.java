@@ -1,6 +1,8 @@
 package dev.corrosion.store;
 
+import dev.corrosion.internal.Pool;
 import dev.corrosion.sql.PlainSql;
+import java.lang.management.ManagementFactory;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -15,6 +17,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import javax.management.ObjectName;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -198,14 +201,29 @@ public final class IdleReaders<T> {
 
     private void sweep() {
         List<T> surplus = new ArrayList<>();
+        long freed;
         synchronized (this) {
             while (surplus.size() < unused && idle.size() > 1) {
                 surplus.add(idle.removeLast());
             }
+            freed = surplus.size() * objects;
             sweep = null;
             planSweep();
         }
         surplus.forEach(this::discard);
+        if (freed >= MAX_OBJECTS / 2) {
+            Pool.elastic().schedule(IdleReaders::trimNativeHeap);
+        }
+    }
+
+    /** The allocator of glibc keeps what SQLite frees until it is asked to return it. */
+    private static void trimNativeHeap() {
+        try {
+            ObjectName commands = new ObjectName("com.sun.management:type=DiagnosticCommand");
+            ManagementFactory.getPlatformMBeanServer().invoke(commands, "systemTrimNativeHeap", null, null);
+        } catch (Exception | LinkageError e) { // also without the module java.management
+            log.debug("This JVM cannot return free native memory, which later readers use again: {}", e.toString());
+        }
     }
 
     /** Closes the idle connections, and the others when they return. */
