@@ -31,7 +31,7 @@ public final class KeptTables {
     private static final Logger log = LoggerFactory.getLogger(KeptTables.class);
 
     /** With this many replicated tables, the changes of further ones are parked. */
-    private static final int MAX_TABLES = 1000;
+    private static final int MAX_TABLES = 2000;
 
     private final Connection connection;
     private final SchemaChanges replication;
