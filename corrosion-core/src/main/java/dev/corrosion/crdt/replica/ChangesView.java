@@ -11,7 +11,6 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -100,11 +99,12 @@ final class ChangesView {
                 key, part -> "CASE typeof(" + part + ") WHEN 'blob' THEN hex(" + part + ") ELSE " + part + " END");
         // The stamp of a row applies where a cell or the sentinel has no record, see ClockTables.
         return "SELECT name, json_array(" + pk + "), CAST(cid AS TEXT), val,"
-            + " iif(id < 0, cl, coalesce(ccv, cv)), coalesce(cversion, version), (SELECT lower(hex(a.actor))"
-            + " FROM __corrosion_actor a WHERE a.id = coalesce(r.cactor, r.actor)), CAST(cl AS INTEGER),"
-            + " coalesce(cseq, seq + iif(id < 0, -(n > 0), id)), CAST(coalesce(cts, ts) AS TEXT) FROM (" + tree(terms, names, false, views) + ") r"
-            + " WHERE cid IS NOT NULL"
-            + " AND (col IS NOT NULL OR iif(id < 0, version IS NOT NULL AND (n = 0 OR cl > 1), n > id))";
+                + " iif(id < 0, cl, coalesce(ccv, cv)), coalesce(cversion, version), (SELECT lower(hex(a.actor))"
+                + " FROM __corrosion_actor a WHERE a.id = coalesce(r.cactor, r.actor)), CAST(cl AS INTEGER),"
+                + " coalesce(cseq, seq + iif(id < 0, -(n > 0), id)), CAST(coalesce(cts, ts) AS TEXT) FROM ("
+                + tree(terms, names, false, views) + ") r"
+                + " WHERE cid IS NOT NULL"
+                + " AND (col IS NOT NULL OR iif(id < 0, version IS NOT NULL AND (n = 0 OR cl > 1), n > id))";
     }
 
     /**
