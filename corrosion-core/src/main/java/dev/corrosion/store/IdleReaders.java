@@ -112,6 +112,7 @@ public final class IdleReaders<T> {
     }
 
     /** Returns null if the caller is to open a connection, which is then counted. */
+    @SuppressWarnings("CollectionUndefinedEquality") // a turn is found by its identity
     private @Nullable T await(CompletableFuture<@Nullable T> turn, long maxNanos) {
         long end = System.nanoTime() + maxNanos;
         long seen;
