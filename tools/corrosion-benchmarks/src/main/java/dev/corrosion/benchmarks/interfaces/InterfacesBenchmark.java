@@ -64,7 +64,7 @@ public final class InterfacesBenchmark {
 
         /** Each interface watches other rows, since the node keeps the queries of some up to date after their end. */
         long shelf() {
-            return way.ordinal();
+            return List.of(Interface.values()).indexOf(way);
         }
     }
 
