@@ -39,6 +39,12 @@
       <artifactId>postgresql</artifactId>
     </dependency>
     <dependency>
+      <!-- Annotations of PostgreSQL's driver, without which javac warns about its PGConnection. -->
+      <groupId>org.checkerframework</groupId>
+      <artifactId>checker-qual</artifactId>
+      <version>3.55.1</version>
+    </dependency>
+    <dependency>
       <!-- Without Spring Boot's starter, which would look for a database in the applications of the other benchmarks. -->
       <groupId>org.hibernate.orm</groupId>
       <artifactId>hibernate-core</artifactId>
