@@ -33,6 +33,9 @@ final class JdbcReaderPool implements PausableReaders, AutoCloseable {
     /** Maximum number of open results and read-only transactions. Two data sources cannot take them all. */
     static final int MAX_READERS = 2 * ReaderShare.MAX_READERS + 4;
 
+    /** Bounds the wait of a transaction for a connection in use, since other transactions may hold theirs for long. */
+    private static final Duration TRANSACTION_WAIT = Duration.ofMillis(400);
+
     private static final Logger log = LoggerFactory.getLogger(JdbcReaderPool.class);
 
     /** Page cache of each connection in KiB. */
@@ -140,7 +143,7 @@ final class JdbcReaderPool implements PausableReaders, AutoCloseable {
         if (closed) {
             throw SqlExceptions.nodeClosed();
         }
-        Connection connection = idle.take(wait);
+        Connection connection = idle.take(snapshot && wait.compareTo(TRANSACTION_WAIT) > 0 ? TRANSACTION_WAIT : wait);
         try {
             if (snapshot) {
                 PlainSql.execute(connection, "BEGIN");

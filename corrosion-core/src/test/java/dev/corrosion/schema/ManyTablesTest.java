@@ -68,6 +68,29 @@ class ManyTablesTest extends SchemaTestBase {
         assertThat(query("SELECT name FROM sqlite_schema WHERE type = 'view'")).hasSize(1);
     }
 
+    /** An earlier release would not know the further views, which would keep it from dropping a column. */
+    @Test
+    void showsChangesInOneViewIfItFits() {
+        migrate(tables(70, 30, "c".repeat(100)));
+
+        assertThat(query("SELECT name FROM sqlite_schema WHERE type = 'view'")).hasSize(1);
+    }
+
+    /** Temporary files may be on a disk that is full. */
+    @Test
+    void keepsRecordingTriggersInMemory() {
+        migrate(tables(300, 10, "c"));
+
+        database.write(writer -> {
+                    assertThat(PlainSql.texts(writer, "PRAGMA temp.journal_mode"))
+                            .containsExactly("memory");
+                    assertThat(PlainSql.number(writer, "PRAGMA temp.cache_spill"))
+                            .isGreaterThan(PlainSql.number(writer, "PRAGMA temp.page_count"));
+                    return true;
+                })
+                .join();
+    }
+
     @Test
     void showsKeysOfAllTypesAsTheyAre() {
         List<String> types = List.of("REAL", "INTEGER", "TEXT", "BLOB");

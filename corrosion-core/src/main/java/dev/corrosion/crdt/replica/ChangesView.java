@@ -34,7 +34,10 @@ final class ChangesView {
 
     private static final int BRANCHES = 8;
 
-    /** Length of a branch in characters from which it is a view of its own. */
+    /** Characters that surely fit into one statement. */
+    private static final int MAX_LENGTH = 1_300_000;
+
+    /** Length of a branch in characters from which it is a view of its own, if the whole is too long. */
     private static final int MAX_BRANCH = 150_000;
 
     /** Names for the columns of a term that follow the key of the row table, and that of the cell table. */
@@ -56,7 +59,11 @@ final class ChangesView {
 
     /** Creates or replaces the view. */
     static void create(Connection connection, Collection<ReplicatedTable> tables) throws SQLException {
-        Map<String, String> views = views(tables);
+        // An earlier release cannot drop a column that a part names, so parts are the last resort.
+        Map<String, String> views = views(tables, Integer.MAX_VALUE);
+        if (views.values().stream().anyMatch(sql -> sql.length() > MAX_LENGTH)) {
+            views = views(tables, MAX_BRANCH);
+        }
         if (!views.equals(present(connection))) {
             drop(connection);
             PlainSql.execute(connection, views.values());
@@ -74,21 +81,22 @@ final class ChangesView {
         return views;
     }
 
-    private static Map<String, String> views(Collection<ReplicatedTable> tables) {
+    private static Map<String, String> views(Collection<ReplicatedTable> tables, int maxBranch) {
         Map<String, String> views = new LinkedHashMap<>();
         Map<Integer, List<String>> byKey = new TreeMap<>();
         tables.forEach(table -> byKey.computeIfAbsent(table.key().size(), parts -> new ArrayList<>())
                 .add(term(table)));
         List<String> changes = new ArrayList<>();
-        byKey.forEach((parts, terms) -> changes.add(changes(parts, terms, views)));
-        String all =
-                changes.size() == 1 ? changes.get(0) : tree(changes, "SELECT NULL" + ", NULL".repeat(9), true, views);
+        byKey.forEach((parts, terms) -> changes.add(changes(parts, terms, maxBranch, views)));
+        String all = changes.size() == 1
+                ? changes.get(0)
+                : tree(changes, "SELECT NULL" + ", NULL".repeat(9), true, maxBranch, views);
         views.put(NAME, HEAD + all);
         return views;
     }
 
     /** Returns the changes of tables whose keys have the same number of columns. */
-    private static String changes(int parts, List<String> terms, Map<String, String> views) {
+    private static String changes(int parts, List<String> terms, int maxBranch, Map<String, String> views) {
         List<String> key = IntStream.range(0, parts).mapToObj(ClockTables::key).toList();
         // With the affinity BLOB, the key of one table is not converted to the type of another.
         String names = Stream.of(List.of("name", "val"), key, ROW, Collections.nCopies(parts, "same"), CELL)
@@ -102,7 +110,7 @@ final class ChangesView {
                 + " iif(id < 0, cl, coalesce(ccv, cv)), coalesce(cversion, version), (SELECT lower(hex(a.actor))"
                 + " FROM __corrosion_actor a WHERE a.id = coalesce(r.cactor, r.actor)), CAST(cl AS INTEGER),"
                 + " coalesce(cseq, seq + iif(id < 0, -(n > 0), id)), CAST(coalesce(cts, ts) AS TEXT) FROM ("
-                + tree(terms, names, false, views) + ") r"
+                + tree(terms, names, false, maxBranch, views) + ") r"
                 + " WHERE cid IS NOT NULL"
                 + " AND (col IS NOT NULL OR iif(id < 0, version IS NOT NULL AND (n = 0 OR cl > 1), n > id))";
     }
@@ -113,7 +121,8 @@ final class ChangesView {
      * @param empty a SELECT without FROM for each compound, which keeps SQLite from flattening the tree into a long one
      * @param last whether it ends the compound; the first term decides the names and affinities of the columns
      */
-    private static String tree(List<String> terms, String empty, boolean last, Map<String, String> views) {
+    private static String tree(
+            List<String> terms, String empty, boolean last, int maxBranch, Map<String, String> views) {
         if (terms.size() <= BRANCHES) {
             List<String> all = new ArrayList<>(terms);
             all.add(last ? all.size() : 0, empty + " WHERE 0");
@@ -121,8 +130,8 @@ final class ChangesView {
         }
         List<String> branches = new ArrayList<>();
         for (int i = 0; i < terms.size(); i += BRANCHES) {
-            String branch = tree(terms.subList(i, Math.min(i + BRANCHES, terms.size())), empty, last, views);
-            if (branch.length() > MAX_BRANCH) {
+            String branch = tree(terms.subList(i, Math.min(i + BRANCHES, terms.size())), empty, last, maxBranch, views);
+            if (branch.length() > maxBranch) {
                 String part = PART + views.size();
                 views.put(part, "CREATE VIEW " + part + " AS " + branch);
                 branches.add("SELECT * FROM " + part);
@@ -130,7 +139,7 @@ final class ChangesView {
                 branches.add("SELECT * FROM (" + branch + ")");
             }
         }
-        return tree(branches, empty, last, views);
+        return tree(branches, empty, last, maxBranch, views);
     }
 
     /** Selects each row with each column of its table, and with the sentinel, which is a column of table 0. */

@@ -28,9 +28,18 @@ import java.util.stream.Collectors;
  */
 final class InstalledTriggers {
 
+    /** Far more than the triggers of the largest schema. Only the pages in use take memory. */
+    private static final int MAX_TEMPORARY_KIB = 256 << 10;
+
     private record Trigger(String name, String table, String sql) {}
 
     private InstalledTriggers() {}
+
+    /** Keeps the temporary schema out of temporary files, whose disk may be full. Outside of a transaction. */
+    static void keepInMemory(Connection writer) throws SQLException {
+        PlainSql.texts(writer, "PRAGMA temp.journal_mode = MEMORY");
+        PlainSql.execute(writer, "PRAGMA temp.cache_size = -" + MAX_TEMPORARY_KIB);
+    }
 
     /** @param self number of this database among the actors */
     static void install(Connection connection, Collection<ReplicatedTable> tables, long self) throws SQLException {

@@ -111,6 +111,7 @@ public final class Replica implements ConnectionSetup {
     public void configure(Connection connection) throws SQLException {
         writer.open(connection);
         local.register(connection);
+        InstalledTriggers.keepInMemory(connection);
         try {
             PlainSql.execute(connection, "BEGIN IMMEDIATE");
             try {

@@ -75,7 +75,6 @@ public final class ReadAccess {
         requireQuery(caller, query);
         try (Connection connection = database.getConnection()) {
             connection.setReadOnly(true);
-            connection.setAutoCommit(false); // for one version of the schema
             // Read first: that makes SQLite notice a changed schema, which EXPLAIN does not.
             PlainSql.number(connection, "SELECT 1 FROM sqlite_schema LIMIT 1");
             for (int page : pages(connection, caller, query)) {
