@@ -1,12 +1,12 @@
 package dev.corrosion.store;
 
 import dev.corrosion.internal.Errors;
+import dev.corrosion.internal.LargeThread;
 import dev.corrosion.internal.Threads;
 import dev.corrosion.store.file.FileGuard;
 import dev.corrosion.store.file.FileLostException;
 import dev.corrosion.store.sqlite.DamageSigns;
 import dev.corrosion.store.sqlite.DatabaseClosedException;
-import dev.corrosion.store.sqlite.NativeStack;
 import dev.corrosion.store.sqlite.SqlErrors;
 import java.io.IOException;
 import java.sql.Connection;
@@ -71,7 +71,7 @@ final class WriterThread implements AutoCloseable {
         this.checkpoints = checkpoints;
         this.commits = new GroupCommit(connection, setup, queue, files, commitLock, disk, flusher, limits, damageSigns);
         this.disk = disk;
-        this.thread = NativeStack.largeThread("corrosion-writer", this::work);
+        this.thread = Threads.daemon(new LargeThread("corrosion-writer", this::work));
         thread.start();
     }
 

@@ -114,6 +114,20 @@ class DeepSqlTest {
                     2);
             all.put(Statement.of("SELECT json_set('{}', iif(id = 2, ?, '$'), 1) FROM t", "$" + ".a".repeat(990)), 2);
             all.put(Statement.of("SELECT iif(id = 2, ?, '1') -> '$' FROM t", "[".repeat(999) + "]".repeat(999)), 2);
+            String nested = "{\"a\":".repeat(999) + "1" + "}".repeat(999);
+            for (String lookUp : List.of("?1 ->> ?2", "json_extract(?1, ?2)", "json_set(?1, '$.b', length(?2))")) {
+                all.put(
+                        Statement.of("SELECT iif(id = 2, " + lookUp + ", 0) FROM t", nested, "$" + ".a".repeat(998)),
+                        2);
+            }
+            for (String pattern : List.of(
+                    "replace(hex(zeroblob(iif(id = 2, 9000, 1))), '00', '%0')",
+                    "replace('" + "x".repeat(9000) + "', 'x', '%0')",
+                    "lower('" + "%0".repeat(300) + "')" + (" || '" + "%0".repeat(300) + "'").repeat(20))) {
+                all.put(Statement.of("SELECT iif(id = 2, hex(zeroblob(9000)), '') LIKE " + pattern + " FROM t"), 2);
+            }
+            all.put(Statement.of("SELECT 0 UNION ALL VALUES (1)" + ",(1)".repeat(50_000)), 50_002);
+            all.put(Statement.of("VALUES (1)" + ",(1),(1),((SELECT 1))".repeat(1000)), 3001);
             return all;
         }
 
@@ -130,13 +144,6 @@ class DeepSqlTest {
                 assertThatThrownBy(() ->
                                 node.query(Statement.of("SELECT * FROM (".repeat(99) + "SELECT 1" + terms.repeat(99))))
                         .hasMessageContaining("nested too deeply");
-                // On a thread of the usual size, the length of a computed pattern shows only when it is matched.
-                String like =
-                        "SELECT hex(zeroblob(9000)) LIKE replace(hex(zeroblob(iif(id = ?, 9000, 1))), '00', '%0') FROM t";
-                assertThat(onThread(1 << 20, () -> node.query(Statement.of(like, 1))))
-                        .hasSize(2);
-                assertThatThrownBy(() -> onThread(1 << 20, () -> node.query(Statement.of(like, 2))))
-                        .hasMessageContaining("Pass it as a parameter");
                 node.write(Statement.of("UPDATE t SET a = a" + " || ''".repeat(990)));
                 node.write(Statement.of("INSERT INTO t " + times(400, " UNION ALL ", i -> "SELECT -" + i + ", 'a'")));
                 String rows = times(3000, ",", i -> "(" + (i + 10) + ", (SELECT 'a' || 'b'))");

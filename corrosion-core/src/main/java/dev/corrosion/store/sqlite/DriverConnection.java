@@ -1,11 +1,12 @@
 package dev.corrosion.store.sqlite;
 
 import dev.corrosion.sql.PlainSql;
-import dev.corrosion.sql.SqliteMessages;
 import dev.corrosion.sql.Untraced;
 import dev.corrosion.store.sqlite.NativeStack.Call;
 import dev.corrosion.store.sqlite.SchemaDepths.Need;
+import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -17,7 +18,6 @@ import org.jspecify.annotations.Nullable;
 import org.sqlite.SQLiteConnection;
 import org.sqlite.SQLiteErrorCode;
 import org.sqlite.SQLiteException;
-import org.sqlite.SQLiteLimits;
 import org.sqlite.jdbc4.JDBC4Connection;
 import org.sqlite.jdbc4.JDBC4PreparedStatement;
 import org.sqlite.jdbc4.JDBC4Statement;
@@ -34,11 +34,6 @@ final class DriverConnection extends JDBC4Connection implements Untraced.Prepare
     private static final String DEFINITIONS = "SELECT sql FROM sqlite_schema WHERE sql IS NOT NULL"
             + " AND NOT (type = 'trigger' AND substr(name, 1, 11) = '__corrosion')";
 
-    /** Bytes of a pattern of LIKE or GLOB, in which each wildcard takes a frame. The second is SQLite's own limit. */
-    private static final int PATTERN_BYTES = 2000;
-
-    private static final int PATTERN_BYTES_ON_LARGE_STACK = 50_000;
-
     /** False while the constructor of the driver applies the settings. */
     private final boolean configured;
 
@@ -50,7 +45,6 @@ final class DriverConnection extends JDBC4Connection implements Untraced.Prepare
     private DriverConnection(String database, Properties settings, SchemaDepths depths) throws SQLException {
         super(PREFIX + database, database, settings);
         this.depths = depths;
-        setLimit(SQLiteLimits.SQLITE_LIMIT_LIKE_PATTERN_LENGTH, PATTERN_BYTES);
         configured = true;
     }
 
@@ -156,40 +150,44 @@ final class DriverConnection extends JDBC4Connection implements Untraced.Prepare
         return need;
     }
 
-    /** Runs a call that may match patterns, which SQLite refuses if they are too long for the thread. */
-    private <T> T matching(long bytes, Call<T> call) throws SQLException {
-        return NativeStack.run(bytes, () -> {
-            int limit = NativeStack.isLarge() ? PATTERN_BYTES_ON_LARGE_STACK : PATTERN_BYTES;
-            setLimit(SQLiteLimits.SQLITE_LIMIT_LIKE_PATTERN_LENGTH, limit);
-            try {
-                return call.run();
-            } finally {
-                // The other rows of a result are read without this method, unless they need a large thread.
-                setLimit(SQLiteLimits.SQLITE_LIMIT_LIKE_PATTERN_LENGTH, PATTERN_BYTES);
-            }
-        });
+    /** Returns a result whose further rows are computed with enough stack. */
+    private static ResultSet withStack(ResultSet rows, long bytes) {
+        // What only a large thread has is checked for each row, since another thread may read on.
+        return bytes <= NativeStack.MAX_PROBED && NativeStack.has(bytes)
+                ? rows
+                : (ResultSet) Proxy.newProxyInstance(
+                        DriverConnection.class.getClassLoader(),
+                        new Class<?>[] {ResultSet.class},
+                        new Guard(rows, bytes));
     }
 
-    /** Returns a result whose further rows are computed with enough stack. */
-    private ResultSet withStack(ResultSet rows, long bytes) {
-        return (ResultSet) Proxy.newProxyInstance(
-                DriverConnection.class.getClassLoader(), new Class<?>[] {ResultSet.class}, (proxy, method, args) -> {
-                    try {
-                        return method.getName().equals("next")
-                                ? matching(bytes, rows::next)
-                                : method.invoke(rows, args);
-                    } catch (InvocationTargetException e) {
-                        throw e.getCause();
-                    }
-                });
+    /** Returns the stack that the rows of a result need if the current thread lacks that, and otherwise 0. */
+    static long lackedStack(ResultSet rows) {
+        return rows instanceof Proxy
+                        && Proxy.getInvocationHandler(rows) instanceof Guard guard
+                        && !NativeStack.has(guard.bytes())
+                ? guard.bytes()
+                : 0;
+    }
+
+    private record Guard(ResultSet rows, long bytes) implements InvocationHandler {
+
+        @Override
+        public @Nullable Object invoke(Object proxy, Method method, Object[] args) throws Throwable {
+            try {
+                return method.getName().equals("next") ? NativeStack.run(bytes, rows::next) : method.invoke(rows, args);
+            } catch (InvocationTargetException e) {
+                throw e.getCause();
+            }
+        }
     }
 
     private final class Prepared extends JDBC4PreparedStatement {
 
         private Need need;
 
-        /** Whether a pattern of the present run may be long. */
-        private boolean longPattern;
+        /** What each further row of the present run needs. */
+        private long running;
 
         Prepared(String sql, Need need) throws SQLException {
             super(DriverConnection.this, sql);
@@ -200,35 +198,13 @@ final class DriverConnection extends JDBC4Connection implements Untraced.Prepare
             if (need.revision() != depths.revision()) {
                 need = need(sql);
             }
-            longPattern = need.longPattern() || (need.computesPattern() && hasLongParameters());
-            if (!longPattern && !need.computesPattern()) {
-                return NativeStack.run(need.bytes(), call);
+            long wildcards = 0;
+            for (int i = 0; need.patternParameters() > 0 && batch != null && i < batch.length; i++) {
+                wildcards = Math.max(wildcards, PatternDepth.wildcardsOf(batch[i]));
             }
-            try {
-                return matching(Math.max(need.bytes(), longPattern ? NativeStack.LARGE : 0), call);
-            } catch (SQLException e) {
-                if (longPattern || need.writes() || !SqliteMessages.isLongPattern(e)) {
-                    throw e;
-                }
-                longPattern = true;
-                return matching(Math.max(need.bytes(), NativeStack.LARGE), () -> {
-                    getDatabase().prepare(this); // the driver has finalized it
-                    return call.run();
-                });
-            }
-        }
-
-        private boolean hasLongParameters() {
-            long length = 0;
-            for (int i = 0; batch != null && i < batch.length; i++) {
-                length += batch[i] instanceof String text ? text.length() : 0;
-            }
-            return length > SchemaDepths.SHORT_PATTERN;
-        }
-
-        private @Nullable ResultSet result(@Nullable ResultSet rows) {
-            boolean guarded = longPattern || !NativeStack.has(need.running());
-            return rows != null && guarded ? withStack(rows, longPattern ? NativeStack.LARGE : need.running()) : rows;
+            running = Math.min(
+                    NativeStack.LARGE, need.running() + PatternDepth.bytes(wildcards * need.patternParameters()));
+            return NativeStack.run(Math.max(need.bytes(), running), call);
         }
 
         @Override
@@ -237,14 +213,15 @@ final class DriverConnection extends JDBC4Connection implements Untraced.Prepare
         }
 
         @Override
-        public @Nullable ResultSet executeQuery() throws SQLException {
+        public ResultSet executeQuery() throws SQLException {
             run(super::executeQuery);
-            return result((ResultSet) rs);
+            return withStack((ResultSet) rs, running);
         }
 
         @Override
         public @Nullable ResultSet getResultSet() throws SQLException {
-            return result(super.getResultSet());
+            ResultSet rows = super.getResultSet();
+            return rows == null ? null : withStack(rows, running);
         }
 
         @Override
@@ -272,7 +249,8 @@ final class DriverConnection extends JDBC4Connection implements Untraced.Prepare
 
         @Override
         public ResultSet executeQuery(String sql) throws SQLException {
-            return NativeStack.run(need(sql).bytes(), () -> super.executeQuery(sql));
+            Need need = need(sql);
+            return withStack(NativeStack.run(need.bytes(), () -> super.executeQuery(sql)), need.running());
         }
     }
 

@@ -24,11 +24,10 @@ final class SchemaDepths {
      *
      * @param bytes to compile and run it. SQLite may compile it again at the start of any run
      * @param running for each further row
-     * @param longPattern whether a pattern of LIKE or GLOB may be a long literal
-     * @param computesPattern whether a pattern may come from a parameter or from a row
+     * @param patternParameters most parameters in one pattern of LIKE or GLOB, whose wildcards add to both
      * @param revision of the definitions from which this follows
      */
-    record Need(long bytes, int running, boolean longPattern, boolean computesPattern, boolean writes, int revision) {}
+    record Need(long bytes, int running, int patternParameters, int revision) {}
 
     /** Most that SQLite needs to read a schema or to free it, which any statement may cause. */
     static final int MAX_LOADING = 256 << 10;
@@ -38,9 +37,6 @@ final class SchemaDepths {
 
     /** The frames that do not repeat. */
     private static final int BASE = 16 << 10;
-
-    /** Characters of a pattern for which any thread has room. */
-    static final int SHORT_PATTERN = 600;
 
     private static final int MAX_CACHED_LENGTH = 4096;
 
@@ -68,8 +64,9 @@ final class SchemaDepths {
         final Set<String> reads = new HashSet<>();
         final Set<String> writes = new HashSet<>();
         int running;
-        boolean longPattern;
-        boolean computesPattern;
+
+        /** Like {@link #running}, for what only a write computes. */
+        int writing;
     }
 
     private final String file;
@@ -136,7 +133,7 @@ final class SchemaDepths {
             }
         }
         if (sql.startsWith("CREATE ") && OWN_TRIGGER.matcher(sql).lookingAt()) {
-            return new Need(MAX_LOADING, 0, false, false, true, revision);
+            return new Need(MAX_LOADING, 0, 0, revision);
         }
         int before = revision;
         Set<String> names = new HashSet<>();
@@ -165,8 +162,6 @@ final class SchemaDepths {
         long end = 0;
         long ownViews = 0;
         int running = own.running;
-        boolean longPattern = own.hasPattern && own.longestLiteral > SHORT_PATTERN;
-        boolean computesPattern = own.computesPattern;
         Deque<String> open = new ArrayDeque<>(reached);
         while (!open.isEmpty()) {
             String current = open.pop();
@@ -180,9 +175,7 @@ final class SchemaDepths {
             }
             path += next.view;
             end = Math.max(end, next.table + next.indexes + (writes ? next.ownTriggers : 0));
-            running = Math.max(running, next.running);
-            longPattern |= next.longPattern;
-            computesPattern |= next.computesPattern;
+            running = Math.max(running, Math.max(next.running, writes ? next.writing : 0));
             if (writes) {
                 path += next.allTriggers;
             }
@@ -196,8 +189,7 @@ final class SchemaDepths {
         if (own.readsSchema || (defines && own.compiling < NativeStack.MAX)) {
             bytes = Math.min(bytes, NativeStack.MAX);
         }
-        return new Need(
-                Math.max(bytes, Math.max(running, loading())), running, longPattern, computesPattern, writes, revision);
+        return new Need(Math.max(bytes, Math.max(running, loading())), running, own.patternParameters, revision);
     }
 
     /** Learns a CREATE or an ALTER TABLE. */
@@ -237,9 +229,10 @@ final class SchemaDepths {
                 of.reads.addAll(names); // its content may be a view
             }
         }
-        of.running = Math.max(of.running, depth.running);
-        of.longPattern |= depth.hasPattern && depth.longestLiteral > SHORT_PATTERN;
-        of.computesPattern |= depth.computesPattern;
+        if (head.get(kind).is("VIEW") || head.get(1).is("VIRTUAL") || (!attached && depth.generates)) {
+            of.running = Math.max(of.running, depth.running);
+        }
+        of.writing = Math.max(of.writing, depth.running);
         long read = BASE + Math.max(depth.loading, of.ownTriggers / SqlDepth.OPERATOR * SqlDepth.LEVEL);
         loading = Math.max(loading, Math.min(read, MAX_LOADING));
         changed();

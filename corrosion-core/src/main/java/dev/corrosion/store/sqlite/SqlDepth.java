@@ -35,17 +35,25 @@ final class SqlDepth {
     /** SQLite refuses an expression that is deeper. */
     private static final int MAX_OPERATORS = 1000;
 
-    /** For JSON with the 1000 levels that SQLite allows, and for a short pattern. */
-    private static final int VALUES = 144 << 10;
+    /** For JSON with the 1000 levels that SQLite allows. */
+    private static final int VALUES = 136 << 10;
 
-    /** For the functions that build such JSON, and for a full-text search. */
-    private static final int BUILT_VALUES = 320 << 10;
+    /** For a path or a patch of such JSON, and for a full-text search. */
+    private static final int PATHS = 320 << 10;
+
+    /** Characters of a path that needs no more than {@link #VALUES}. */
+    private static final int SHORT_PATH = 400;
+
+    /** The frames below those of a pattern. */
+    private static final int MATCHING = 16 << 10;
 
     /** SQLite's parser refuses a deeper nesting before it compiles anything. */
     private static final int MAX_GROUPS = 10_000;
 
     /** Has room for a trigger that lists all columns of a table. */
     private static final int MAX_HEAD = 5000;
+
+    private static final List<String> CONSTANTS = List.of("null", "true", "false");
 
     /** What stands in a pair of parentheses, between CASE and END, or outside of all. */
     private static final class Group {
@@ -54,8 +62,17 @@ final class SqlDepth {
 
         boolean isCase;
         boolean joins;
-        boolean compound;
         boolean windowed;
+        boolean hasValues;
+
+        /** Whether it has more than literals, parameters and operators. */
+        boolean varies;
+
+        /** Of a JSON function: 1 if all arguments after the first are paths, and 2 if every other one is. */
+        int pathStep;
+
+        long argument;
+        long varyingChildren;
         long selects;
         long operators;
 
@@ -94,7 +111,10 @@ final class SqlDepth {
             // SQLite puts an expression in the place of its alias, and a subquery in the place of its columns. So a
             // path through a statement leads through at most two expressions and three children.
             long expressions = Math.min(operators, (isStatement ? 2 : 1) * longestExpression);
-            long rows = compound || windowed ? children * TERM : 0; // those of VALUES then become terms
+            // Of VALUES, a row that is not constant becomes a term, and so does the run of constant rows after it.
+            long terms = hasValues ? Math.min(children, 2 * varyingChildren) * TERM : 0;
+            // SQLite finds more rows constant than this class does, so long lists draw on the reserve of the stack.
+            long rows = windowed ? children * TERM : Math.min(terms, Math.max(NativeStack.MAX / 2, terms / 3));
             return GROUP
                     + expressions * OPERATOR
                     + selects * SELECT
@@ -106,10 +126,11 @@ final class SqlDepth {
 
     private final Deque<Group> outer = new ArrayDeque<>();
     private final Consumer<String> names;
+    private final PatternDepth patterns = new PatternDepth();
     private Group group = new Group();
     private String previous = "";
     private int previousEnd;
-    private boolean afterPattern;
+    private boolean afterArrow;
     private boolean inHead;
     private long windows;
 
@@ -128,10 +149,13 @@ final class SqlDepth {
     /** Number of its columns, if it defines a table. */
     int commas;
 
-    int longestLiteral;
+    /** Most parameters in one pattern of LIKE or GLOB. */
+    int patternParameters;
+
     boolean writes;
-    boolean hasPattern;
-    boolean computesPattern;
+
+    /** Whether it has an AS before a parenthesis, as a generated column does. */
+    boolean generates;
 
     /** Whether it may compile objects that it does not name. */
     boolean readsSchema;
@@ -149,7 +173,9 @@ final class SqlDepth {
         }
         compiling = group.bytes(true) + windows * TERM;
         loading = group.levels() * LEVEL;
-        running = Math.max(running, computesPattern ? VALUES : 0);
+        patterns.end(previous);
+        running = Math.max(running, MATCHING + PatternDepth.bytes(patterns.wildcards));
+        patternParameters = patterns.parameters;
     }
 
     private void add(SqlToken token) {
@@ -158,17 +184,20 @@ final class SqlDepth {
             head.add(token);
             inHead = !text.equals("(") && !text.equals("as") && !token.is("SELECT") && head.size() < MAX_HEAD;
         }
-        boolean literal = token.kind() == SqlToken.Kind.LITERAL;
-        boolean pattern = previous.equals("like") || previous.equals("glob");
-        computesPattern |= (pattern && !literal)
-                || (afterPattern && token.kind() == SqlToken.Kind.SYMBOL && !"),;".contains(text))
-                || (afterPattern && text.equals("collate"));
-        afterPattern = pattern;
+        patterns.add(token, text, previous);
+        boolean inPath = group.pathStep > 0 && group.argument > 0 && (group.argument - 1) % group.pathStep == 0;
+        if ((afterArrow && !text.equals(">")) || (inPath && !"),".contains(text))) {
+            boolean isShort = token.kind() == SqlToken.Kind.NUMBER
+                    || (token.kind() == SqlToken.Kind.LITERAL && text.length() <= SHORT_PATH);
+            running = Math.max(running, isShort ? VALUES : PATHS);
+            afterArrow = false;
+        }
+        group.varies |= token.kind() == SqlToken.Kind.QUOTED
+                || (token.kind() == SqlToken.Kind.WORD && !CONSTANTS.contains(text));
         switch (token.kind()) {
             case WORD -> word(text);
             case QUOTED -> name(nameOf(token));
             case LITERAL -> {
-                longestLiteral = Math.max(longestLiteral, text.length());
                 if (text.charAt(0) == '\'') { // SQLite takes a text for a name where it expects one
                     names.accept(nameOf(token));
                 }
@@ -182,7 +211,7 @@ final class SqlDepth {
 
     /** A name in quotes is no keyword, but may call a function. */
     private static String quoted(String name) {
-        return name.equals("like") || name.equals("glob") ? name : "name";
+        return name.equals("like") || name.equals("glob") || name.startsWith("json") ? '"' + name : "name";
     }
 
     static String nameOf(SqlToken token) {
@@ -222,9 +251,9 @@ final class SqlDepth {
             case "where", "having" -> group.endExpression();
             case "select", "values" -> {
                 group.selects++;
+                group.hasValues |= word.equals("values");
                 group.endExpression();
             }
-            case "union", "intersect", "except" -> group.compound = true;
             case "over" -> {
                 group.windowed = true;
                 windows++;
@@ -239,16 +268,12 @@ final class SqlDepth {
     private void name(String name) {
         names.accept(name);
         switch (name) {
-            case "like", "glob" -> hasPattern = true;
             case "integrity_check", "quick_check", "table_list", "optimize" ->
                 readsSchema |= previous.equals("pragma") || previous.equals(".");
-            case "match", "fts3", "fts4", "fts5" -> running = BUILT_VALUES;
+            case "match", "fts3", "fts4", "fts5", "json_patch", "jsonb_patch" -> running = PATHS;
             default -> {
                 readsSchema |= name.startsWith("pragma_");
-                if (name.startsWith("json")) {
-                    boolean builds = name.endsWith("_set") || name.endsWith("_insert") || name.endsWith("_patch");
-                    running = Math.max(running, builds || name.endsWith("_replace") ? BUILT_VALUES : VALUES);
-                }
+                running = Math.max(running, name.startsWith("json") ? VALUES : 0);
             }
         }
     }
@@ -256,15 +281,24 @@ final class SqlDepth {
     private void symbol(char symbol, boolean adjacent) {
         if (symbol == '(') {
             open().named = previous.equals("as") || previous.equals("materialized");
+            generates |= group.named;
+            if (previous.contains("json")) {
+                group.pathStep = switch (previous.substring(previous.lastIndexOf('_') + 1)) {
+                    case "set", "insert", "replace" -> 2;
+                    case "array", "object" -> 0;
+                    default -> 1;
+                };
+            }
         } else if (symbol == ')') {
             if (!outer.isEmpty()) {
                 close();
             }
         } else if (symbol == ',') {
             group.endExpression();
+            group.argument++;
             commas += outer.size() == 1 ? 1 : 0;
         } else if (symbol == '>' && adjacent && previous.equals("-")) {
-            running = Math.max(running, VALUES);
+            afterArrow = true;
         } else if (symbol != '.' && !(adjacent && "|<>=".indexOf(symbol) >= 0 && "|<>=!".contains(previous))) {
             group.operator(false);
         }
@@ -283,6 +317,8 @@ final class SqlDepth {
         group = outer.pop();
         long bytes = child.bytes(child.selects > 0 || child.joins);
         group.windowed |= child.windowed;
+        group.varies |= child.varies;
+        group.varyingChildren += child.varies ? 1 : 0;
         group.children++;
         group.deepestChild = Math.max(group.deepestChild, child.levels());
         if (child.named) {

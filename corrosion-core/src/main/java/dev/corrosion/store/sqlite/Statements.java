@@ -27,6 +27,9 @@ public final class Statements {
     /** Maximum number of rows that the RETURNING clauses of one transaction may return in total. */
     public static final int MAX_RETURNED_ROWS = 10_000;
 
+    private static final int BATCH_ROWS = 256;
+    private static final int BATCH_BYTES = 256 << 10;
+
     private Statements() {}
 
     /**
@@ -164,13 +167,46 @@ public final class Statements {
     private static void read(ResultSet rows, Consumer<Row> action) throws SQLException {
         // The driver has just read the names, and its metadata would ask SQLite again.
         List<String> columns = rows instanceof CoreResultSet own ? List.of(own.colsMeta) : PlainSql.columns(rows);
-        while (rows.next()) {
-            HeapMeter meter = new HeapMeter();
-            @Nullable Object[] values = new @Nullable Object[columns.size()];
-            for (int i = 0; i < values.length; i++) {
-                values[i] = SqlValues.read(rows, i + 1, meter);
+        long stack = DriverConnection.lackedStack(rows);
+        if (stack == 0) {
+            while (rows.next()) {
+                action.accept(row(rows, columns));
             }
-            action.accept(Row.of(columns, values));
+            return;
         }
+        // A change of thread costs as much as many rows. Batches start small, since the action may want only the first
+        // rows.
+        boolean more = true;
+        for (int size = 1; more; size = Math.min(2 * size, BATCH_ROWS)) {
+            List<Row> batch = new ArrayList<>();
+            int limit = size;
+            try {
+                more = NativeStack.run(stack, () -> fill(batch, limit, rows, columns));
+            } finally {
+                batch.forEach(action); // also the rows before a failure
+            }
+        }
+    }
+
+    /** Returns whether more rows may follow. */
+    private static boolean fill(List<Row> batch, int limit, ResultSet rows, List<String> columns) throws SQLException {
+        for (long bytes = 0; batch.size() < limit && bytes < BATCH_BYTES; ) {
+            if (!rows.next()) {
+                return false;
+            }
+            Row row = row(rows, columns);
+            batch.add(row);
+            bytes += ResultBytes.of(row);
+        }
+        return true;
+    }
+
+    private static Row row(ResultSet rows, List<String> columns) throws SQLException {
+        HeapMeter meter = new HeapMeter();
+        @Nullable Object[] values = new @Nullable Object[columns.size()];
+        for (int i = 0; i < values.length; i++) {
+            values[i] = SqlValues.read(rows, i + 1, meter);
+        }
+        return Row.of(columns, values);
     }
 }

@@ -55,7 +55,7 @@ public final class Threads {
     /** Returns a factory of threads that serve the whole process, and so inherit nothing from the one that starts them. */
     static ThreadFactory shared(String name) {
         return task -> {
-            Thread thread = new Thread(null, task, name, 0, /* inheritThreadLocals= */ false);
+            Thread thread = new LargeThread(name, task);
             thread.setDaemon(true);
             thread.setContextClassLoader(null);
             thread.setUncaughtExceptionHandler(Threads::uncaught);

@@ -9,10 +9,6 @@ public final class SqliteMessages {
 
     private static final int SQLITE_TOOBIG = 18;
     private static final String TOO_BIG = "string or blob too big";
-    private static final String LONG_PATTERN = "LIKE or GLOB pattern too complex";
-    private static final String PATTERN_LIMITS =
-            ": a pattern may have 50000 bytes as a literal or a parameter, and 2000"
-                    + " if it is stored or computed. Pass it as a parameter, or search with instr()";
     private static final String KEY_COLUMN = "the key column ";
     private static final String NOT_NULL = " must not be NULL";
 
@@ -31,10 +27,10 @@ public final class SqliteMessages {
                 : message;
     }
 
-    /** Adds the remedy where a plain SQLite would not fail: for a trigger that fires itself, and for a long pattern. */
+    /** Adds the remedy where a plain SQLite would not fail: for a trigger that fires itself. */
     public static String withRemedy(String message) {
         return RECURSION
-                .matcher(message.replace(LONG_PATTERN, LONG_PATTERN + PATTERN_LIMITS))
+                .matcher(message)
                 .replaceFirst(
                         "$1: a trigger that writes its own table fires itself, since recursive_triggers is on."
                                 + " Declare it AFTER UPDATE OF the columns that it does not set, or give it a WHEN that ends the recursion");
@@ -46,17 +42,12 @@ public final class SqliteMessages {
         return reason.equals(TOO_BIG) || String.valueOf(e.getMessage()).endsWith("(" + TOO_BIG + ")")
                 ? TOO_BIG
                         + ": a stored row may have 8 MiB, and the limit for a computed value grows with the heap (-Xmx)"
-                : isLongPattern(e) ? withRemedy(reason) : reason;
+                : reason;
     }
 
     /** Returns whether a failure is caused by a value or a row that is too large. */
     public static boolean isTooBig(Throwable failure) {
         return failure.getCause() instanceof SQLException sql && (sql.getErrorCode() & 0xff) == SQLITE_TOOBIG;
-    }
-
-    /** Returns whether SQLite has refused a pattern of LIKE or GLOB for its length. */
-    public static boolean isLongPattern(SQLException e) {
-        return reason(e).equals(LONG_PATTERN);
     }
 
     /** Returns the message with which the triggers of a replicated table refuse NULL in its key. */

@@ -1,5 +1,6 @@
 package dev.corrosion.postgres.server;
 
+import dev.corrosion.internal.LargeThread;
 import dev.corrosion.internal.Threads;
 import dev.corrosion.internal.access.Caller;
 import dev.corrosion.internal.access.ReadAccess;
@@ -46,7 +47,7 @@ final class Session implements Runnable {
         this.startup = startup;
         this.backends = backends;
         this.sessions = sessions;
-        this.thread = Threads.daemon("corrosion-postgres-" + id, this);
+        this.thread = Threads.daemon(new LargeThread("corrosion-postgres-" + id, this));
     }
 
     void start() {
