@@ -6,7 +6,7 @@ import dev.corrosion.Corrosion;
 import dev.corrosion.Statement;
 import dev.corrosion.spring.CorrosionSchema;
 import java.net.DatagramSocket;
-import java.net.InetSocketAddress;
+import java.net.InetAddress;
 import java.net.SocketException;
 import java.nio.file.Path;
 import org.jspecify.annotations.NullUnmarked;
@@ -53,7 +53,7 @@ class WithoutIsolationTests {
 
     @DynamicPropertySource
     static void node(DynamicPropertyRegistry properties) throws SocketException {
-        silentSeed = new DatagramSocket(new InetSocketAddress("127.0.0.1", 0));
+        silentSeed = new DatagramSocket(0, InetAddress.getLoopbackAddress());
         properties.add("corrosion.cluster.bootstrap", () -> "127.0.0.1:" + silentSeed.getLocalPort());
         properties.add("corrosion.node.data-directory", directory::toString);
     }
