@@ -50,7 +50,7 @@ class PartialFailureTest {
         SHORT_PAUSES(1.5, 9, 0),
         PARTITION(1, 7, 0),
         LOSSY_ZONE(1, 5, 1),
-        TWO_ZONES_APART(1, 5, 1),
+        TWO_ZONES_APART(1, 7, 1),
         STALLS(1, 5, 0),
         DEAF(1, 5, 0),
         LOSSY(1, 5, 0),
