@@ -195,6 +195,34 @@ class ManyTablesTest extends SchemaTestBase {
         }
     }
 
+    /** The trigger ends the migration after its statements and before its number, as a kill could. */
+    @Test
+    void interruptedMigrationLeavesNothingAndRunsAgain() throws SQLException {
+        String migrated = "SELECT count(*) FROM __corrosion_column WHERE tbl = 0";
+        Path directory = Objects.requireNonNull(file.getParent());
+        database.close();
+        try (Connection earlier = otherProgram()) {
+            PlainSql.execute(
+                    earlier,
+                    List.of(
+                            "DELETE FROM __corrosion_meta WHERE name = 'migration'",
+                            "DELETE FROM __corrosion_column WHERE tbl = 0",
+                            "CREATE TRIGGER stop BEFORE INSERT ON __corrosion_meta WHEN NEW.name = 'migration'"
+                                    + " BEGIN SELECT RAISE(FAIL, 'interrupted'); END"));
+        }
+
+        assertThatThrownBy(() -> new SchemaTestBase(directory)).hasStackTraceContaining("interrupted");
+
+        try (Connection other = otherProgram()) {
+            assertThat(PlainSql.number(other, migrated)).isZero();
+            PlainSql.execute(other, "DROP TRIGGER stop");
+        }
+        new SchemaTestBase(directory).close();
+        try (Connection other = otherProgram()) {
+            assertThat(PlainSql.number(other, migrated)).isOne();
+        }
+    }
+
     @Test
     void recordsAfterFailedChangeOfSchema() {
         migrate(tables(1, 1, "c"));
