@@ -104,6 +104,11 @@ abstract class BorrowedConnection {
     /** Called within {@link #use}, before a statement is prepared and run for the first time. */
     void beginStatement(Connection driver, dev.corrosion.Statement statement, boolean writes) throws SQLException {}
 
+    /** Returns null if a write needs no checks besides those of SQLite. Called within {@link #use}. */
+    @Nullable CheckedWrite checkedWrite() {
+        return null;
+    }
+
     /** Notes a call of the template, and the version that it has reported, or 0. */
     void usedByTemplate(long version) {}
 
@@ -243,6 +248,18 @@ abstract class BorrowedConnection {
                 Quietly.close(statement);
             }
             lastUse = System.nanoTime();
+        } finally {
+            permit.unlock();
+        }
+    }
+
+    /** Runs a step that uses the driver. No effect after the end. */
+    final void ifAttached(Runnable step) {
+        permit.lock();
+        try {
+            if (connection != null && isOpen()) {
+                step.run();
+            }
         } finally {
             permit.unlock();
         }

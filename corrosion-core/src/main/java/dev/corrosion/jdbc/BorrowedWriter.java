@@ -4,6 +4,7 @@ import dev.corrosion.DataSourceOptions;
 import dev.corrosion.Statement;
 import dev.corrosion.WriteException;
 import dev.corrosion.jdbc.WriterTurn.Place;
+import dev.corrosion.store.StatementChecks;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
@@ -115,6 +116,12 @@ final class BorrowedWriter extends BorrowedConnection implements SQLiteCommitLis
                         driver,
                         new Statement(sql, statement.parameters(), statement.named()),
                         statements.isComplete() ? statements : null);
+    }
+
+    @Override
+    @Nullable CheckedWrite checkedWrite() {
+        StatementChecks keys = writer.running().foreignKeys();
+        return keys == null ? null : new CheckedWrite(keys, mode.statements() == null);
     }
 
     @Override

@@ -2,6 +2,7 @@ package dev.corrosion.jdbc;
 
 import dev.corrosion.Statement;
 import dev.corrosion.WriteResult;
+import dev.corrosion.store.StatementChecks;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
@@ -19,6 +20,11 @@ public interface RunningTransaction {
     WriteResult write(Connection connection, List<Statement> statements, boolean traced);
 
     RepeatableFunctions functions();
+
+    /** Returns null if the database has none. */
+    default @Nullable StatementChecks foreignKeys() {
+        return null;
+    }
 
     /** Returns what the transaction has written so far; null if that would take more memory. */
     @Nullable Draft draft(Connection connection, long maxBytes) throws SQLException;

@@ -15,6 +15,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
+import org.sqlite.core.CoreStatement;
+import org.sqlite.core.DB;
 
 /** One execution of a statement: its borrowed connection, the driver's statement, and the result. */
 final class StatementExecution implements JdbcResultSet.Owner {
@@ -60,10 +62,11 @@ final class StatementExecution implements JdbcResultSet.Owner {
                 throws SQLException {
             DriverSql replayed = new DriverSql(text, false);
             PreparedStatement prepared = borrowed.prepare(driver, replayed);
+            CheckedWrite checked = sql.writes() ? borrowed.checkedWrite() : null;
             try {
                 prepared.setLargeMaxRows(maxRows);
                 bind(prepared);
-                if (prepared.execute()) {
+                if (checked == null ? prepared.execute() : checked.execute(prepared)) {
                     try (ResultSet rows = prepared.getResultSet()) {
                         result.readAgain(rows);
                     }
@@ -73,6 +76,9 @@ final class StatementExecution implements JdbcResultSet.Owner {
                 borrowed.releaseStatement(replayed, prepared);
             } finally {
                 borrowed.close(prepared);
+                if (checked != null) {
+                    checked.release();
+                }
             }
         }
     }
@@ -90,6 +96,10 @@ final class StatementExecution implements JdbcResultSet.Owner {
     private String prepares = "";
 
     private StatementLog.@Nullable Entry logged;
+
+    /** Set until the result of the write has been read or closed. */
+    private @Nullable CheckedWrite checked;
+
     private @Nullable JdbcResultSet rows;
     private @Nullable ResultSet result;
     private long updateCount = -1;
@@ -132,11 +142,15 @@ final class StatementExecution implements JdbcResultSet.Owner {
         StatementLog.Entry noted = entry.log(current, text, statement.maxRows());
         logged = noted;
         try {
-            if (kind == Kind.QUERY) {
+            // The driver refuses a query without columns before it runs.
+            if (kind == Kind.QUERY
+                    && (!entry.sql().writes()
+                            || ((CoreStatement) prepared).pointer.safeRunInt(DB::column_count) == 0)) {
                 return prepared.executeQuery();
             }
-            boolean hasRows = prepared.execute();
-            if (hasRows && kind == Kind.ANY && text.equals(entry.sql().text())) {
+            boolean hasRows = execute(current, prepared, entry);
+            if (kind == Kind.QUERY
+                    || (hasRows && kind == Kind.ANY && text.equals(entry.sql().text()))) {
                 return prepared.getResultSet();
             }
             updateCount =
@@ -149,13 +163,29 @@ final class StatementExecution implements JdbcResultSet.Owner {
         return null;
     }
 
+    private boolean execute(BorrowedConnection current, PreparedStatement prepared, BoundStatement entry)
+            throws SQLException {
+        CheckedWrite write = entry.sql().writes() ? current.checkedWrite() : null;
+        checked = write;
+        return write == null ? prepared.execute() : write.execute(prepared);
+    }
+
+    /** Call it within {@link BorrowedConnection#use}, when the driver's statement has ended. */
+    private void releaseChecked() {
+        if (checked != null) {
+            checked.release();
+            checked = null;
+        }
+    }
+
     /** Returns the number of changed rows. A RETURNING clause that the caller did not request has one row for each. */
-    private static long count(
+    private long count(
             PreparedStatement prepared, boolean hasRows, GeneratedKeys keys, boolean ofKeys, StatementLog.Entry noted)
             throws SQLException {
         if (!hasRows) {
             long count = prepared.getLargeUpdateCount();
             noted.count(count);
+            releaseChecked();
             return count;
         }
         long count = 0;
@@ -165,6 +195,8 @@ final class StatementExecution implements JdbcResultSet.Owner {
                     keys.add(returned);
                 }
             }
+        } finally {
+            releaseChecked();
         }
         return count;
     }
@@ -204,7 +236,7 @@ final class StatementExecution implements JdbcResultSet.Owner {
         entry.bind(prepared);
         StatementLog.Entry noted = entry.log(current, text, 0);
         try {
-            long count = count(prepared, prepared.execute(), keys, !text.equals(own), noted);
+            long count = count(prepared, execute(current, prepared, entry), keys, !text.equals(own), noted);
             if (!same) {
                 current.releaseStatement(forDriver(text), prepared);
             }
@@ -302,7 +334,11 @@ final class StatementExecution implements JdbcResultSet.Owner {
         }
         return Boolean.TRUE.equals(statement.use(current, driver -> {
             try {
-                return noted.next(found);
+                boolean more = noted.next(found);
+                if (!more) {
+                    releaseChecked();
+                }
+                return more;
             } catch (SQLException e) {
                 reusable = false;
                 noted.failed(e);
@@ -355,6 +391,9 @@ final class StatementExecution implements JdbcResultSet.Owner {
             current.close(open);
         }
         open = null;
+        if (current != null && checked != null && checked.hasSavepoint()) {
+            current.ifAttached(this::releaseChecked);
+        }
         return current;
     }
 }

@@ -63,7 +63,9 @@ record SchemaCheck(
      */
     Optional<Admission> run(ProposedSchema schema, Database database, Replica replica) {
         Stored stored = Futures.join(database.writeInternal(connection -> read(connection, schema, replica)));
-        Admission admission = new Admission(schema, stored.tables().ownDeclarations(), stored.leftovers());
+        List<TableDeclaration> previous = stored.tables().ownDeclarations();
+        Admission admission =
+                new Admission(schema, previous, stored.leftovers(), database.read(schema::unresolvedKeys));
         if (!admission.needsDecision()) {
             return Optional.empty();
         }
@@ -82,7 +84,10 @@ record SchemaCheck(
                 decided = inquiry.ask(transport, guard(transport, replica), addresses);
             }
         }
-        return decided || !stored.isNew() ? Optional.empty() : Optional.of(admission);
+        // The foreign keys have passed, but the running node would judge them before it has heard of their parents.
+        return decided || !stored.isNew()
+                ? Optional.empty()
+                : Optional.of(new Admission(schema, previous, stored.leftovers(), List.of()));
     }
 
     private Stored read(Connection connection, ProposedSchema schema, Replica replica) throws SQLException {

@@ -1,5 +1,6 @@
 package dev.corrosion.schema;
 
+import dev.corrosion.crdt.ForeignKey;
 import dev.corrosion.internal.Texts;
 import dev.corrosion.protocol.TableDeclaration;
 import dev.corrosion.protocol.TableShape;
@@ -25,14 +26,23 @@ public final class Admission {
     private final List<TableDeclaration> previous;
     private final List<TableDeclaration> news;
     private final List<TableDeclaration> leftovers;
+    private final List<ForeignKey> unresolved;
 
     /** @param previous the tables that this node has declared to the cluster until now */
     public Admission(ProposedSchema schema, List<TableDeclaration> previous) {
-        this(schema, previous, List.of());
+        this(schema, previous, List.of(), List.of());
     }
 
-    /** @param leftovers see {@link ProposedSchema#leftovers} */
-    public Admission(ProposedSchema schema, List<TableDeclaration> previous, List<TableDeclaration> leftovers) {
+    /**
+     * @param leftovers see {@link ProposedSchema#leftovers}
+     * @param unresolved see {@link ProposedSchema#unresolvedKeys}
+     */
+    public Admission(
+            ProposedSchema schema,
+            List<TableDeclaration> previous,
+            List<TableDeclaration> leftovers,
+            List<ForeignKey> unresolved) {
+        this.unresolved = List.copyOf(unresolved);
         this.leftovers = List.copyOf(leftovers);
         Set<Long> ids = previous.stream().map(TableDeclaration::id).collect(Collectors.toSet());
         this.schema = schema;
@@ -43,7 +53,7 @@ public final class Admission {
     }
 
     public boolean needsDecision() {
-        return !news.isEmpty() || !leftovers.isEmpty();
+        return !news.isEmpty() || !leftovers.isEmpty() || !unresolved.isEmpty();
     }
 
     /** Returns the declarations that this node has not made before. */
@@ -80,10 +90,36 @@ public final class Admission {
                         own -> otherTable(own, namesakes(own, byName), running.keySet())
                                 .map(other -> describeLeftover(own, other))
                                 .stream());
-        return Stream.concat(ofNews, ofLeftovers)
+        Stream<String> ofKeys = unresolved.stream().flatMap(key -> unenforceable(key, byName).stream());
+        return Stream.of(ofNews, ofLeftovers, ofKeys)
+                .flatMap(objections -> objections)
                 .limit(MAX_OBJECTIONS)
                 .map(Texts::oneLine)
                 .reduce((one, other) -> one + ". Also, " + other);
+    }
+
+    /** A declaration does not tell its foreign keys, so one that the cluster knows from an earlier instance counts as unchanged. */
+    private Optional<String> unenforceable(ForeignKey key, Map<String, List<TableDeclaration>> byName) {
+        boolean declaredBefore = news.stream()
+                .filter(own -> SqlNames.same(own.shape().name(), key.child()))
+                .anyMatch(own -> namesakes(own, byName).stream().anyMatch(other -> other.id() == own.id()));
+        boolean ownParent = schema.declared.table(key.parent()).isPresent();
+        List<TableDeclaration> parents = byName.getOrDefault(SqlNames.lower(key.parent()), List.of());
+        if (declaredBefore
+                || (!ownParent
+                        && parents.stream().anyMatch(one -> key.referredKey(keyOf(one.shape()))
+                                .isPresent()))) {
+            return Optional.empty();
+        }
+        return Optional.of("the foreign key of " + key.describe() + " cannot be enforced, since "
+                + (ownParent || !parents.isEmpty()
+                        ? "it does not refer to the primary key of " + key.parent() + ". Refer to that key"
+                        : "this node has no table " + key.parent() + ". Declare that table in this schema too")
+                + ", or remove the REFERENCES clause");
+    }
+
+    private static List<String> keyOf(TableShape shape) {
+        return shape.key().stream().map(TableShape.Column::name).toList();
     }
 
     private static List<TableDeclaration> namesakes(TableDeclaration own, Map<String, List<TableDeclaration>> byName) {

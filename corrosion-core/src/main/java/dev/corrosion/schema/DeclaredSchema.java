@@ -3,6 +3,7 @@ package dev.corrosion.schema;
 import dev.corrosion.CorrosionOptions.SchemaSource;
 import dev.corrosion.SchemaException;
 import dev.corrosion.SchemaPlan.Kind;
+import dev.corrosion.crdt.ForeignKey;
 import dev.corrosion.crdt.TableOptions;
 import dev.corrosion.internal.ReservedTables;
 import dev.corrosion.sql.SqlNames;
@@ -29,7 +30,8 @@ record DeclaredSchema(List<Table> tables, List<Other> others) {
             SchemaStatement statement,
             TableColumns columns,
             TableBody body,
-            TableOptions options) {}
+            TableOptions options,
+            List<ForeignKey> foreignKeys) {}
 
     /**
      * Declared index, view or trigger.

@@ -2,6 +2,7 @@ package dev.corrosion.schema;
 
 import dev.corrosion.CorrosionOptions.SchemaSource;
 import dev.corrosion.SchemaException;
+import dev.corrosion.crdt.ForeignKey;
 import dev.corrosion.crdt.replica.ClockTables;
 import dev.corrosion.internal.ReservedTables;
 import dev.corrosion.protocol.TableDeclaration;
@@ -14,6 +15,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** A schema that has been read but not applied, with the declarations that other nodes would learn. Immutable. */
 public final class ProposedSchema {
@@ -65,6 +67,30 @@ public final class ProposedSchema {
             }
         }
         return leftovers;
+    }
+
+    /**
+     * Returns the foreign keys that this schema adds to a database, and whose parent key neither the schema nor the database has. The
+     * cluster may have it.
+     */
+    public List<ForeignKey> unresolvedKeys(Connection connection) throws SQLException {
+        List<ForeignKey> unresolved = new ArrayList<>();
+        for (DeclaredSchema.Table table : declared.tables()) {
+            for (ForeignKey key : table.foreignKeys()) {
+                Optional<DeclaredSchema.Table> own = declared.table(key.parent());
+                TableColumns parent =
+                        own.isPresent() ? own.get().columns() : TableColumns.read(connection, key.parent());
+                if (key.referredKey(parent.key().stream().map(TableColumn::name).toList())
+                        .isEmpty()) {
+                    unresolved.add(key);
+                }
+            }
+        }
+        if (!unresolved.isEmpty()) {
+            List<ForeignKey> present = ForeignKey.readAll(connection);
+            unresolved.removeIf(key -> present.stream().anyMatch(key::hasColumnsOf));
+        }
+        return unresolved;
     }
 
     private static boolean hasChanges(Connection connection, String table) throws SQLException {

@@ -3,6 +3,8 @@ package dev.corrosion.schema;
 import static dev.corrosion.sql.SqlNames.quote;
 
 import dev.corrosion.crdt.Change;
+import dev.corrosion.crdt.ForeignKey;
+import dev.corrosion.crdt.ForeignKey.Action;
 import dev.corrosion.internal.ReservedTables;
 import dev.corrosion.sql.Nesting;
 import dev.corrosion.sql.PlainSql;
@@ -15,6 +17,7 @@ import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -178,23 +181,37 @@ final class ReplicationRules {
         refuse(constraint("UNIQUE", columns), UNIQUE + ", and remove UNIQUE from (" + String.join(", ", columns) + ")");
     }
 
-    private void checkForeignKeys() throws SQLException {
-        for (String id : texts("SELECT DISTINCT id FROM pragma_foreign_key_list(?) ORDER BY id DESC", table.name())) {
-            String key = " FROM pragma_foreign_key_list(?1) WHERE id = " + id;
-            List<String> actions = texts(
-                    "SELECT 'ON UPDATE ' || on_update" + key + " UNION SELECT 'ON DELETE ' || on_delete" + key
-                            + " ORDER BY 1 DESC",
-                    table.name());
-            actions.removeIf(action -> action.endsWith("NO ACTION"));
+    private void checkForeignKeys() {
+        for (ForeignKey key : table.foreignKeys()) {
+            List<String> actions = new ArrayList<>();
+            if (key.onUpdate().writes()) {
+                actions.add("ON UPDATE " + key.onUpdate().sql());
+            }
+            if (key.onDelete() == Action.SET_DEFAULT) {
+                actions.add("ON DELETE " + key.onDelete().sql());
+            }
+            String subject = "the foreign key of " + String.join(", ", key.columns());
             if (!actions.isEmpty()) {
-                List<String> columns = texts("SELECT \"from\"" + key, table.name());
                 refuse(
-                        constraint("REFERENCES", columns),
-                        "the foreign key of " + String.join(", ", columns)
-                                + " has an action, but foreign keys are not enforced: rows arrive in any order. Remove "
+                        constraint("REFERENCES", key.columns()),
+                        subject + " has another action than ON DELETE CASCADE or SET NULL. Remove "
                                 + String.join(" and ", actions) + ", and write the action into your transaction");
+            } else if (key.onDelete() == Action.SET_NULL
+                    && !key.columns().stream().allMatch(this::takesNull)) {
+                refuse(
+                        constraint("REFERENCES", key.columns()),
+                        subject
+                                + " cannot be set to NULL, since it has a column that is NOT NULL, generated or part of the"
+                                + " primary key. Write ON DELETE CASCADE, or remove the action");
             }
         }
+    }
+
+    private boolean takesNull(String name) {
+        return table.columns()
+                .find(name)
+                .filter(column -> !column.notNull() && !column.generated() && column.key() == 0)
+                .isPresent();
     }
 
     private List<String> texts(String query, String parameter) throws SQLException {

@@ -4,6 +4,7 @@ import dev.corrosion.CorrosionException;
 import dev.corrosion.CorrosionOptions.SchemaSource;
 import dev.corrosion.SchemaException;
 import dev.corrosion.SchemaPlan.Kind;
+import dev.corrosion.crdt.ForeignKey;
 import dev.corrosion.crdt.TableOptions;
 import dev.corrosion.schema.DeclaredSchema.Other;
 import dev.corrosion.schema.DeclaredSchema.Table;
@@ -232,7 +233,8 @@ final class SchemaReader {
         if (type.equals("table")) {
             TableColumns columns = TableColumns.read(scratch, name);
             TableOptions options = TableAnnotations.options(statement, columns, faults);
-            tables.add(new Table(name, sql, statement, columns, TableBody.of(statement.tokens()), options));
+            List<ForeignKey> keys = ForeignKey.read(scratch, name, statement.tokens());
+            tables.add(new Table(name, sql, statement, columns, TableBody.of(statement.tokens()), options, keys));
             if (options.expiry() != null) {
                 String index = EXPIRY_INDEX + name;
                 String create = "CREATE INDEX " + SqlNames.quote(index) + " ON " + SqlNames.quote(name) + " ("

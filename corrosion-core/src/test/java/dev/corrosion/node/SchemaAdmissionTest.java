@@ -98,6 +98,45 @@ class SchemaAdmissionTest {
     }
 
     @Test
+    void foreignKeyNeedsThePrimaryKeyOfATableThatTheNodeHas() {
+        String bills = "CREATE TABLE bills (id TEXT PRIMARY KEY, orders TEXT REFERENCES %s);";
+        shopWithOrder();
+
+        assertRefused("billing", bills.formatted("missing"), "bills (orders)", "has no table missing");
+        assertRefused("billing", bills.formatted("orders (item)"), "does not refer to the primary key of orders");
+        assertRefused("billing", bills.formatted("bills (orders)"), "does not refer to the primary key of bills");
+
+        Corrosion billing = start("billing", bills.formatted("orders"));
+        awaitRows(billing, "SELECT * FROM orders", "[o, tea]");
+        billing.write(Statement.of("INSERT INTO bills VALUES ('b', 'o')"));
+        assertThatThrownBy(() -> billing.write(Statement.of("INSERT INTO bills VALUES ('c', 'none')")))
+                .hasMessageContaining("FOREIGN KEY");
+        assertThatThrownBy(() -> billing.migrate(List.of(new SchemaSource("next", bills.formatted("missing"))), false))
+                .isInstanceOf(SchemaException.class)
+                .hasMessageContaining("has no table missing");
+    }
+
+    @Test
+    void foreignKeyFollowsChangesOfBothTables() {
+        String bills = "CREATE TABLE bills (id TEXT PRIMARY KEY, orders TEXT%s);";
+        Corrosion shop = start("shop", SHOP + bills.formatted(""));
+        shop.write(
+                Statement.of("INSERT INTO orders VALUES ('o', 'tea')"),
+                Statement.of("INSERT INTO bills VALUES ('b', 'o'), ('orphan', 'none')"));
+        String cascading = bills.formatted(" REFERENCES orders ON DELETE CASCADE");
+
+        shop.migrate(List.of(new SchemaSource("next", SHOP + cascading)), true);
+        shop.migrate(
+                List.of(new SchemaSource(
+                        "next", SHOP.replace("item TEXT", "item TEXT CHECK (item <> '')") + cascading)),
+                true);
+        assertThat(rows(shop, "SELECT id FROM bills ORDER BY id")).isEqualTo("[b][orphan]");
+
+        shop.write(Statement.of("DELETE FROM orders"));
+        assertThat(rows(shop, "SELECT id FROM bills")).isEqualTo("[orphan]");
+    }
+
+    @Test
     void ownerNeedNotRun() {
         Corrosion mail = start("mail", "");
         Corrosion shop = shopWithOrder();

@@ -47,7 +47,7 @@ class SchemaFaultsTest extends SchemaTestBase {
     private static final List<Plant> COLUMNS = Plant.table("""
             , # INT NOT NULL UNIQUE | , # INT NOT NULL CHECK (typeof(#) = 'integer') | remove UNIQUE from (#)
             , # INT DEFAULT 0 CHECK (@.# > 0) | , # INT DEFAULT 1 CHECK (@.# > 0)        | column # breaks its own CHECK
-            , # REFERENCES @ ON DELETE CASCADE ON UPDATE SET NULL | , # REFERENCES @ | Remove ON UPDATE SET NULL and ON DELETE CASCADE
+            , # REFERENCES @ ON DELETE CASCADE ON UPDATE SET NULL | , # REFERENCES @ | Remove ON UPDATE SET NULL, and write
             , # REFERENCES public.@             | , # REFERENCES @  | remove the name of the schema
             , # DEFAULT (CAST(x'ff' AS TEXT))   | , # DEFAULT x'ff' | make it a BLOB
             , # ENUM('a', 'b)') NOT NULL        | , # TEXT CHECK (# IN ('a', 'b)')) | write TEXT with a CHECK
@@ -67,7 +67,7 @@ class SchemaFaultsTest extends SchemaTestBase {
             , INDEX(a)            | | write a statement CREATE INDEX
             , KEY # (a(10), b)    | | write a statement CREATE INDEX
             , CHECK (nosuch > 0)  | | no such column: nosuch
-            , FOREIGN KEY (a, b) REFERENCES u ON DELETE RESTRICT | , FOREIGN KEY (a, b) REFERENCES u | Remove ON DELETE RESTRICT
+            , FOREIGN KEY (a, b) REFERENCES u ON DELETE SET DEFAULT | , FOREIGN KEY (a, b) REFERENCES u | Remove ON DELETE SET DEFAULT
             """);
     private static final List<Plant> ENDS =
             Plant.table(") ENGINE=InnoDB DEFAULT CHARSET=utf8; | ); | 'ENGINE=InnoDB DEFAULT");

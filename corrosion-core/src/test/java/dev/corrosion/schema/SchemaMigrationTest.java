@@ -243,7 +243,8 @@ class SchemaMigrationTest extends SchemaTestBase {
                 "CREATE TABLE t (id INTEGER PRIMARY KEY AUTOINCREMENT, a) | AUTOINCREMENT",
                 "CREATE TABLE t (id TEXT PRIMARY KEY, a UNIQUE) | UNIQUE",
                 "CREATE TABLE t (id TEXT PRIMARY KEY, a); CREATE UNIQUE INDEX i ON t (a) | UNIQUE",
-                "CREATE TABLE t (id TEXT PRIMARY KEY, a REFERENCES u ON DELETE CASCADE) | CASCADE",
+                "CREATE TABLE t (id TEXT PRIMARY KEY, a REFERENCES t ON UPDATE CASCADE) | Remove ON UPDATE CASCADE",
+                "CREATE TABLE t (id TEXT PRIMARY KEY, a NOT NULL REFERENCES t ON DELETE SET NULL) | cannot be set to NULL",
                 "CREATE TABLE t (id TEXT PRIMARY KEY /* @corrosion latest-wins */) | is not an option of a table",
                 "CREATE TABLE t (id TEXT PRIMARY KEY /* @corrosion expires-at due */) | names no column of the table: due",
                 "CREATE TABLE t (id TEXT PRIMARY KEY /* @corrosion expires-at id */, a /* @corrosion expires-at a */)"

@@ -1,13 +1,16 @@
 package dev.corrosion.crdt.replica;
 
+import dev.corrosion.crdt.ForeignKey;
 import dev.corrosion.crdt.ReplicatedTable;
 import dev.corrosion.crdt.TableReader;
 import dev.corrosion.sql.PlainSql;
+import dev.corrosion.sql.SqlNames;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -16,7 +19,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Puts the {@link Triggers} in their places. Those that record are temporary triggers of the writer, since every
+ * Puts the {@link Triggers} and those of {@link ForeignKeys} in their places. Those that record are temporary triggers of the writer, since every
  * connection would parse and keep those in the file. The file has only the guards. All of it follows the transaction.
  *
  * <p>An earlier release replaces the guards by its own triggers when it opens the file, since their names have the same
@@ -42,7 +45,8 @@ final class InstalledTriggers {
     }
 
     /** @param self number of this database among the actors */
-    static void install(Connection connection, Collection<ReplicatedTable> tables, long self) throws SQLException {
+    static void install(Connection connection, Collection<ReplicatedTable> tables, long self, ForeignKeys foreignKeys)
+            throws SQLException {
         Set<String> kept = new HashSet<>(PlainSql.texts(connection, TableRoles.KEPT));
         List<Trigger> guards = new ArrayList<>();
         List<Trigger> recording = new ArrayList<>();
@@ -56,9 +60,32 @@ final class InstalledTriggers {
                 add(recording, table, Triggers.of(table, self, birth, typeless(connection, table)));
             }
         }
+        List<ForeignKeyRule> rules = rules(connection, tables, kept);
+        for (ForeignKeyRule rule : rules) {
+            int number = foreignKeys.number(rule);
+            String name = InternalTables.PREFIX + "foreign_key_" + number;
+            recording.add(new Trigger(name, rule.table(), rule.trigger(name, number)));
+        }
         keep(connection, "main", guards);
         keep(connection, "temp", recording);
+        PlainSql.execute(
+                connection,
+                rules.stream().map(ForeignKeyRule::createBatches).distinct().toList());
         PlainSql.execute(connection, "SELECT 1 FROM sqlite_schema LIMIT 1"); // a fault shows before the COMMIT
+    }
+
+    private static List<ForeignKeyRule> rules(
+            Connection connection, Collection<ReplicatedTable> tables, Set<String> kept) throws SQLException {
+        Map<String, ReplicatedTable> byName = new HashMap<>();
+        tables.forEach(table -> byName.put(SqlNames.lower(table.name()), table));
+        List<ForeignKeyRule> rules = new ArrayList<>();
+        for (ForeignKey key : ForeignKey.readAll(connection)) {
+            ReplicatedTable parent = byName.get(SqlNames.lower(key.parent()));
+            if (parent != null && byName.containsKey(SqlNames.lower(key.child()))) {
+                rules.addAll(ForeignKeyRule.of(key, parent, kept.contains(parent.name())));
+            }
+        }
+        return rules;
     }
 
     /** Removes the triggers that record, which name columns, and which SQLite would parse again for each ALTER TABLE. */

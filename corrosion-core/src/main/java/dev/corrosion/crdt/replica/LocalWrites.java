@@ -118,6 +118,10 @@ final class LocalWrites {
         skipsTriggers = true;
     }
 
+    boolean skipsTriggers() {
+        return skipsTriggers;
+    }
+
     private void limit(int bytes) {
         try {
             Objects.requireNonNull(limits).setLimit(SQLiteLimits.SQLITE_LIMIT_LENGTH, bytes);

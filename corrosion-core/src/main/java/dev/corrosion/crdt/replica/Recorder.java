@@ -68,6 +68,10 @@ public final class Recorder {
         local.skipTriggers();
     }
 
+    public boolean skipsTriggers() {
+        return local.skipsTriggers();
+    }
+
     /** Returns the version that the running transaction becomes with its COMMIT; 0 while it has recorded nothing. */
     public long pendingVersion() {
         return local.recorded() ? local.version() : 0;

@@ -24,7 +24,8 @@ public final class Replica implements ConnectionSetup {
     private static final int MAX_STATEMENTS = 2500;
 
     private final WriterConnection writer = new WriterConnection();
-    private final ReplicatedTables catalog = new ReplicatedTables();
+    private final ForeignKeys foreignKeys = new ForeignKeys(writer);
+    private final ReplicatedTables catalog = new ReplicatedTables(foreignKeys);
     private final HiddenRows hidden = new HiddenRows(writer, catalog);
     private final LocalWrites local = new LocalWrites(catalog, hidden);
     private final Versions versions = new Versions();
@@ -79,6 +80,10 @@ public final class Replica implements ConnectionSetup {
         return recorder;
     }
 
+    public ForeignKeys foreignKeys() {
+        return foreignKeys;
+    }
+
     public Merges merges() {
         return merges;
     }
@@ -111,6 +116,7 @@ public final class Replica implements ConnectionSetup {
     public void configure(Connection connection) throws SQLException {
         writer.open(connection);
         local.register(connection);
+        foreignKeys.register(connection);
         InstalledTriggers.keepInMemory(connection);
         try {
             PlainSql.execute(connection, "BEGIN IMMEDIATE");

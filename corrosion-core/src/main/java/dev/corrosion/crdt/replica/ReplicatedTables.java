@@ -51,6 +51,12 @@ final class ReplicatedTables {
     /** Read on demand. */
     private @Nullable TableRoles roles;
 
+    private final ForeignKeys foreignKeys;
+
+    ReplicatedTables(ForeignKeys foreignKeys) {
+        this.foreignKeys = foreignKeys;
+    }
+
     TableRoles roles(PreparedStatements statements) throws SQLException {
         if (roles == null) {
             roles = new TableRoles(statements);
@@ -181,7 +187,7 @@ final class ReplicatedTables {
     /** Updates the triggers and the view of all tables. Done once for many changes, because SQLite reads the whole schema again. */
     void resume(Connection connection) throws SQLException {
         ChangesView.create(connection, current.values());
-        InstalledTriggers.install(connection, current.values(), self);
+        InstalledTriggers.install(connection, current.values(), self, foreignKeys);
         suspended = false;
     }
 

@@ -198,7 +198,8 @@ public final class TableExchange {
      */
     public void requireAdmission(ProposedSchema schema) {
         ClusterTables cluster = shared;
-        Admission admission = new Admission(schema, cluster.ownDeclarations());
+        Admission admission = new Admission(
+                schema, cluster.ownDeclarations(), List.of(), context.database().read(schema::unresolvedKeys));
         TableSurvey survey = new TableSurvey(context.transport(), guard, cluster.digest());
         if (!SchemaInquiry.isAdmitted(admission, cluster, survey)) {
             context.host()

@@ -9,6 +9,8 @@ import dev.corrosion.WriteResult;
 import dev.corrosion.broadcast.Broadcast;
 import dev.corrosion.crdt.ChangePage;
 import dev.corrosion.crdt.LocalTransaction;
+import dev.corrosion.crdt.replica.ForeignKeys;
+import dev.corrosion.crdt.replica.ForeignKeys.Scope;
 import dev.corrosion.crdt.replica.Replica;
 import dev.corrosion.internal.Texts;
 import dev.corrosion.internal.access.ApplicationWrites;
@@ -26,6 +28,7 @@ import dev.corrosion.query.rows.Cause;
 import dev.corrosion.sql.GeneratedIds;
 import dev.corrosion.sql.SkipTriggers;
 import dev.corrosion.sql.SqliteMessages;
+import dev.corrosion.sql.UncheckedWrites;
 import dev.corrosion.store.Database;
 import dev.corrosion.store.WriteTask;
 import dev.corrosion.store.sqlite.SqlErrors;
@@ -303,6 +306,11 @@ public final class LocalWriter implements RunningTransaction {
     }
 
     @Override
+    public @Nullable ForeignKeys foreignKeys() {
+        return replica.foreignKeys().exist() ? replica.foreignKeys() : null;
+    }
+
+    @Override
     public @Nullable Draft draft(Connection connection, long maxBytes) throws SQLException {
         return WrittenCells.of(replica, connection, maxBytes);
     }
@@ -359,12 +367,32 @@ public final class LocalWriter implements RunningTransaction {
         }
         String sql = ids.complete(connection, statement.sql());
         Statement complete = new Statement(sql, statement.parameters(), statement.named());
+        ForeignKeys keys = replica.foreignKeys();
         try {
             functions.beginStatement(connection, complete);
-            return Statements.execute(
+            keys.beginStatement(scopeOf(statement));
+            Executed executed = Statements.execute(
                     traced ? replica.statements().traced() : replica.statements(), complete, mayReturn);
+            keys.finishStatement();
+            return executed;
         } finally {
+            keys.endStatement();
             functions.endStatement();
+        }
+    }
+
+    private Scope scopeOf(Statement statement) {
+        if (replica.recorder().skipsTriggers()) {
+            return Scope.NOTHING; // an exact copy
+        }
+        return UncheckedWrites.isMarked(statement.sql()) ? Scope.ACTIONS : Scope.ACTIONS_AND_CHECKS;
+    }
+
+    private void checkDeferredKeys() {
+        try {
+            replica.foreignKeys().finishTransaction();
+        } catch (SQLException e) {
+            throw new WriteException(SqlErrors.explain(e) + " -- nothing was written", -1, e);
         }
     }
 
@@ -421,7 +449,9 @@ public final class LocalWriter implements RunningTransaction {
             begun = counters.timings.now();
             runningTime = Objects.requireNonNullElseGet(queueing.time(), clock::instant);
             replica.recorder().begin(runningTime);
+            replica.foreignKeys().beginTransaction();
             List<Executed> executed = body.run(connection);
+            checkDeferredKeys();
             LocalTransaction transaction = replica.recorder().finish();
             check.accept(transaction.tables());
             guard.requireOwn(transaction.tables());

@@ -6,6 +6,7 @@ import dev.corrosion.crdt.ReplicatedTable;
 import dev.corrosion.crdt.Sql;
 import dev.corrosion.crdt.TableOptions;
 import dev.corrosion.sql.SqlNames;
+import dev.corrosion.sql.UncheckedWrites;
 import dev.corrosion.store.sqlite.Statements;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -55,7 +56,9 @@ record ExpiringTable(String name, String key, String expiry) {
 
     /** Deletes the oldest rows first, so that other nodes see the progress. */
     Statement deleteBatch(long before) {
-        return Statement.of("DELETE" + from() + "(" + key + ") IN (SELECT " + key + expired(BATCH) + ")", before);
+        return Statement.of(
+                UncheckedWrites.mark("DELETE" + from() + "(" + key + ") IN (SELECT " + key + expired(BATCH) + ")"),
+                before);
     }
 
     private String expired(int limit) {

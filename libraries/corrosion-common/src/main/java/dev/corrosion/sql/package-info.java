@@ -10,6 +10,7 @@
  *       triggers of the schema off for the rest of its transaction, while changes are still recorded. It is a fixed
  *       text, because a client could hide a SQL function from the check of its token. {@code ApplicationWrites} marks
  *       transactions in the same way.
+ *   <li>Foreign keys do not apply to such a transaction. Expiry and import mark their statements as {@code UncheckedWrites}.
  *   <li>Who is alive must not depend on the disk, so a node answers the {@code MemberQueries} from memory.
  *   <li>Discovery and configuration give their queries in parts, as {@code FixedQuery}, so that an application without queries of its own
  *       never loads the SQL parser. {@code FixedQueryTests} compares their plans with those of the parser.

@@ -9,6 +9,7 @@ import dev.corrosion.TextFile;
 import dev.corrosion.cli.support.Cells;
 import dev.corrosion.client.CorrosionClient;
 import dev.corrosion.sql.Affinity;
+import dev.corrosion.sql.UncheckedWrites;
 import java.text.Normalizer;
 import java.util.Collections;
 import java.util.Comparator;
@@ -130,10 +131,10 @@ public record TableShape(String name, List<Column> all) {
                 + (updates.isEmpty() ? "NOTHING" : "UPDATE SET " + updates);
     }
 
+    /** Tables and their rows are copied in any order, so a row may come before its parent. */
     private String insert(List<Column> given, String values) {
-        return "INSERT INTO " + quote(name) + " (" + names(given) + ") VALUES "
-                + values + " ON CONFLICT (" + names(key())
-                + ")";
+        return UncheckedWrites.mark("INSERT INTO " + quote(name) + " (" + names(given) + ") VALUES " + values
+                + " ON CONFLICT (" + names(key()) + ")");
     }
 
     /** Returns a parameter for each column, in parentheses. */

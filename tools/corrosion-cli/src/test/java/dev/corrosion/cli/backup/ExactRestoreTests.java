@@ -13,6 +13,8 @@ import dev.corrosion.crdt.PackedKey;
 import dev.corrosion.http.AccessToken;
 import dev.corrosion.http.HttpApiLimits;
 import dev.corrosion.http.HttpApiOptions;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -91,6 +93,20 @@ class ExactRestoreTests {
                 "INSERT INTO orders VALUES (4, 'jam')",
                 "REPLACE INTO orders VALUES (3, 'new')",
                 "DELETE FROM orders WHERE id = 5");
+    }
+
+    @Test
+    void restoreAndImportNeedNoParents() throws IOException {
+        String schema = "CREATE TABLE customers (id INTEGER PRIMARY KEY);"
+                + "CREATE TABLE orders (id INTEGER PRIMARY KEY, customer INTEGER REFERENCES customers);";
+        Path backup = backupOf(schema, "INSERT INTO customers VALUES (7)", "INSERT INTO orders VALUES (1, 7)");
+        Path file = Files.writeString(directory.resolve("orders.csv"), "id,customer\n2,8\n");
+        TestAgent agent = start(schema);
+
+        assertThat(restore(agent, backup).err()).isEqualTo("1 row of orders restored\n");
+        agent.run("import", "orders", file.toString());
+
+        assertThat(agent.values("SELECT customer FROM orders ORDER BY id")).containsExactly(7L, 8L);
     }
 
     @Test

@@ -1,0 +1,117 @@
+package dev.corrosion.jdbc;
+
+import dev.corrosion.store.StatementChecks;
+import dev.corrosion.store.sqlite.PreparedStatements;
+import dev.corrosion.store.sqlite.SqlErrors;
+import java.sql.PreparedStatement;
+import java.sql.SQLException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.sqlite.core.Codes;
+
+/**
+ * Runs one write of a JDBC caller under the foreign keys. They are checked after SQLite has run the statement, so a savepoint undoes
+ * a refused one, and the transaction goes on.
+ */
+final class CheckedWrite {
+
+    private static final Logger log = LoggerFactory.getLogger(CheckedWrite.class);
+
+    private static final String NAME = "corrosion_checked";
+
+    private final StatementChecks keys;
+    private final PreparedStatements statements;
+    private final boolean needsSavepoint;
+    private boolean hasSavepoint;
+
+    /** @param needsSavepoint false if a failure rolls back the transaction anyway */
+    CheckedWrite(StatementChecks keys, boolean needsSavepoint) {
+        this.needsSavepoint = needsSavepoint;
+        this.keys = keys;
+        this.statements = keys.statements();
+    }
+
+    /**
+     * Like {@link PreparedStatement#execute}. SQLite writes all rows before it returns the first. The caller calls {@link #release} once
+     * it has read or closed a result.
+     */
+    boolean execute(PreparedStatement prepared) throws SQLException {
+        hasSavepoint = needsSavepoint && setSavepoint();
+        keys.beginStatement();
+        try {
+            boolean hasRows;
+            try {
+                hasRows = prepared.execute();
+            } catch (SQLException e) {
+                // OR FAIL keeps the rows that were written before the failure.
+                if (SqlErrors.code(e) == SqlErrors.CONSTRAINT) {
+                    finish(prepared, false);
+                }
+                release();
+                throw e;
+            }
+            finish(prepared, hasRows);
+            if (!hasRows) {
+                release();
+            }
+            return hasRows;
+        } finally {
+            keys.endStatement();
+        }
+    }
+
+    private void finish(PreparedStatement prepared, boolean hasRows) throws SQLException {
+        try {
+            keys.finishStatement();
+        } catch (SQLException e) {
+            if (!undo(prepared, hasRows)) {
+                keys.refuseCommit(e);
+            }
+            release();
+            throw e;
+        }
+    }
+
+    private boolean undo(PreparedStatement prepared, boolean hasRows) {
+        try {
+            if (hasRows) {
+                prepared.getResultSet().close();
+            }
+            if (hasSavepoint) {
+                statements.update("ROLLBACK TO " + NAME);
+            }
+            return hasSavepoint;
+        } catch (SQLException e) {
+            return false;
+        }
+    }
+
+    boolean hasSavepoint() {
+        return hasSavepoint;
+    }
+
+    /** A savepoint that stays is harmless: it ends with the transaction, or is gone with it. */
+    void release() {
+        try {
+            if (hasSavepoint) {
+                hasSavepoint = false;
+                statements.update("RELEASE " + NAME);
+            }
+        } catch (SQLException e) {
+            log.debug("The savepoint of a statement was not released: {}", e.toString());
+        }
+    }
+
+    /** SQLite sets none while the result of another write is open. */
+    private boolean setSavepoint() throws SQLException {
+        try {
+            statements.update("SAVEPOINT " + NAME);
+            return true;
+        } catch (SQLException e) {
+            if (SqlErrors.code(e) != Codes.SQLITE_BUSY) {
+                throw e;
+            }
+            return false;
+        }
+    }
+}
