@@ -2,6 +2,7 @@ package dev.corrosion.jdbc;
 
 import dev.corrosion.JavaValues;
 import dev.corrosion.sql.SqlValues;
+import dev.corrosion.store.sqlite.rewrite.ResultDecimals;
 import java.lang.reflect.Method;
 import java.sql.ResultSet;
 import java.sql.ResultSetMetaData;
@@ -31,12 +32,17 @@ final class JdbcResultSet extends ProxyHandler {
 
         /** Returns the statement as users see it, or null if there is none. */
         @Nullable Statement statement();
+
+        default ResultDecimals decimals() {
+            return ResultDecimals.NONE;
+        }
     }
 
     private final ReentrantLock lock;
     private final BorrowedConnection borrowed;
     private final ResultSet rows;
     private final Owner owner;
+    private final ResultDecimals decimals;
     private volatile boolean closed;
 
     private JdbcResultSet(ReentrantLock lock, BorrowedConnection borrowed, ResultSet rows, Owner owner) {
@@ -45,6 +51,7 @@ final class JdbcResultSet extends ProxyHandler {
         this.borrowed = borrowed;
         this.rows = rows;
         this.owner = owner;
+        this.decimals = owner.decimals();
     }
 
     /** Creates the handler of a result. */
@@ -84,11 +91,17 @@ final class JdbcResultSet extends ProxyHandler {
     }
 
     private @Nullable Object open(Object self, Method method, @Nullable Object[] args) throws Throwable {
+        if (!decimals.isEmpty() && JdbcDecimals.isGetter(method.getName())) {
+            Object value = borrowed.use(driver -> JdbcDecimals.get(decimals, rows, column(args), method.getName(), args));
+            if (value != null) {
+                return value;
+            }
+        }
         return switch (method.getName()) {
             case "next" -> next();
             case "getStatement" -> owner.statement();
             case "getMetaData" ->
-                metaData(lock, borrowed, Objects.requireNonNull(borrowed.use(driver -> rows.getMetaData())));
+                metaData(lock, borrowed, Objects.requireNonNull(borrowed.use(driver -> rows.getMetaData())), decimals);
             case "getWarnings" -> null;
             case "getDate", "getTime", "getTimestamp" -> temporal(method.getName(), args);
             case "getBlob" -> {
@@ -164,7 +177,7 @@ final class JdbcResultSet extends ProxyHandler {
             throws SQLException {
         return borrowed.use(driver -> {
             int column = column(args);
-            Object value = SqlValues.read(rows, column);
+            Object value = decimals.number(column - 1, SqlValues.read(rows, column));
             try {
                 return value == null ? null : conversion.apply(value);
             } catch (DateTimeException | IllegalArgumentException e) {
@@ -189,8 +202,17 @@ final class JdbcResultSet extends ProxyHandler {
      * Returns metadata that is accessed through the borrowed connection, since the driver's object reads it from the
      * statement.
      */
-    static ResultSetMetaData metaData(ReentrantLock lock, BorrowedConnection borrowed, ResultSetMetaData metaData) {
-        return forwarding(lock, borrowed, ResultSetMetaData.class, metaData);
+    static ResultSetMetaData metaData(
+            ReentrantLock lock, BorrowedConnection borrowed, ResultSetMetaData metaData, ResultDecimals decimals) {
+        return Proxies.of(ResultSetMetaData.class, new ProxyHandler(lock) {
+            @Override
+            @Nullable Object call(Object self, Method method, @Nullable Object[] args) throws Throwable {
+                return borrowed.use(driver -> {
+                    Object own = JdbcDecimals.describe(decimals, method.getName(), args);
+                    return own == null ? Proxies.invoke(metaData, method, args) : own;
+                });
+            }
+        });
     }
 
     static <T> T forwarding(ReentrantLock lock, BorrowedConnection borrowed, Class<T> type, T target) {

@@ -5,6 +5,7 @@ import dev.corrosion.internal.OpenTransaction;
 import dev.corrosion.internal.Texts;
 import dev.corrosion.internal.UnflushedWriteException;
 import dev.corrosion.internal.access.RefusedException;
+import dev.corrosion.sql.Decimals;
 import dev.corrosion.sql.SqliteMessages;
 import dev.corrosion.store.sqlite.DatabaseClosedException;
 import dev.corrosion.store.sqlite.SqlErrors;
@@ -39,6 +40,9 @@ final class SqlExceptions {
         }
         String message = SqliteMessages.withRemedy(Objects.requireNonNullElse(e.getMessage(), e.toString()));
         int code = e.getErrorCode();
+        if (Decimals.isRefusal(SqlErrors.reason(e))) {
+            return new SQLDataException(message, "22003", code, e);
+        }
         return switch (SqlErrors.code(e)) {
             case SqlErrors.CONSTRAINT ->
                 new SQLIntegrityConstraintViolationException(message, constraintState(sqlite.getResultCode()), code, e);

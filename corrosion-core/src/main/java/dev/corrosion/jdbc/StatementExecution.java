@@ -3,6 +3,9 @@ package dev.corrosion.jdbc;
 import dev.corrosion.jdbc.BorrowedConnection.DriverSql;
 import dev.corrosion.sql.PlainSql;
 import dev.corrosion.sql.SqlValues;
+import dev.corrosion.store.sqlite.UserSql;
+import dev.corrosion.store.sqlite.rewrite.ResultDecimals;
+import dev.corrosion.store.sqlite.rewrite.Rewrite.Rewritten;
 import java.sql.Connection;
 import java.sql.ParameterMetaData;
 import java.sql.PreparedStatement;
@@ -89,6 +92,11 @@ final class StatementExecution implements JdbcResultSet.Owner {
     /** SQL from which the open statement was prepared. */
     private String prepares = "";
 
+    /** Whether the text that was last rewritten, and the open statement of a batch, have a RETURNING for generated keys. */
+    private boolean returnsKeys;
+
+    private boolean openReturnsKeys;
+    private ResultDecimals decimals = ResultDecimals.NONE;
     private StatementLog.@Nullable Entry logged;
     private @Nullable JdbcResultSet rows;
     private @Nullable ResultSet result;
@@ -123,7 +131,7 @@ final class StatementExecution implements JdbcResultSet.Owner {
             BorrowedConnection current, Connection driver, BoundStatement entry, Kind kind, GeneratedKeys keys)
             throws SQLException {
         current.beginStatement(driver, entry.toStatement(), entry.sql().writes());
-        String text = keys.complete(driver, entry.sql());
+        String text = rewrite(driver, entry.sql(), keys);
         PreparedStatement prepared = current.prepare(driver, forDriver(text));
         open = prepared;
         prepares = text;
@@ -136,11 +144,10 @@ final class StatementExecution implements JdbcResultSet.Owner {
                 return prepared.executeQuery();
             }
             boolean hasRows = prepared.execute();
-            if (hasRows && kind == Kind.ANY && text.equals(entry.sql().text())) {
+            if (hasRows && kind == Kind.ANY && !returnsKeys) {
                 return prepared.getResultSet();
             }
-            updateCount =
-                    count(prepared, hasRows, keys, !text.equals(entry.sql().text()), noted);
+            updateCount = count(prepared, hasRows, keys, returnsKeys, noted);
         } catch (SQLException e) {
             noted.failed(e);
             throw e;
@@ -189,22 +196,23 @@ final class StatementExecution implements JdbcResultSet.Owner {
             throws SQLException {
         current.beginStatement(driver, entry.toStatement(), entry.sql().writes());
         // The entries of a prepared statement mostly have the same text, which is prepared once.
-        String own = entry.sql().text();
         boolean same = entry.sql().equals(sql);
         PreparedStatement prepared = open;
-        String text = same && prepared != null ? prepares : keys.complete(driver, entry.sql());
+        String text = same && prepared != null ? prepares : rewrite(driver, entry.sql(), keys);
+        boolean ofKeys = same && prepared != null ? openReturnsKeys : returnsKeys;
         if (prepared == null || !same) {
             prepared = current.prepare(driver, forDriver(text));
             if (same) {
                 open = prepared;
                 prepares = text;
+                openReturnsKeys = ofKeys;
             }
         }
         prepared.clearParameters();
         entry.bind(prepared);
         StatementLog.Entry noted = entry.log(current, text, 0);
         try {
-            long count = count(prepared, prepared.execute(), keys, !text.equals(own), noted);
+            long count = count(prepared, prepared.execute(), keys, ofKeys, noted);
             if (!same) {
                 current.releaseStatement(forDriver(text), prepared);
             }
@@ -219,6 +227,20 @@ final class StatementExecution implements JdbcResultSet.Owner {
         }
     }
 
+    /** Returns the text that is prepared for a statement. */
+    private String rewrite(Connection driver, JdbcSql written, GeneratedKeys keys) throws SQLException {
+        String complete = keys.complete(driver, written);
+        Rewritten rewritten = UserSql.of(driver, complete);
+        returnsKeys = !complete.equals(written.text());
+        decimals = rewritten.decimals();
+        return rewritten.sql();
+    }
+
+    @Override
+    public ResultDecimals decimals() {
+        return decimals;
+    }
+
     private DriverSql forDriver(String text) {
         return new DriverSql(text, statement.isTraced());
     }
@@ -227,11 +249,12 @@ final class StatementExecution implements JdbcResultSet.Owner {
     void describe() throws SQLException {
         begin(connection.borrowToDescribe(), current -> {
             open = current.use(driver -> {
+                String text = rewrite(driver, sql, new GeneratedKeys(List.of()));
                 if (sql.writes()) {
-                    return current.prepare(driver, forDriver(sql.text()));
+                    return current.prepare(driver, forDriver(text));
                 }
                 // A query that was kept does not know its columns.
-                PreparedStatement query = PlainSql.prepare(driver, sql.text(), statement.isTraced());
+                PreparedStatement query = PlainSql.prepare(driver, text, statement.isTraced());
                 current.track(query);
                 return query;
             });
@@ -248,7 +271,7 @@ final class StatementExecution implements JdbcResultSet.Owner {
             ResultSetMetaData found = described.getMetaData();
             return found == null || found.getColumnCount() == 0 ? null : found;
         });
-        return metaData == null ? null : JdbcResultSet.metaData(connection.lock(), current, metaData);
+        return metaData == null ? null : JdbcResultSet.metaData(connection.lock(), current, metaData, decimals);
     }
 
     ParameterMetaData parameterMetaData() throws SQLException {

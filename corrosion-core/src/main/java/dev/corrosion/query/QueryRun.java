@@ -8,6 +8,7 @@ import dev.corrosion.query.rows.Keys;
 import dev.corrosion.query.rows.StatementCache;
 import dev.corrosion.sql.SqlValues;
 import dev.corrosion.store.sqlite.ResultBytes;
+import dev.corrosion.store.sqlite.UserSql;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -53,7 +54,8 @@ record QueryRun(
      */
     void each(Connection snapshot, String sql, List<?> keys, Consumer<@Nullable Object[]> consumer)
             throws SQLException {
-        PreparedStatement statement = statements.get(snapshot, lists.restore(sql));
+        PreparedStatement statement = 
+                statements.get(snapshot, lists.restore(UserSql.ofSubscribed(snapshot, sql).sql()));
         bind(statement, keys);
         try (ResultSet rows = statement.executeQuery()) {
             int width = rows.getMetaData().getColumnCount();

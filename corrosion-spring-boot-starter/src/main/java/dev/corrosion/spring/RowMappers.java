@@ -2,6 +2,7 @@ package dev.corrosion.spring;
 
 import dev.corrosion.CorrosionException;
 import dev.corrosion.Row;
+import java.math.BigDecimal;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -62,7 +63,8 @@ final class RowMappers {
                 new LinkedCaseInsensitiveMap<>(row.columns().size(), Locale.ROOT);
         for (int i = 0; i < row.columns().size(); i++) {
             if (!map.containsKey(row.columns().get(i))) {
-                map.put(row.columns().get(i), row.get(i));
+                BigDecimal decimal = row.decimal(i);
+                map.put(row.columns().get(i), decimal == null ? row.get(i) : decimal);
             }
         }
         return map;
@@ -101,7 +103,11 @@ final class RowMappers {
 
     /** Converts the value of a column to the given type; null for NULL, unless a value class can hold it. */
     static @Nullable Object convert(Row row, int column, ResolvableType type, CorrosionConversions conversions) {
-        Object value = row.get(column);
+        BigDecimal decimal = row.decimal(column);
+        if (decimal != null && type.toClass().isInstance(decimal)) {
+            return decimal;
+        }
+        Object value = decimal != null && type.toClass() == String.class ? decimal.toPlainString() : row.get(column);
         try {
             return conversions.read(value, type);
         } catch (CorrosionException e) {

@@ -1,5 +1,6 @@
 package dev.corrosion;
 
+import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -21,9 +22,13 @@ public final class Row {
     private final List<String> columns;
     private final @Nullable Object[] values;
 
-    private Row(List<String> columns, @Nullable Object[] values) {
+    /** Null unless the row has decimals. */
+    private final @Nullable BigDecimal @Nullable [] decimals;
+
+    private Row(List<String> columns, @Nullable Object[] values, @Nullable BigDecimal @Nullable [] decimals) {
         this.columns = columns;
         this.values = values;
+        this.decimals = decimals;
     }
 
     /** Creates a row. Rows of one result share their column list. */
@@ -31,7 +36,19 @@ public final class Row {
         if (columns.size() != values.length) {
             throw new IllegalArgumentException(columns.size() + " columns but " + values.length + " values");
         }
-        return new Row(List.copyOf(columns), values.clone());
+        return new Row(List.copyOf(columns), values.clone(), null);
+    }
+
+    /** Returns this row with the decimals for which its numbers stand. The array has null for other columns, and is not copied. */
+    @Internal
+    public Row withDecimals(@Nullable BigDecimal[] exact) {
+        return new Row(columns, values, exact);
+    }
+
+    /** Returns the value of a decimal column or calculation with its scale and all its digits; null for any other value. */
+    @Internal
+    public @Nullable BigDecimal decimal(int index) {
+        return decimals == null ? null : decimals[index];
     }
 
     public List<String> columns() {

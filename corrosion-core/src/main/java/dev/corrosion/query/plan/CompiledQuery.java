@@ -4,6 +4,7 @@ import dev.corrosion.Statement;
 import dev.corrosion.sql.PlainSql;
 import dev.corrosion.sql.SqlNames;
 import dev.corrosion.store.sqlite.Statements;
+import dev.corrosion.store.sqlite.UserSql;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSetMetaData;
@@ -29,7 +30,8 @@ public record CompiledQuery(String sql, List<String> columns, ReadSet readSet, R
         ReadSet readSet = ReadSet.of(program, schema, names);
         List<String> columns = new ArrayList<>();
         Map<String, Integer> origins = new HashMap<>();
-        try (PreparedStatement prepared = PlainSql.prepare(connection, sql)) {
+        try (PreparedStatement prepared = 
+                PlainSql.prepare(connection, UserSql.ofSubscribed(connection, sql).sql())) {
             ResultSetMetaData metaData = prepared.getMetaData();
             for (int i = 1; i <= metaData.getColumnCount(); i++) {
                 columns.add(metaData.getColumnLabel(i));

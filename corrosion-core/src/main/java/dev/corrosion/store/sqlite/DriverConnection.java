@@ -4,6 +4,7 @@ import dev.corrosion.sql.PlainSql;
 import dev.corrosion.sql.Untraced;
 import dev.corrosion.store.sqlite.NativeStack.Call;
 import dev.corrosion.store.sqlite.SchemaDepths.Need;
+import dev.corrosion.store.sqlite.rewrite.DecimalFunctions;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
@@ -14,6 +15,8 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.Properties;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.sqlite.SQLiteConnection;
 import org.sqlite.SQLiteErrorCode;
@@ -34,18 +37,33 @@ final class DriverConnection extends JDBC4Connection implements Untraced.Prepare
     private static final String DEFINITIONS = "SELECT sql FROM sqlite_schema WHERE sql IS NOT NULL"
             + " AND NOT (type = 'trigger' AND substr(name, 1, 11) = '__corrosion')";
 
+    /** Statements that may change a table or a view, or take such a change back. */
+    private static final Pattern CHANGE = Pattern.compile(
+            "(?:\\s|--[^\\n]*+|/\\*.*?\\*/)*+(?:(ROLLBACK)|(?:CREATE|ALTER|DROP)(?! (?:TEMP\\w* )?TRIGGER))",
+            Pattern.CASE_INSENSITIVE | Pattern.DOTALL);
+
     /** False while the constructor of the driver applies the settings. */
     private final boolean configured;
 
     private final SchemaDepths depths;
     private final AtomicBoolean released = new AtomicBoolean();
     private final IdleStatements queries = new IdleStatements(IdleStatements.QUERIES);
+    private final UserSql userSql = new UserSql(this);
     private boolean knowsSchema;
+
+    /** The version that this connection has last announced; -1 if it has never changed the schema. */
+    private long announced = -1;
 
     private DriverConnection(String database, Properties settings, SchemaDepths depths) throws SQLException {
         super(PREFIX + database, database, settings);
         this.depths = depths;
         configured = true;
+        try {
+            DecimalFunctions.install(this);
+        } catch (SQLException e) {
+            super.close();
+            throw e;
+        }
     }
 
     static DriverConnection open(String database, Properties settings) throws SQLException {
@@ -75,6 +93,31 @@ final class DriverConnection extends JDBC4Connection implements Untraced.Prepare
 
     IdleStatements queries() {
         return queries;
+    }
+
+    UserSql userSql() {
+        return userSql;
+    }
+
+    SchemaDepths.Changed lastChange() {
+        return depths.lastChange();
+    }
+
+    private void announceChange(boolean rollback) {
+        if (rollback && announced < 0) {
+            return;
+        }
+        try {
+            long now = NativeStack.run(depths.loading(), this::schemaVersion);
+            if (now != announced) {
+                announced = now;
+                depths.announce(now);
+            }
+        } catch (SQLException e) {
+            // No connection reaches this version, so each asks SQLite before every statement.
+            announced = Long.MAX_VALUE;
+            depths.announce(announced);
+        }
     }
 
     @Override
@@ -112,6 +155,7 @@ final class DriverConnection extends JDBC4Connection implements Untraced.Prepare
                     }
                 }
                 depths.learned(version);
+                announced = announced < 0 ? announced : version;
                 return true;
             }
         });
@@ -184,6 +228,8 @@ final class DriverConnection extends JDBC4Connection implements Untraced.Prepare
 
     private final class Prepared extends JDBC4PreparedStatement {
 
+        private final boolean changesSchema;
+        private final boolean rollsBack;
         private Need need;
 
         /** What each further row of the present run needs. */
@@ -192,6 +238,9 @@ final class DriverConnection extends JDBC4Connection implements Untraced.Prepare
         Prepared(String sql, Need need) throws SQLException {
             super(DriverConnection.this, sql);
             this.need = need;
+            Matcher change = CHANGE.matcher(sql);
+            changesSchema = change.lookingAt();
+            rollsBack = changesSchema && change.group(1) != null;
         }
 
         private <T> T run(Call<T> call) throws SQLException {
@@ -204,7 +253,13 @@ final class DriverConnection extends JDBC4Connection implements Untraced.Prepare
             }
             running = Math.min(
                     NativeStack.LARGE, need.running() + PatternDepth.bytes(wildcards * need.patternParameters()));
-            return NativeStack.run(Math.max(need.bytes(), running), call);
+            try {
+                return NativeStack.run(Math.max(need.bytes(), running), call);
+            } finally {
+                if (changesSchema) {
+                    announceChange(rollsBack);
+                }
+            }
         }
 
         @Override

@@ -64,6 +64,10 @@ public final class PreparedStatements implements AutoCloseable {
         traced().capacity = capacity;
     }
 
+    Connection connection() {
+        return connection;
+    }
+
     /** Returns whether the statements belong to this connection. */
     public boolean isFor(Connection other) {
         return connection == other;

@@ -29,6 +29,9 @@ final class SchemaDepths {
      */
     record Need(long bytes, int running, int patternParameters, int revision) {}
 
+    /** A change of the schema, or its rollback, with the {@code schema_version} after it. It may not be committed yet. */
+    record Changed(long number, long version) {}
+
     /** Most that SQLite needs to read a schema or to free it, which any statement may cause. */
     static final int MAX_LOADING = 256 << 10;
 
@@ -76,6 +79,7 @@ final class SchemaDepths {
     private long loading;
     private long version = -1;
     private volatile int revision;
+    private volatile Changed lastChange = new Changed(0, 0);
 
     private SchemaDepths(String file) {
         this.file = file;
@@ -104,6 +108,15 @@ final class SchemaDepths {
         return revision;
     }
 
+    Changed lastChange() {
+        return lastChange;
+    }
+
+    /** Tells all connections that what they know of the schema may be out of date. */
+    synchronized void announce(long schemaVersion) {
+        lastChange = new Changed(lastChange.number() + 1, schemaVersion);
+    }
+
     /** Returns whether the definitions of this {@code schema_version} are known. */
     synchronized boolean knows(long schemaVersion) {
         return version == schemaVersion;
@@ -111,6 +124,7 @@ final class SchemaDepths {
 
     synchronized void learned(long schemaVersion) {
         version = schemaVersion;
+        announce(schemaVersion);
         changed();
     }
 

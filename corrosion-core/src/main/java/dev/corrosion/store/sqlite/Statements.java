@@ -9,6 +9,8 @@ import dev.corrosion.sql.ParameterBinder;
 import dev.corrosion.sql.ParsedStatement;
 import dev.corrosion.sql.PlainSql;
 import dev.corrosion.sql.SqlValues;
+import dev.corrosion.store.sqlite.rewrite.ResultDecimals;
+import dev.corrosion.store.sqlite.rewrite.Rewrite.Rewritten;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -50,20 +52,23 @@ public final class Statements {
             throws SQLException {
         ParsedStatement parsed = ParsedStatement.parse(statement);
         parsed.requireWrite();
-        if (parsed.sql().length() > PreparedStatements.MAX_KEPT_LENGTH) {
-            try (PreparedStatement once = statements.prepareOnce(parsed.sql())) {
-                return execute(once, parsed, maxReturned);
+        Rewritten rewritten = UserSql.of(statements.connection(), parsed.sql());
+        String sql = rewritten.sql();
+        if (sql.length() > PreparedStatements.MAX_KEPT_LENGTH) {
+            try (PreparedStatement once = statements.prepareOnce(sql)) {
+                return execute(once, parsed, rewritten.decimals(), maxReturned);
             }
         }
-        PreparedStatement kept = statements.get(parsed.sql());
+        PreparedStatement kept = statements.get(sql);
         try {
-            return execute(kept, parsed, maxReturned);
+            return execute(kept, parsed, rewritten.decimals(), maxReturned);
         } finally {
-            statements.forgetParameters(parsed.sql(), kept);
+            statements.forgetParameters(sql, kept);
         }
     }
 
-    private static Executed execute(PreparedStatement prepared, ParsedStatement parsed, int maxReturned)
+    private static Executed execute(
+            PreparedStatement prepared, ParsedStatement parsed, ResultDecimals decimals, int maxReturned)
             throws SQLException {
         parsed.bind(prepared);
         if (!prepared.execute()) {
@@ -73,6 +78,7 @@ public final class Statements {
         try (ResultSet rows = prepared.getResultSet()) {
             List<Row> returned = read(
                     rows,
+                    decimals,
                     maxReturned,
                     () -> "the RETURNING clauses of the transaction return more than " + MAX_RETURNED_ROWS
                             + " rows: return fewer, or use several transactions");
@@ -113,14 +119,16 @@ public final class Statements {
         ParsedStatement parsed = ParsedStatement.parse(statement);
         parsed.requireQuery();
         IdleStatements idle = IdleStatements.of(connection);
-        PreparedStatement known = idle.take(parsed.sql(), traced);
-        PreparedStatement prepared = known == null ? PlainSql.prepare(connection, parsed.sql(), traced) : known;
+        Rewritten rewritten = UserSql.of(connection, parsed.sql());
+        String sql = rewritten.sql();
+        PreparedStatement known = idle.take(sql, traced);
+        PreparedStatement prepared = known == null ? PlainSql.prepare(connection, sql, traced) : known;
         boolean kept = false;
         try {
             parsed.bind(prepared);
-            read(prepared.executeQuery(), action);
-            if (known != null || IdleStatements.mayKeep(parsed.verb(), parsed.sql())) {
-                idle.put(parsed.sql(), traced, prepared);
+            read(prepared.executeQuery(), rewritten.decimals(), action);
+            if (known != null || IdleStatements.mayKeep(parsed.verb(), sql)) {
+                idle.put(sql, traced, prepared);
                 kept = true;
             }
         } finally {
@@ -141,9 +149,10 @@ public final class Statements {
         return new Statement(parsed.sql(), parsed.values(), Map.of());
     }
 
-    private static List<Row> read(ResultSet rows, int maxRows, Supplier<String> tooMany) throws SQLException {
+    private static List<Row> read(ResultSet rows, ResultDecimals decimals, int maxRows, Supplier<String> tooMany)
+            throws SQLException {
         List<Row> result = new ArrayList<>();
-        read(rows, addTo(result, maxRows, tooMany));
+        read(rows, decimals, addTo(result, maxRows, tooMany));
         return result;
     }
 
@@ -164,13 +173,13 @@ public final class Statements {
         };
     }
 
-    private static void read(ResultSet rows, Consumer<Row> action) throws SQLException {
+    private static void read(ResultSet rows, ResultDecimals decimals, Consumer<Row> action) throws SQLException {
         // The driver has just read the names, and its metadata would ask SQLite again.
         List<String> columns = rows instanceof CoreResultSet own ? List.of(own.colsMeta) : PlainSql.columns(rows);
         long stack = DriverConnection.lackedStack(rows);
         if (stack == 0) {
             while (rows.next()) {
-                action.accept(row(rows, columns));
+                action.accept(row(rows, columns, decimals));
             }
             return;
         }
@@ -181,7 +190,7 @@ public final class Statements {
             List<Row> batch = new ArrayList<>();
             int limit = size;
             try {
-                more = NativeStack.run(stack, () -> fill(batch, limit, rows, columns));
+                more = NativeStack.run(stack, () -> fill(batch, limit, rows, columns, decimals));
             } finally {
                 batch.forEach(action); // also the rows before a failure
             }
@@ -189,24 +198,25 @@ public final class Statements {
     }
 
     /** Returns whether more rows may follow. */
-    private static boolean fill(List<Row> batch, int limit, ResultSet rows, List<String> columns) throws SQLException {
+    private static boolean fill(List<Row> batch, int limit, ResultSet rows, List<String> columns, ResultDecimals decimals)
+            throws SQLException {
         for (long bytes = 0; batch.size() < limit && bytes < BATCH_BYTES; ) {
             if (!rows.next()) {
                 return false;
             }
-            Row row = row(rows, columns);
+            Row row = row(rows, columns, decimals);
             batch.add(row);
             bytes += ResultBytes.of(row);
         }
         return true;
     }
 
-    private static Row row(ResultSet rows, List<String> columns) throws SQLException {
+    private static Row row(ResultSet rows, List<String> columns, ResultDecimals decimals) throws SQLException {
         HeapMeter meter = new HeapMeter();
         @Nullable Object[] values = new @Nullable Object[columns.size()];
         for (int i = 0; i < values.length; i++) {
             values[i] = SqlValues.read(rows, i + 1, meter);
         }
-        return Row.of(columns, values);
+        return decimals.row(columns, values);
     }
 }

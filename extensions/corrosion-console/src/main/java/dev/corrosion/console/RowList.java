@@ -3,6 +3,7 @@ package dev.corrosion.console;
 import dev.corrosion.NodeStatus;
 import dev.corrosion.http.ApiException;
 import dev.corrosion.http.ApiExtension.Call;
+import dev.corrosion.sql.SqlValues;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -57,11 +58,11 @@ record RowList(Database database, Supplier<NodeStatus> status) {
     private static Found found(ResultSet row, int columns, List<String> key) throws SQLException {
         List<@Nullable String> cells = new ArrayList<>();
         for (int i = 1; i <= columns; i++) {
-            cells.add(CellText.of(row.getObject(i)));
+            cells.add(CellText.of(SqlValues.withoutDecimal(row.getObject(i))));
         }
         List<@Nullable Object> values = new ArrayList<>();
         for (String name : key) {
-            values.add(row.getObject(name));
+            values.add(SqlValues.withoutDecimal(row.getObject(name)));
         }
         return new Found(cells, values);
     }

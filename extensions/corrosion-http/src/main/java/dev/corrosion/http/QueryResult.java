@@ -3,6 +3,7 @@ package dev.corrosion.http;
 import dev.corrosion.internal.access.BoundQuery;
 import dev.corrosion.memory.HeapFullException;
 import dev.corrosion.memory.HeapMeter;
+import dev.corrosion.sql.SqlValues;
 import dev.corrosion.sql.SqliteMessages;
 import java.io.ByteArrayOutputStream;
 import java.sql.Connection;
@@ -174,7 +175,7 @@ final class QueryResult implements AutoCloseable {
         List<@Nullable Object> cells = new ArrayList<>(columns);
         HeapMeter meter = new HeapMeter();
         for (int i = 1; i <= columns; i++) {
-            cells.add(meter.read(from, i));
+            cells.add(SqlValues.withoutDecimal(meter.read(from, i)));
         }
         return cells;
     }

@@ -183,6 +183,10 @@ final class Binding {
         Place place = uses.place(token);
         Object value = value(number);
         Use use = place.calculated() ? Use.OTHER : place.use();
+        if (value instanceof BigDecimal decimal && (place.calculated() || use == Use.COLUMN)) {
+            rewritten = true;
+            return DecimalParameter.of(decimal, place, tokens, this::add);
+        }
         if (value instanceof Instant instant && use == Use.RANGE && form != Form.USUAL) {
             value = StoredForms.sortable(instant);
             use = Use.OTHER; // The caller sees to the order, so there is nothing to warn of.
@@ -198,13 +202,7 @@ final class Binding {
         Integer known = renumbered.putIfAbsent(number, bound.size() + 1);
         boolean same = known != null && Objects.deepEquals(bound.get(known - 1), stored);
         rewritten |= known != null && !same;
-        String parameter = same ? "?" + known : add(stored);
-        if (value instanceof BigDecimal && use == Use.COLUMN) {
-            // The column may be compared anywhere. NUMERIC would turn 20.00 into an integer, which divides otherwise.
-            rewritten = true;
-            return " CAST(" + parameter + (stored instanceof Long ? " AS INTEGER)" : " AS REAL)");
-        }
-        return parameter;
+        return same ? "?" + known : add(stored);
     }
 
     private @Nullable Object value(int number) {

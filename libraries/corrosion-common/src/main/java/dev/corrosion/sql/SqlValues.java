@@ -2,6 +2,7 @@ package dev.corrosion.sql;
 
 import dev.corrosion.memory.HeapMeter;
 import dev.corrosion.values.internal.ValueType;
+import java.math.BigDecimal;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -96,8 +97,13 @@ public final class SqlValues {
         return values;
     }
 
+    /** Returns a value of {@link ResultSet#getObject(int)}, with SQLite's number in place of a decimal of a node's DataSource. */
+    public static @Nullable Object withoutDecimal(@Nullable Object value) {
+        return value instanceof BigDecimal decimal ? Decimals.nearest(decimal.stripTrailingZeros()) : value;
+    }
+
     private static @Nullable Object widened(@Nullable Object value) {
-        return value instanceof Integer small ? (Object) small.longValue() : value;
+        return value instanceof Integer small ? (Object) small.longValue() : withoutDecimal(value);
     }
 
     /** Binds values to consecutive parameters, and returns the index of the next one. */

@@ -7,6 +7,7 @@ import dev.corrosion.postgres.sql.PgStatement;
 import dev.corrosion.postgres.type.PgBuffer;
 import dev.corrosion.postgres.type.PgException;
 import dev.corrosion.sql.PlainSql;
+import dev.corrosion.sql.SqlValues;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -150,7 +151,7 @@ final class JdbcResult implements Result {
         try (HeapMeter meter = new HeapMeter()) {
             do {
                 for (int i = 1; i <= columns.names().size(); i++) {
-                    Object value = meter.read(from, i);
+                    Object value = SqlValues.withoutDecimal(meter.read(from, i));
                     values.add(value);
                     size += OVERHEAD + HeapMeter.sizeOf(value);
                 }
@@ -199,7 +200,7 @@ final class JdbcResult implements Result {
 
     /** Reads a value, and reserves the memory for appending it to a buffer, which may double. */
     static @Nullable Object read(ResultSet rows, int column, PgBuffer body, HeapMeter meter) throws SQLException {
-        Object value = meter.read(rows, column);
+        Object value = SqlValues.withoutDecimal(meter.read(rows, column));
         meter.reserve(ENCODING * HeapMeter.sizeOf(value) + (body.size() < LARGE_BUFFER ? 0 : 2L * body.size()));
         return value;
     }

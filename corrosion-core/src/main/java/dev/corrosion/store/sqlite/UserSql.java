@@ -1,0 +1,170 @@
+package dev.corrosion.store.sqlite;
+
+import dev.corrosion.CorrosionException;
+import dev.corrosion.internal.BoundedMap;
+import dev.corrosion.memory.HeapFullException;
+import dev.corrosion.sql.PlainSql;
+import dev.corrosion.sql.SqlNames;
+import dev.corrosion.sql.TableColumn;
+import dev.corrosion.store.sqlite.SchemaDepths.Changed;
+import dev.corrosion.store.sqlite.rewrite.Rewrite;
+import dev.corrosion.store.sqlite.rewrite.Rewrite.Rewritten;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.sqlite.SQLiteErrorCode;
+import org.sqlite.SQLiteException;
+
+/**
+ * The place through which each statement of a user goes before it is prepared; see {@link Rewrite}. A connection keeps what it has
+ * rewritten until the schema changes. Not thread-safe, like the connection.
+ */
+public final class UserSql implements Rewrite.Schema {
+
+    private static final int MAX_TEXTS = 1024;
+
+    /** Bounds the memory of the kept texts. */
+    private static final int MAX_CHARACTERS = 256 << 10;
+
+    private static final int MAX_TABLES = 1024;
+
+    /** Carries a failure to read the schema through the rewriting. */
+    private static final class Unread extends RuntimeException {
+        private static final long serialVersionUID = 1;
+        private final SQLException failure;
+
+        Unread(SQLException failure) {
+            this.failure = failure;
+        }
+    }
+
+    private record Key(String sql, boolean digits) {}
+
+    private final DriverConnection connection;
+    private final Map<Key, Rewritten> texts = new HashMap<>();
+    private final Map<String, List<TableColumn>> tables = BoundedMap.lru(MAX_TABLES);
+    private final Map<String, String> views = new HashMap<>();
+    private int characters;
+    private @Nullable Changed seen;
+    private long version = -1;
+
+    UserSql(DriverConnection connection) {
+        this.connection = connection;
+    }
+
+    /** Returns what is prepared for a statement. Its result must be read through {@link Rewritten#decimals}. */
+    public static Rewritten of(Connection connection, String sql) throws SQLException {
+        return connection instanceof DriverConnection own ? own.userSql().get(sql, true) : Rewritten.unchanged(sql);
+    }
+
+    /** Like {@link #of}, for a query whose result is compared and sorted, and so has only numbers. */
+    public static Rewritten ofSubscribed(Connection connection, String sql) throws SQLException {
+        return connection instanceof DriverConnection own ? own.userSql().get(sql, false) : Rewritten.unchanged(sql);
+    }
+
+    /** For a known text, SQLite is asked for the version of the schema only until this connection sees the last change. */
+    private Rewritten get(String sql, boolean digits) throws SQLException {
+        Key key = new Key(sql, digits);
+        Changed last = connection.lastChange();
+        Rewritten rewritten = texts.get(key);
+        if (rewritten != null && last.equals(seen) && version >= last.version()) {
+            return rewritten;
+        }
+        if (!Rewrite.mayChange(sql)) {
+            return Rewritten.unchanged(sql);
+        }
+        follow(last);
+        rewritten = texts.get(key);
+        if (rewritten == null) {
+            rewritten = rewrite(sql, digits);
+            keep(key, rewritten);
+        }
+        return rewritten;
+    }
+
+    /** Forgets an earlier schema. */
+    private void follow(Changed last) throws SQLException {
+        long now = PlainSql.number(connection, "PRAGMA schema_version");
+        if (now != version || !last.equals(seen)) {
+            seen = null;
+            forgetTexts();
+            tables.clear();
+            views.clear();
+            // Those of the node have no decimals, and are large.
+            PlainSql.forEach(
+                    connection,
+                    "SELECT name, sql FROM sqlite_schema WHERE type = 'view' AND name <> 'corrosion_changes'",
+                    row -> views.put(SqlNames.lower(row.getString(1)), row.getString(2)));
+            version = now;
+            seen = last;
+        }
+    }
+
+    private void keep(Key key, Rewritten rewritten) {
+        String sql = key.sql();
+        int length = sql.length() + (rewritten.sql().equals(sql) ? 0 : rewritten.sql().length());
+        if (length <= MAX_CHARACTERS / 4) {
+            if (texts.size() == MAX_TEXTS || characters + length > MAX_CHARACTERS) {
+                forgetTexts();
+            }
+            texts.put(key, rewritten);
+            characters += length;
+        }
+    }
+
+    private void forgetTexts() {
+        texts.clear();
+        characters = 0;
+    }
+
+    private Rewritten rewrite(String sql, boolean digits) throws SQLException {
+        Rewritten rewritten;
+        try {
+            rewritten = Rewrite.of(sql, this, digits);
+        } catch (Unread e) {
+            throw e.failure;
+        } catch (HeapFullException e) {
+            throw e;
+        } catch (CorrosionException e) {
+            throw new SQLiteException(e.getMessage(), SQLiteErrorCode.SQLITE_ERROR);
+        }
+        if (!rewritten.unknown().isEmpty()) {
+            requireColumns(rewritten);
+        }
+        return rewritten;
+    }
+
+    private void requireColumns(Rewritten rewritten) throws SQLException {
+        try {
+            PlainSql.prepare(connection, rewritten.sql()).close();
+        } catch (SQLException e) {
+            for (String name : rewritten.unknown()) {
+                if (SqlErrors.reason(e).equals("no such column: " + name)) {
+                    throw new SQLiteException(
+                            "no such column: " + SqlNames.quote(name) + "; correct the name, or write "
+                                    + SqlNames.literal(name) + " if it is a text",
+                            SQLiteErrorCode.SQLITE_ERROR);
+                }
+            }
+        }
+    }
+
+    @Override
+    public List<TableColumn> columns(String table) {
+        return tables.computeIfAbsent(table, name -> {
+            try {
+                return TableColumn.read(connection, name);
+            } catch (SQLException e) {
+                throw new Unread(e);
+            }
+        });
+    }
+
+    @Override
+    public @Nullable String view(String name) {
+        return views.get(name);
+    }
+}

@@ -1,0 +1,278 @@
+package dev.corrosion.store.sqlite.rewrite;
+
+import static dev.corrosion.store.sqlite.rewrite.EditedSql.words;
+
+import dev.corrosion.sql.SqlNames;
+import dev.corrosion.sql.SqlToken;
+import dev.corrosion.store.sqlite.rewrite.Scope.Column;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Reads expressions. Operators that bind less than addition only separate calculations, so their order does not matter. */
+final class ExpressionReader {
+
+    private static final Set<String> SEPARATORS =
+            words("OR AND = == <> != < <= > >= & | << >> IS LIKE GLOB MATCH REGEXP ESCAPE BETWEEN");
+    private static final Set<String> NULL_TESTS = words("ISNULL NOTNULL NULL");
+    private static final List<Set<String>> LEVELS = List.of(words("+ -"), words("* / %"), words("|| -> ->>"));
+    private static final Set<String> PREFIXES = words("+ - ~ NOT");
+    private static final Set<String> QUANTIFIERS = words("DISTINCT ALL");
+    private static final Set<String> DIRECTIONS = words("ASC DESC NULLS FIRST LAST");
+    private static final Set<String> WINDOW_PARTS = words("PARTITION ORDER");
+
+    /** SQLite refuses an expression with more operators in a row. */
+    private static final int MAX_CHAIN = 1000;
+
+    private final EditedSql sql;
+    private final Rewrite rewrite;
+    private final QueryReader queries;
+    private final Calculations calculations;
+
+    ExpressionReader(EditedSql sql, Rewrite rewrite, QueryReader queries) {
+        this.sql = sql;
+        this.rewrite = rewrite;
+        this.queries = queries;
+        this.calculations = new Calculations(sql);
+    }
+
+    Operand read(Scope scope) {
+        int first = sql.at;
+        Operand value = operators(scope, 0);
+        while (true) {
+            boolean negated = sql.take("NOT");
+            if (sql.take("IN")) {
+                members(scope);
+            } else if (sql.take(SEPARATORS)) {
+                sql.take("NOT");
+                if (sql.take("DISTINCT")) {
+                    sql.expect("FROM");
+                }
+                operators(scope, 0);
+            } else if (!((negated || !sql.is("NULL")) && sql.take(NULL_TESTS))) {
+                return value.last() == sql.at - 1 ? value : calculations.plain(first, ValueType.INTEGER);
+            }
+        }
+    }
+
+    private void members(Scope scope) {
+        if (!sql.is("(")) {
+            do {
+                sql.name();
+            } while (sql.take("."));
+        }
+        if (sql.is("(")) {
+            primary(scope);
+        }
+    }
+
+    List<Operand> list(Scope scope) {
+        List<Operand> values = new ArrayList<>();
+        if (!sql.is(")")) {
+            do {
+                values.add(read(scope));
+            } while (sql.take(","));
+        }
+        return values;
+    }
+
+    /**
+     * Reads the terms of ORDER BY, GROUP BY or PARTITION BY.
+     *
+     * @param positions whether a number stands for a column of the result
+     * @param aliasesFirst whether a name stands for a column of the result, even if a table has it too
+     */
+    void terms(Scope scope, boolean positions, boolean aliasesFirst) {
+        sql.expect("BY");
+        do {
+            int first = sql.at;
+            Column alias = aliasesFirst && sql.hasName() ? scope.alias(SqlNames.lower(sql.token(first).name())) : null;
+            Operand term = read(scope);
+            if (term.last() == first || (term.last() == first + 2 && sql.word(first + 1).equals("COLLATE"))) {
+                String text = sql.token(first).text();
+                int position = positions && text.matches("\\d{1,5}") ? Integer.parseInt(text) : 0;
+                asNumber(first, position > 0 && position <= scope.result.size() ? scope.result.get(position - 1) : alias);
+            }
+            while (sql.take(DIRECTIONS)) {
+                // They change no value.
+            }
+        } while (sql.take(","));
+    }
+
+    /** Replaces a reference to a calculated column of the result, which may become a text. */
+    private void asNumber(int token, @Nullable Column column) {
+        Operand value = column == null ? null : column.value();
+        if (value != null && value.calculated()) {
+            sql.replace(token, token, "(" + value.number(sql) + ")");
+        }
+    }
+
+    private Operand operators(Scope scope, int level) {
+        if (level == LEVELS.size()) {
+            return unary(scope);
+        }
+        Operand left = operators(scope, level + 1);
+        for (int length = 0; LEVELS.get(level).contains(sql.word()); length++) {
+            if (length > MAX_CHAIN) {
+                throw new EditedSql.Unreadable();
+            }
+            String operator = sql.word(sql.at++);
+            Operand right = operators(scope, level + 1);
+            if (level < LEVELS.size() - 1) {
+                left = calculations.arithmetic(left.first(), left, operator, right);
+                continue;
+            }
+            if (operator.equals("||")) {
+                calculations.asText(left);
+                calculations.asText(right);
+            }
+            left = calculations.plain(left.first(), ValueType.OTHER);
+        }
+        return left;
+    }
+
+    private Operand unary(Scope scope) {
+        rewrite.enter();
+        int first = sql.at;
+        Operand value;
+        if (sql.take(PREFIXES)) {
+            Operand operand = sql.word(first).equals("NOT") ? operators(scope, 0) : unary(scope);
+            value = switch (sql.word(first)) {
+                case "-" -> calculations.negated(first, operand);
+                case "+" -> same(first, operand);
+                default -> calculations.plain(first, ValueType.INTEGER);
+            };
+        } else {
+            value = primary(scope);
+        }
+        while (sql.take("COLLATE")) {
+            sql.name();
+            value = same(first, value);
+        }
+        rewrite.leave();
+        return value;
+    }
+
+    private Operand same(int first, Operand value) {
+        return new Operand(first, sql.at - 1, value.type(), value.digits(), value.calculated());
+    }
+
+    private Operand primary(Scope scope) {
+        int first = sql.at;
+        SqlToken.Kind kind = sql.token(first).kind();
+        if (kind == SqlToken.Kind.NUMBER) {
+            return calculations.literal(sql.at++);
+        }
+        if (kind == SqlToken.Kind.PARAMETER || sql.is("NULL")) {
+            return calculations.plain(sql.at++, ValueType.ANY);
+        }
+        if (kind == SqlToken.Kind.LITERAL && !sql.word(first + 1).equals(".")) {
+            return calculations.plain(sql.at++, ValueType.OTHER);
+        }
+        if (sql.take("(")) {
+            return parentheses(scope, first);
+        }
+        if (sql.take("CASE")) {
+            return cases(scope, first);
+        }
+        if (sql.take("EXISTS")) {
+            primary(scope);
+            return calculations.plain(first, ValueType.INTEGER);
+        }
+        String name = sql.name();
+        if (!sql.take("(")) {
+            return column(scope, first, name);
+        }
+        if (!sql.word(first).equals("CAST")) {
+            return function(scope, first, name);
+        }
+        Operand value = read(scope);
+        sql.expect("AS");
+        int close = sql.find(Set.of());
+        String type = close > sql.at ? sql.original(sql.at, close - 1) : "";
+        sql.at = close;
+        sql.expect(")");
+        return calculations.cast(first, value, type);
+    }
+
+    private Operand parentheses(Scope scope, int first) {
+        if (queries.begins()) {
+            QueryReader.Result result = queries.read(scope);
+            sql.expect(")");
+            Column only = result.columns().get(0);
+            Operand value = only.value();
+            return result.mayHaveDigits() && value != null && result.columns().size() == 1
+                    ? calculations.choice(first, List.of(value))
+                    : calculations.plain(first, only.type());
+        }
+        List<Operand> values = list(scope);
+        sql.expect(")");
+        return values.size() == 1 ? same(first, values.get(0)) : calculations.plain(first, ValueType.OTHER);
+    }
+
+    private Operand cases(Scope scope, int first) {
+        if (!sql.is("WHEN")) {
+            read(scope);
+        }
+        List<Operand> values = new ArrayList<>();
+        while (sql.take("WHEN")) {
+            read(scope);
+            sql.expect("THEN");
+            values.add(read(scope));
+        }
+        if (sql.take("ELSE")) {
+            values.add(read(scope));
+        }
+        sql.expect("END");
+        return calculations.choice(first, values);
+    }
+
+    private Operand column(Scope scope, int first, String firstName) {
+        String table = null;
+        String name = firstName;
+        while (sql.take(".")) {
+            table = name;
+            name = sql.name();
+        }
+        Column column = scope.find(table, name);
+        if (column == null && table == null) {
+            rewrite.requireName(sql, first);
+        }
+        asNumber(first, column);
+        return calculations.plain(first, column == null ? ValueType.OTHER : column.type());
+    }
+
+    private Operand function(Scope scope, int first, String name) {
+        sql.take(QUANTIFIERS);
+        List<Operand> arguments = sql.take("*") ? List.of() : list(scope);
+        if (sql.take("ORDER")) {
+            terms(scope, false, false);
+        }
+        int close = sql.at;
+        sql.expect(")");
+        if (sql.is("FILTER") && sql.word(sql.at + 1).equals("(")) {
+            sql.at += 2;
+            sql.expect("WHERE");
+            read(scope);
+            sql.expect(")");
+        }
+        boolean window = sql.take("OVER");
+        if (window) {
+            window(scope);
+        }
+        return calculations.function(first, name, arguments, close, window);
+    }
+
+    /** Reads the name or the definition of a window. */
+    void window(Scope scope) {
+        if (!sql.take("(")) {
+            sql.name();
+            return;
+        }
+        for (sql.at = sql.find(WINDOW_PARTS); sql.take(WINDOW_PARTS); sql.at = sql.find(WINDOW_PARTS)) {
+            terms(scope, false, false);
+        }
+        sql.expect(")");
+    }
+}

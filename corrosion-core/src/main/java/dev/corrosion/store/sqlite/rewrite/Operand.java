@@ -1,0 +1,24 @@
+package dev.corrosion.store.sqlite.rewrite;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An expression that has been read, from its first to its last token.
+ *
+ * @param digits SQL that may return the value as a text with all its digits; null if the expression itself has them
+ * @param calculated whether a result should have {@code digits} too
+ */
+record Operand(int first, int last, ValueType type, @Nullable String digits, boolean calculated) {
+
+    Operand(int first, int last, ValueType type) {
+        this(first, last, type, null, false);
+    }
+
+    String exact(EditedSql sql) {
+        return digits == null ? number(sql) : digits;
+    }
+
+    String number(EditedSql sql) {
+        return sql.text(first, last);
+    }
+}

@@ -1,0 +1,75 @@
+package dev.corrosion.store.sqlite.rewrite;
+
+import dev.corrosion.Row;
+import dev.corrosion.sql.Decimals;
+import dev.corrosion.store.sqlite.rewrite.Scope.Column;
+import java.math.BigDecimal;
+import java.util.BitSet;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Which columns of a result are decimals, with their scales. Columns count from 0. Immutable. */
+public final class ResultDecimals {
+
+    public static final ResultDecimals NONE = new ResultDecimals(0);
+
+    private final int[] scales;
+    private final BitSet decimals = new BitSet();
+
+    /** Columns in which SQLite returns a decimal as a text. */
+    private final BitSet digits = new BitSet();
+
+    private ResultDecimals(int columns) {
+        scales = new int[columns];
+    }
+
+    static ResultDecimals of(List<Column> columns, boolean asDigits) {
+        ResultDecimals result = new ResultDecimals(columns.size());
+        for (int i = 0; i < columns.size() && !columns.get(i).equals(Scope.UNKNOWN); i++) {
+            Operand value = columns.get(i).value();
+            result.scales[i] = columns.get(i).type().scale();
+            result.decimals.set(i, columns.get(i).type().isDecimal());
+            result.digits.set(i, asDigits && value != null && value.calculated());
+        }
+        return result.isEmpty() ? NONE : result;
+    }
+
+    public boolean isEmpty() {
+        return decimals.isEmpty();
+    }
+
+    public boolean has(int column) {
+        return column >= 0 && decimals.get(column);
+    }
+
+    /** Returns the scale of a decimal column, or {@link Decimals#ANY_SCALE}. */
+    public int scale(int column) {
+        return scales[column];
+    }
+
+    /** Returns the decimal for which SQLite has returned a value; null if it is none. */
+    public @Nullable BigDecimal decimal(int column, @Nullable Object value) {
+        BigDecimal decimal = has(column) && (value instanceof Number || digits.get(column)) ? Decimals.of(value) : null;
+        return decimal == null ? null : Decimals.withScale(decimal, scales[column]);
+    }
+
+    /** Returns a value that SQLite has returned, with a number in place of digits. */
+    public @Nullable Object number(int column, @Nullable Object value) {
+        BigDecimal decimal = digits.get(column) && value instanceof String ? Decimals.of(value) : null;
+        return decimal == null ? value : Decimals.nearest(decimal);
+    }
+
+    /** Returns the row for the values that SQLite has returned. */
+    public Row row(List<String> columns, @Nullable Object[] values) {
+        if (isEmpty()) {
+            return Row.of(columns, values);
+        }
+        @Nullable Object[] numbers = new Object[values.length];
+        @Nullable BigDecimal[] exact = new BigDecimal[values.length];
+        for (int i = 0; i < values.length; i++) {
+            numbers[i] = number(i, values[i]);
+            exact[i] = decimal(i, values[i]);
+        }
+        return Row.of(columns, numbers).withDecimals(exact);
+    }
+}

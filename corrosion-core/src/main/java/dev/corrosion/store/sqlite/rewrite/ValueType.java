@@ -1,0 +1,85 @@
+package dev.corrosion.store.sqlite.rewrite;
+
+import dev.corrosion.sql.Affinity;
+import dev.corrosion.sql.DecimalType;
+import dev.corrosion.sql.Decimals;
+
+/** What is known about the values of an expression. */
+record ValueType(Kind kind, int scale) {
+
+    /** In the order in which one prevails over another when a CASE chooses between them. */
+    enum Kind {
+        /** A parameter or NULL. */
+        ANY,
+        INTEGER,
+        /** A literal such as 0.1, with which integers are calculated exactly. */
+        FRACTION,
+        /** A literal such as 100.0, which asks SQLite for a REAL, and what is calculated from it. Exact only beside a decimal. */
+        POINT,
+        OTHER,
+        DECIMAL,
+        REAL
+    }
+
+    static final ValueType ANY = new ValueType(Kind.ANY, Decimals.ANY_SCALE);
+    static final ValueType INTEGER = new ValueType(Kind.INTEGER, 0);
+    static final ValueType OTHER = new ValueType(Kind.OTHER, Decimals.ANY_SCALE);
+    static final ValueType REAL = new ValueType(Kind.REAL, Decimals.ANY_SCALE);
+
+    static ValueType decimal(int scale) {
+        return new ValueType(Kind.DECIMAL, scale);
+    }
+
+    static ValueType declared(String type) {
+        DecimalType decimal = DecimalType.of(type);
+        if (decimal != null) {
+            return decimal(decimal.scale());
+        }
+        Affinity affinity = Affinity.of(type, false);
+        return affinity == Affinity.INTEGER ? INTEGER : affinity == Affinity.REAL ? REAL : OTHER;
+    }
+
+    boolean isDecimal() {
+        return kind == Kind.DECIMAL;
+    }
+
+    boolean hasScale() {
+        return scale != Decimals.ANY_SCALE;
+    }
+
+    /** Returns the type of a value that has either of two. */
+    ValueType or(ValueType other) {
+        Kind both = kind.compareTo(other.kind) > 0 ? kind : other.kind;
+        if (both == Kind.DECIMAL) {
+            boolean unknown = (isDecimal() && !hasScale()) || (other.isDecimal() && !other.hasScale());
+            return decimal(unknown ? Decimals.ANY_SCALE : Math.max(scale, other.scale));
+        }
+        return new ValueType(both, hasScale() && other.hasScale() ? Math.max(scale, other.scale) : Decimals.ANY_SCALE);
+    }
+
+    /** Returns the type of the result of an arithmetic operator. */
+    ValueType apply(String operator, ValueType right) {
+        Kind both = or(right).kind;
+        boolean unknown = kind == Kind.ANY || right.kind == Kind.ANY || both == Kind.OTHER;
+        if (both != Kind.DECIMAL && both != Kind.REAL) {
+            if (isLiteral() || right.isLiteral()) {
+                both = both == Kind.FRACTION && !unknown ? Kind.DECIMAL : Kind.POINT;
+            } else if (unknown) {
+                both = Kind.OTHER;
+            }
+        }
+        if (both == Kind.INTEGER) {
+            return INTEGER;
+        }
+        if (!hasScale() || !right.hasScale() || operator.equals("/")) {
+            return new ValueType(both, Decimals.ANY_SCALE);
+        }
+        return new ValueType(
+                both,
+                Math.min(Decimals.MAX_DIGITS, operator.equals("*") ? scale + right.scale : Math.max(scale, right.scale)));
+    }
+
+    boolean isLiteral() {
+        return kind == Kind.FRACTION || kind == Kind.POINT;
+    }
+}

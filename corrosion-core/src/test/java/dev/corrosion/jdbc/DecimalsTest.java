@@ -1,0 +1,188 @@
+package dev.corrosion.jdbc;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.corrosion.Statement;
+import java.math.BigDecimal;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLDataException;
+import java.sql.SQLException;
+import java.sql.Types;
+import java.util.List;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Decimal columns are stored, calculated and returned as in PostgreSQL. */
+class DecimalsTest {
+
+    private static final String SCHEMA = """
+            CREATE TABLE account (id INTEGER PRIMARY KEY, balance NUMERIC(19,2), free NUMERIC, n INTEGER, ratio REAL);
+            CREATE INDEX by_balance ON account (balance);
+            CREATE VIEW halves (id, Half) AS SELECT id, balance / 2 FROM account;
+            """;
+
+    private static TestNode node;
+    private Connection connection;
+
+    @BeforeAll
+    static void open(@TempDir Path directory) {
+        node = TestNode.withSchema(directory, SCHEMA);
+    }
+
+    @AfterAll
+    static void close() {
+        node.close();
+    }
+
+    @BeforeEach
+    void fill() throws SQLException {
+        connection = node.connect();
+        update("DELETE FROM account");
+        update("INSERT INTO account VALUES (1, 0.10, 0.1, 1, 0.1), (2, 0.20, 0.2, 2, 0.2), (3, 5.00, 5, 3, 5)");
+    }
+
+    @AfterEach
+    void disconnect() throws SQLException {
+        connection.close();
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '~', textBlock = """
+            SELECT balance FROM account ORDER BY balance                          | 0.10 0.20 5.00
+            SELECT balance / 2 FROM account WHERE id = 3                          | 2.5000000000000000
+            SELECT free / 2 FROM account WHERE id = 3                             | 2.5000000000000000
+            SELECT n / balance FROM account WHERE id = 3                          | 0.60000000000000000000
+            SELECT balance * 3 FROM account WHERE id = 1                          | 0.30
+            SELECT balance % 0.15 FROM account WHERE id = 2                       | 0.05
+            SELECT -balance * balance FROM account WHERE id = 1                   | -0.0100
+            SELECT sum(balance) FROM account WHERE id < 3                         | 0.30
+            SELECT sum(DISTINCT balance) FILTER (WHERE id < 3) FROM account       | 0.30
+            SELECT coalesce(sum(balance), 0) FROM account WHERE id < 3            | 0.30
+            SELECT avg(balance) FROM account WHERE id < 3                         | 0.15000000000000000000
+            SELECT max(balance) / 2 FROM account                                  | 2.5000000000000000
+            SELECT sum(balance) OVER (ORDER BY id) FROM account                   | 0.10 0.30 5.30
+            SELECT id FROM account WHERE balance + 0.2 = 0.3                      | 1
+            SELECT count(*) FROM account WHERE id < 3 HAVING sum(balance) = 0.3   | 2
+            SELECT balance * 20 AS b FROM account ORDER BY b DESC                 | 100.00 4.00 2.00
+            SELECT balance * 20 FROM account ORDER BY 1                           | 2.00 4.00 100.00
+            SELECT b / 2 FROM (SELECT balance AS b FROM account WHERE id = 3)     | 2.5000000000000000
+            WITH t (b) AS (SELECT balance FROM account) SELECT sum(b) FROM t WHERE b < 1 | 0.30
+            SELECT (SELECT sum(balance) FROM account WHERE id < 3) * 1            | 0.30
+            SELECT balance * 3 FROM account WHERE id = 1 UNION SELECT 0.3         | 0.30
+            SELECT half FROM halves WHERE id = 3                                  | 2.5
+            SELECT round(balance * 10.05, 2) FROM account WHERE id = 1            | 1.01
+            SELECT CAST(n AS DECIMAL(9,2)) / 2 FROM account WHERE id = 3          | 1.5000000000000000
+            SELECT concat(balance, ' EUR') FROM account WHERE id = 3              | 5.00 EUR
+            SELECT n / 2 FROM account WHERE id = 3                                | 1
+            SELECT balance + ratio FROM account WHERE id = 3                      | 10.0
+            """)
+    void calculatesExactly(String sql, String expected) throws SQLException {
+        assertThat(String.join(" ", TestNode.query(connection, sql))).isEqualTo(expected);
+    }
+
+    @Test
+    void storesAQuotient() throws SQLException {
+        update("UPDATE account SET balance = balance / 2 WHERE id = 3");
+        assertThat(balance(3)).isEqualTo("2.50");
+    }
+
+    @Test
+    void guardedWithdrawalsEmptyTheAccount() throws SQLException {
+        BigDecimal amount = new BigDecimal("0.10");
+        update("UPDATE account SET balance = ? WHERE id = 1", new BigDecimal("0.30"));
+        for (int i = 0; i < 3; i++) {
+            assertThat(update("UPDATE account SET balance = balance - ? WHERE id = 1 AND balance >= ?", amount, amount))
+                    .isOne();
+        }
+        assertThat(balance(1)).isEqualTo("0.00");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "INSERT INTO account (id, balance) VALUES (4, ?)",
+                "INSERT INTO account (id, balance) SELECT 4, ? ON CONFLICT DO NOTHING",
+                "INSERT INTO account (id, balance) SELECT 4, ? UNION ALL SELECT 5, 7",
+                "INSERT INTO account (id, balance) SELECT * FROM (VALUES (4, ?))",
+                "INSERT INTO account (id) VALUES (1) ON CONFLICT (id) DO UPDATE SET balance = ?",
+                "UPDATE account SET (n, balance) = (1, ?) WHERE id = 1",
+                "UPDATE account SET balance = coalesce(?, balance) WHERE id = 1",
+                "UPDATE account SET balance = 0 + ? WHERE id = 1"
+            })
+    void roundsWhatItStoresAndRefusesToLoseDigits(String sql) throws SQLException {
+        for (String digits : List.of("99999999999999999.99", "1234567890123456.78")) {
+            assertThatThrownBy(() -> update(sql, new BigDecimal(digits)))
+                    .isInstanceOf(SQLDataException.class)
+                    .hasMessageContaining(digits);
+            assertThatThrownBy(() -> node.corrosion.write(Statement.of(sql, new BigDecimal(digits))))
+                    .hasMessageContaining(digits);
+        }
+        update(sql, new BigDecimal("1.005"));
+        assertThat(TestNode.query(connection, "SELECT balance FROM account WHERE balance = 1.01"))
+                .containsExactly("1.01");
+    }
+
+    @Test
+    void refusesAValueBeyondThePrecision() {
+        assertThatThrownBy(() -> update("UPDATE account SET balance = 100000000000000000"))
+                .hasMessageContaining("is too large for the column account.balance");
+    }
+
+    @Test
+    void describesDecimalsAndKeepsTheNamesOfColumns() throws SQLException {
+        try (PreparedStatement select = connection.prepareStatement(
+                        "SELECT balance * 2, h.* FROM account JOIN halves h USING (id) WHERE id = 3");
+                ResultSet row = select.executeQuery()) {
+            assertThat(row.next()).isTrue();
+            assertThat(row.getObject("balance * 2")).isEqualTo(new BigDecimal("10.00"));
+            assertThat(row.getObject(1, Long.class)).isEqualTo(10);
+            assertThat(row.getDouble(1)).isEqualTo(10);
+            assertThat(row.getMetaData().getColumnType(1)).isEqualTo(Types.NUMERIC);
+            assertThat(row.getMetaData().getColumnLabel(3)).isEqualTo("Half");
+        }
+    }
+
+    @Test
+    void aConditionKeepsItsIndex() {
+        Statement plan = Statement.of(
+                "EXPLAIN QUERY PLAN SELECT balance / 2 FROM account WHERE balance > ? * 1.5 ORDER BY balance",
+                new BigDecimal("0.10"));
+        assertThat(node.corrosion.query(plan))
+                .singleElement()
+                .satisfies(row -> assertThat(row.getString("detail")).contains("by_balance (balance>?)"));
+    }
+
+    @Test
+    void subscriptionsCalculateAlike() {
+        assertThat(node.corrosion
+                        .live(Statement.of("SELECT sum(balance) FROM account WHERE id < 3"))
+                        .blockFirst())
+                .singleElement()
+                .satisfies(row -> assertThat(row.get("sum(balance)")).isEqualTo(0.3));
+    }
+
+    private String balance(int id) throws SQLException {
+        return TestNode.query(connection, "SELECT balance FROM account WHERE id = " + id)
+                .get(0);
+    }
+
+    private int update(String sql, Object... values) throws SQLException {
+        try (PreparedStatement statement = connection.prepareStatement(sql)) {
+            for (int i = 0; i < values.length; i++) {
+                statement.setObject(i + 1, values[i]);
+            }
+            return statement.executeUpdate();
+        }
+    }
+}

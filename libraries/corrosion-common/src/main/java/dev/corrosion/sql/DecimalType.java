@@ -1,0 +1,68 @@
+package dev.corrosion.sql;
+
+import java.math.BigDecimal;
+import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Declared type of a decimal column or of a CAST, such as {@code NUMERIC(19,2)}.
+ *
+ * @param precision 0 if it is not declared
+ * @param scale {@link Decimals#ANY_SCALE} if the precision is not declared
+ */
+public record DecimalType(int precision, int scale) {
+
+    /**
+     * Type to which {@link DecimalParameter} casts a decimal with a fraction. SQLite takes it for REAL, so that an agent of an earlier release
+     * does not divide 20.00 as an integer.
+     */
+    static final String OF_PARAMETER = "DECIMAL_REAL";
+
+    private static final Pattern DECLARED = Pattern.compile(
+            "(?i)(?:NUMERIC|DECIMAL|DEC|NUMBER|" + OF_PARAMETER
+                    + ")\\s*(?:\\(\\s*(\\d{1,4})\\s*(?:,\\s*(\\d{1,3})\\s*)?\\))?(?:\\s+UNSIGNED)?");
+
+    /** Returns null for any other type. */
+    public static @Nullable DecimalType of(String declared) {
+        Matcher match = DECLARED.matcher(declared);
+        if (!match.matches()) {
+            return null;
+        }
+        return match.group(1) == null
+                ? new DecimalType(0, Decimals.ANY_SCALE)
+                : new DecimalType(
+                        Integer.parseInt(match.group(1)),
+                        match.group(2) == null ? 0 : Integer.parseInt(match.group(2)));
+    }
+
+    /**
+     * Rounds a value to the scale.
+     *
+     * @param target names what gets the value
+     * @throws ArithmeticException if it is too large for the precision
+     */
+    public BigDecimal fit(BigDecimal value, Supplier<String> target) {
+        BigDecimal rounded = scale == Decimals.ANY_SCALE ? value : Decimals.round(value, scale);
+        if (precision > 0 && rounded.precision() > precision) {
+            throw Decimals.refusal(value.toPlainString() + " is too large for " + target.get() + ", which has "
+                    + precision + " digits, " + scale + " of them after the point; declare more digits");
+        }
+        return rounded;
+    }
+
+    /**
+     * Returns the number that a column of this type stores for a value.
+     *
+     * @throws ArithmeticException if it is too large, or SQLite has no number with its digits
+     */
+    public Object stored(BigDecimal value, Supplier<String> column) {
+        BigDecimal rounded = fit(value, column);
+        if (!Decimals.isKept(rounded)) {
+            throw Decimals.refusal(rounded.toPlainString() + " would lose digits in " + column.get()
+                    + ", since SQLite keeps 15; round it, as in round(x, 2), or store it in a TEXT column");
+        }
+        return Decimals.nearest(rounded);
+    }
+}
