@@ -63,7 +63,12 @@ final class InternalTables {
 
     /** Rebuilds the indexes that another SQLite has computed: before an upgrade, or on the node that wrote a snapshot or a backup. */
     private static void refreshIndexes(Connection connection) throws SQLException {
-        if (!Indexes.areOfThisSqlite(connection) && Indexes.rebuildComputed(connection)) {
+        if (Indexes.areOfThisSqlite(connection)) {
+            return;
+        }
+        boolean rebuilt = Indexes.rebuildComputed(connection);
+        StoredLetters.refresh(connection); // which needs the right indexes
+        if (rebuilt) {
             PlainSql.update(
                     connection, "REPLACE INTO __corrosion_meta VALUES ('indexed_by', ?)", Indexes.builder(connection));
         }

@@ -59,6 +59,7 @@ final class DriverConnection extends JDBC4Connection implements Untraced.Prepare
         this.depths = depths;
         configured = true;
         try {
+            Letters.install(this);
             DecimalFunctions.install(this);
         } catch (SQLException e) {
             super.close();

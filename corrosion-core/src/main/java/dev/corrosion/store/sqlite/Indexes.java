@@ -34,13 +34,14 @@ public final class Indexes {
         return PlainSql.texts(connection, COMPUTED);
     }
 
-    /** Names the version of SQLite and the platform. */
+    /** Names the version of SQLite, the platform, and the Java whose Unicode {@link Letters} follows. */
     public static String builder(Connection connection) throws SQLException {
         return String.join(
                 " ",
                 connection.getMetaData().getDatabaseProductVersion(),
                 System.getProperty("os.name"),
-                System.getProperty("os.arch"));
+                System.getProperty("os.arch"),
+                "Java " + Runtime.version().feature());
     }
 
     /** Returns whether the file says that this {@link #builder} has made its computed indexes. */

@@ -27,7 +27,7 @@ final class TableCopy {
 
     /** Selects the values that a node keeps beside a table. */
     private static final String PARKED =
-            " FROM __corrosion_parked p WHERE lower(tbl) = ? AND iif(cid = '-1', cl % 2 = 1, val IS NOT NULL)";
+            " FROM __corrosion_parked p WHERE tbl = ? COLLATE NOCASE AND iif(cid = '-1', cl % 2 = 1, val IS NOT NULL)";
 
     private static final String IS_INCOMPLETE =
             "EXISTS (SELECT 1 FROM __corrosion_incomplete i WHERE i.tbl = p.tbl AND i.pk = p.pk)";
@@ -101,11 +101,16 @@ final class TableCopy {
     }
 
     private List<String> columns(Corrosion corrosion) {
-        return texts(corrosion, "SELECT lower(name) FROM pragma_table_info(?) ORDER BY 1", table);
+        return lower(texts(corrosion, "SELECT name FROM pragma_table_info(?) ORDER BY name COLLATE NOCASE", table));
     }
 
     private List<String> key(Corrosion corrosion) {
-        return texts(corrosion, "SELECT lower(name) FROM pragma_table_info(?) WHERE pk > 0 ORDER BY pk", table);
+        return lower(texts(corrosion, "SELECT name FROM pragma_table_info(?) WHERE pk > 0 ORDER BY pk", table));
+    }
+
+    /** SQL's lower would also change letters whose case matters in a name. */
+    private static List<String> lower(List<String> names) {
+        return names.stream().map(SqlNames::lower).toList();
     }
 
     private static String names(List<String> columns) {
@@ -245,7 +250,7 @@ final class TableCopy {
         if (!unexplained.isEmpty()) {
             Untraced.forEachRow(
                     other,
-                    Statement.of("SELECT pk FROM corrosion_changes WHERE lower(\"table\") = ? AND cl % 2 = 0", table),
+                    Statement.of("SELECT pk FROM corrosion_changes WHERE \"table\" = ? COLLATE NOCASE AND cl % 2 = 0", table),
                     tombstone -> unexplained.remove(String.valueOf(tombstone.get(0))));
         }
         if (!unexplained.isEmpty()) {

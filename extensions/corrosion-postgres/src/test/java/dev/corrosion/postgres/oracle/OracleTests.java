@@ -24,7 +24,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.core.io.ClassPathResource;
 
-/** Compares a node with the PostgreSQL on loopback that .ci/postgres starts. Its locale is C, since that is how a node treats texts. */
+/** Compares a node with the PostgreSQL on loopback that .ci/postgres starts. Like a node, it sorts texts as in C, and knows all letters. */
 @EnabledIfSystemProperty(named = "oracle.port", matches = "\\d+", disabledReason = "run by .ci/postgres")
 class OracleTests {
 
