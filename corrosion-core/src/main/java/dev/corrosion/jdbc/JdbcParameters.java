@@ -1,5 +1,6 @@
 package dev.corrosion.jdbc;
 
+import dev.corrosion.sql.LikeEscape;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.Statement;
 import dev.corrosion.sql.ParameterBinder;
@@ -128,6 +129,14 @@ final class JdbcParameters {
 
     /** Returns the statement with the current values. */
     StatementExecution.BoundStatement bind(JdbcSql sql) throws SQLException {
+        if (!LikeEscape.isIn(values)) {
+            return bind(sql, values);
+        }
+        Statement escaped = LikeEscape.declare(sql.text(), values);
+        return bind(sql.withText(escaped.sql()), escaped.parameters());
+    }
+
+    private static StatementExecution.BoundStatement bind(JdbcSql sql, List<@Nullable Object> values) throws SQLException {
         if (ParameterBinder.areSimple(values)) {
             return new StatementExecution.BoundStatement(sql, new ArrayList<>(values));
         }

@@ -1,5 +1,7 @@
 package dev.corrosion.spring.data;
 
+import org.springframework.data.relational.core.dialect.Escaper;
+import dev.corrosion.sql.LikeEscape;
 import java.util.Collection;
 import org.springframework.data.jdbc.core.dialect.JdbcArrayColumns;
 import org.springframework.data.jdbc.core.dialect.JdbcDialect;
@@ -56,6 +58,11 @@ class DialectWithoutUpsert extends AnsiDialect implements JdbcDialect {
     @Override
     public Collection<Object> getConverters() {
         return ValueConverters.all();
+    }
+
+    @Override
+    public Escaper getLikeEscaper() {
+        return Escaper.of(LikeEscape.MARK);
     }
 
     @Override

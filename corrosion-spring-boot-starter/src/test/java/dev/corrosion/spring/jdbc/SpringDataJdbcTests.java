@@ -1,5 +1,13 @@
 package dev.corrosion.spring.jdbc;
 
+import org.springframework.data.jdbc.core.JdbcAggregateTemplate;
+import org.springframework.data.domain.ExampleMatcher.StringMatcher;
+import org.springframework.data.domain.ExampleMatcher;
+import org.springframework.data.domain.Example;
+import org.springframework.data.jdbc.core.mapping.JdbcMappingContext;
+import org.springframework.data.relational.repository.query.RelationalExampleMapper;
+import org.springframework.data.relational.core.query.Query;
+import org.springframework.jdbc.core.JdbcTemplate;
 import static dev.corrosion.spring.jdbc.NodeContext.titles;
 import static dev.corrosion.spring.jdbc.NodeContext.versions;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -33,7 +41,7 @@ import org.springframework.data.repository.PagingAndSortingRepository;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
-/** Tests Spring Data JDBC with a dialect defined by the application. */
+/** Tests Spring Data JDBC with our dialect, and with one that the application defines. */
 @Tag("medium")
 class SpringDataJdbcTests {
 
@@ -45,6 +53,14 @@ class SpringDataJdbcTests {
         Optional<Todo> findByTitle(String title);
 
         List<Todo> findTop2ByDoneOrderByTitle(boolean done);
+
+        List<Todo> findByTitleContaining(String part);
+
+        List<Todo> findByTitleNotContaining(String part);
+
+        List<Todo> findByTitleStartingWithIgnoreCase(String start);
+
+        long deleteByTitleEndingWith(String end);
     }
 
     /** Converts 0 and 1, since SQLite has no boolean type. */
@@ -111,6 +127,37 @@ class SpringDataJdbcTests {
         BeforeConvertCallback<Todo> newId() {
             return todo -> todo.id() != null ? todo : new Todo(UUID.randomUUID().toString(), todo.title(), todo.done());
         }
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @EnableJdbcRepositories(considerNestedRepositories = true, basePackageClasses = SpringDataJdbcTests.class)
+    static class WithOurDialect {}
+
+    @Test
+    void searchesForWildcardsAsTheyAreWritten(@TempDir Path directory) {
+        NodeContext.in(directory, DataJdbcRepositoriesAutoConfiguration.class)
+                .withUserConfiguration(WithOurDialect.class)
+                .run(context -> {
+                    JdbcTemplate jdbc = context.getBean(JdbcTemplate.class);
+                    jdbc.update("INSERT INTO todos (id, title) VALUES ('a', 'änn_lee'), ('b', 'ännxlee'), ('c', 'C:\\x_50%')");
+                    Todos todos = context.getBean(Todos.class);
+
+                    assertThat(todos.findByTitleContaining("nn_l")).extracting(Todo::id).containsExactly("a");
+                    assertThat(todos.findByTitleNotContaining("_")).extracting(Todo::id).containsExactly("b");
+                    assertThat(todos.findByTitleStartingWithIgnoreCase("ÄNN_")).extracting(Todo::id).containsExactly("a");
+                    assertThat(todos.findByTitleContaining("\\x")).extracting(Todo::id).containsExactly("c");
+                    assertThat(todos.findByTitleContaining("\\x_")).extracting(Todo::id).containsExactly("c");
+                    Query example = new RelationalExampleMapper(context.getBean(JdbcMappingContext.class))
+                            .getMappedExample(Example.of(
+                                    new Todo(null, "n_l", false),
+                                    ExampleMatcher.matching().withIgnorePaths("done").withStringMatcher(StringMatcher.CONTAINING)));
+                    assertThat(context.getBean(JdbcAggregateTemplate.class).findAll(example, Todo.class))
+                            .extracting(Todo::id)
+                            .containsExactly("a");
+                    assertThat(jdbc.queryForList("SELECT id FROM todos WHERE title LIKE ?", String.class, "C:\\x%"))
+                            .containsExactly("c");
+                    assertThat(todos.deleteByTitleEndingWith("%")).isOne();
+                });
     }
 
     @Test
