@@ -126,7 +126,7 @@ public final class Evaluation implements RoutedQuery {
         bytes = told.stream()
                 .mapToLong(row -> QueryRun.ROW_OVERHEAD + ResultBytes.of(row.row()))
                 .sum();
-        RerunResult now = new RerunResult(analysis.rerun(), analysis.readSet(), run, ids);
+        RerunResult now = new RerunResult(analysis.rerun(), analysis, run, ids);
         now.restore(told);
         List<ResultChange> changes = new ArrayList<>(now.reset(snapshot, null));
         result = now;
@@ -290,12 +290,12 @@ public final class Evaluation implements RoutedQuery {
 
     private KeptResult kept(Plan by) {
         if (by instanceof KeyedPlan keyed) {
-            return new KeyedResult(keyed, analysis.columns(), run, ids);
+            return new KeyedResult(keyed, analysis, run, ids);
         }
         if (by instanceof GroupPlan grouped) {
-            return new GroupedResult(grouped, analysis.columns(), run, ids);
+            return new GroupedResult(grouped, analysis, run, ids);
         }
-        return new RerunResult((RerunPlan) by, analysis.readSet(), run, ids);
+        return new RerunResult((RerunPlan) by, analysis, run, ids);
     }
 
     private List<ResultChange> replace(Connection snapshot, KeptResult next, @Nullable Cause cause)

@@ -56,16 +56,16 @@ final class GroupedResult implements KeptResult {
     }
 
     private final GroupPlan plan;
-    private final List<String> columns;
+    private final QueryAnalysis query;
     private final QueryRun run;
     private final RowIds ids;
     private final KeyedRows<Object> rows;
     private final Map<Object, Group> groups = new HashMap<>();
     private int size;
 
-    GroupedResult(GroupPlan plan, List<String> columns, QueryRun run, RowIds ids) {
+    GroupedResult(GroupPlan plan, QueryAnalysis query, QueryRun run, RowIds ids) {
         this.plan = plan;
-        this.columns = columns;
+        this.query = query;
         this.run = run;
         this.ids = ids;
         this.rows = new KeyedRows<>(plan.rows(), run);
@@ -214,7 +214,7 @@ final class GroupedResult implements KeptResult {
         if (!step.now.isEmpty()) {
             throw new CannotFollow("two of its groups cannot be told apart");
         }
-        step.now = List.of(KeptRow.read(0, columns, row, null, plan.order()));
+        step.now = List.of(KeptRow.read(0, query, row, null, plan.order()));
     }
 
     private static void requireSame(List<@Nullable Object> group, List<@Nullable Object> row) {

@@ -19,11 +19,11 @@ record KeptRow(
 
     /** Converts a row that was read: the columns of the result come first, those of ORDER BY last. */
     static KeptRow read(
-            long id, List<String> columns, @Nullable Object[] values, @Nullable Object key, SortOrder order) {
+            long id, QueryAnalysis query, @Nullable Object[] values, @Nullable Object key, SortOrder order) {
         int terms = order.terms().size();
         return new KeptRow(
                 id,
-                Row.of(columns, Arrays.copyOf(values, columns.size())),
+                query.row(values),
                 key,
                 terms == 0 ? null : Arrays.copyOfRange(values, values.length - terms, values.length));
     }

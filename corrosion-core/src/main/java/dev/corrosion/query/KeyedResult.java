@@ -23,15 +23,15 @@ import org.jspecify.annotations.Nullable;
 final class KeyedResult implements KeptResult {
 
     private final KeyedPlan plan;
-    private final List<String> columns;
+    private final QueryAnalysis query;
     private final QueryRun run;
     private final RowIds ids;
     private final KeyedRows<KeptRow> rows;
     private int size;
 
-    KeyedResult(KeyedPlan plan, List<String> columns, QueryRun run, RowIds ids) {
+    KeyedResult(KeyedPlan plan, QueryAnalysis query, QueryRun run, RowIds ids) {
         this.plan = plan;
-        this.columns = columns;
+        this.query = query;
         this.run = run;
         this.ids = ids;
         this.rows = new KeyedRows<>(plan, run);
@@ -89,7 +89,7 @@ final class KeyedResult implements KeptResult {
 
     /** Returns the columns of the result for a row; null if one is unknown. */
     private @Nullable Object @Nullable [] values(WrittenRow row, @Nullable List<@Nullable Object> before) {
-        @Nullable Object[] values = new @Nullable Object[columns.size()];
+        @Nullable Object[] values = new @Nullable Object[query.columns().size()];
         Set<String> changed = row.columns();
         for (int i = 0; i < values.length; i++) {
             Column column = plan.copied().get(i);
@@ -134,7 +134,7 @@ final class KeyedResult implements KeptResult {
         changes.affected().groups().forEach((group, affected) -> {
             List<KeptRow> read = new ArrayList<>(affected.rows().size());
             for (@Nullable Object[] values : affected.rows()) {
-                read.add(KeptRow.read(0, columns, values, rows.layout().optionalKeys(values), plan.order()));
+                read.add(KeptRow.read(0, query, values, rows.layout().optionalKeys(values), plan.order()));
             }
             now.put(group, diff.group(rows.groups().getOrDefault(group, List.of()), read, affected.cause()));
         });

@@ -1,5 +1,6 @@
 package dev.corrosion.query;
 
+import dev.corrosion.Row;
 import dev.corrosion.Statement;
 import dev.corrosion.SubscriptionPlan;
 import dev.corrosion.query.plan.CompiledQuery;
@@ -17,6 +18,7 @@ import dev.corrosion.sql.SqlToken;
 import dev.corrosion.sql.SqlTokenizer;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -83,6 +85,16 @@ public final class QueryAnalysis {
     /** Returns the names of the result columns. */
     public List<String> columns() {
         return compiled.columns();
+    }
+
+    /** Returns the row of the result with which these values begin. */
+    Row row(@Nullable Object[] values) {
+        return compiled.decimals().row(columns(), Arrays.copyOf(values, columns().size()));
+    }
+
+    /** Returns a row of the result that was stored, and so has lost its decimals. */
+    public Row restored(Row stored) {
+        return compiled.decimals().isEmpty() ? stored : row(stored.values().toArray());
     }
 
     public ReadSet readSet() {

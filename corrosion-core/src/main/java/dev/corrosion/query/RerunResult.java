@@ -1,7 +1,6 @@
 package dev.corrosion.query;
 
 import dev.corrosion.Row;
-import dev.corrosion.query.plan.ReadSet;
 import dev.corrosion.query.plan.RerunPlan;
 import dev.corrosion.query.rows.Cause;
 import dev.corrosion.query.rows.ChangedRows;
@@ -28,15 +27,15 @@ import org.jspecify.annotations.Nullable;
 final class RerunResult implements KeptResult {
 
     private final RerunPlan plan;
-    private final ReadSet readSet;
+    private final QueryAnalysis query;
     private final QueryRun run;
     private final RowIds ids;
     private List<ResultRow> told = List.of();
     private long completeNanos;
 
-    RerunResult(RerunPlan plan, ReadSet readSet, QueryRun run, RowIds ids) {
+    RerunResult(RerunPlan plan, QueryAnalysis query, QueryRun run, RowIds ids) {
         this.plan = plan;
-        this.readSet = readSet;
+        this.query = query;
         this.run = run;
         this.ids = ids;
     }
@@ -50,14 +49,14 @@ final class RerunResult implements KeptResult {
     public List<ResultChange> reset(Connection snapshot, @Nullable Cause cause) throws SQLException {
         long begun = run.clock().getAsLong();
         List<Row> rows = new ArrayList<>();
-        run.each(snapshot, plan.sql(), List.of(), values -> rows.add(Row.of(plan.columns(), values)));
+        run.each(snapshot, plan.sql(), List.of(), values -> rows.add(query.row(values)));
         completeNanos = run.clock().getAsLong() - begun;
         return changesTo(rows, cause);
     }
 
     @Override
     public List<ResultChange> update(Connection snapshot, ChangedRows changed) throws SQLException {
-        return reset(snapshot, changed.last(readSet));
+        return reset(snapshot, changed.last(query.readSet()));
     }
 
     @Override

@@ -37,9 +37,14 @@ record DeclaredSchema(List<Table> tables, List<Other> others) {
      * Declared index, view or trigger.
      *
      * @param target table or view to which it belongs; a view belongs to itself
-     * @param sql statement to be executed in the database
+     * @param sql statement that the database remembers, and that every release can read
+     * @param installed statement to be executed in the database
      */
-    record Other(Kind kind, String name, String target, String sql, SchemaStatement statement) {
+    record Other(Kind kind, String name, String target, String sql, String installed, SchemaStatement statement) {
+
+        Other(Kind kind, String name, String target, String sql, SchemaStatement statement) {
+            this(kind, name, target, sql, sql, statement);
+        }
 
         boolean is(Kind otherKind, String otherName) {
             return kind == otherKind && SqlNames.same(name, otherName);

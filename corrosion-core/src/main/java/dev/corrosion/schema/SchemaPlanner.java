@@ -114,7 +114,7 @@ final class SchemaPlanner {
                 if (other == null && memory.has(kind, item.name()) && !staysWithItsTable(item)) {
                     dropped.add(item);
                     add(new DropObject(kind, item.name(), false, drop));
-                } else if (other != null && !item.isMadeBy(other.sql())) {
+                } else if (other != null && !item.isMadeBy(other.installed())) {
                     dropped.add(item);
                     add(new DropObject(kind, item.name(), true, drop), other.statement());
                 }
@@ -373,7 +373,7 @@ final class SchemaPlanner {
             }
             Item there = present.find(other.kind(), other.name()).orElse(null);
             if (there == null || dropped.contains(there)) {
-                List<String> sql = new ArrayList<>(List.of(other.sql()));
+                List<String> sql = new ArrayList<>(List.of(other.installed()));
                 if (other.kind() == Kind.VIEW && there != null) {
                     kept(other.name()).forEach(trigger -> sql.add(trigger.sql()));
                 }

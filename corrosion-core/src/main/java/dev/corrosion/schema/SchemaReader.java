@@ -75,6 +75,13 @@ final class SchemaReader {
             compile(other);
         }
         faults.requireNone();
+        for (int i = 0; i < others.size(); i++) {
+            Other other = others.get(i);
+            if (other.kind() == Kind.TRIGGER) {
+                String installed = UserTrigger.of(other.sql()).rewritten(scratch);
+                others.set(i, new Other(Kind.TRIGGER, other.name(), other.target(), other.sql(), installed, other.statement()));
+            }
+        }
         return schema;
     }
 

@@ -2,6 +2,10 @@ package dev.corrosion.schema;
 
 import dev.corrosion.CorrosionOptions.SchemaSource;
 import dev.corrosion.SchemaException;
+import dev.corrosion.SchemaPlan.CreateObject;
+import dev.corrosion.SchemaPlan.DropObject;
+import dev.corrosion.SchemaPlan.Kind;
+import dev.corrosion.SchemaPlan.Step;
 import dev.corrosion.sql.SqlNames;
 import dev.corrosion.store.sqlite.SqlErrors;
 import java.nio.file.Path;
@@ -34,10 +38,20 @@ public final class StoredSchema {
             throw new SchemaException(
                     "failed to read the schema of the database " + database + ": " + SqlErrors.reason(e), e);
         }
-        if (!SchemaMigration.plan(database, sources, false).isEmpty()) {
+        List<Step> steps = SchemaMigration.plan(database, sources, false).steps();
+        if (!steps.stream().allMatch(step -> renewsTrigger(step, steps))) {
             throw new SchemaException("the database " + database + " differs from the schema that it was opened with");
         }
         return sources;
+    }
+
+    /** Another release may have rewritten the same trigger otherwise. */
+    private static boolean renewsTrigger(Step step, List<Step> all) {
+        String name = step instanceof CreateObject made && made.kind() == Kind.TRIGGER
+                ? made.name()
+                : step instanceof DropObject dropped && dropped.kind() == Kind.TRIGGER ? dropped.name() : null;
+        return all.stream()
+                .anyMatch(other -> other instanceof DropObject dropped && dropped.replaced() && SqlNames.same(dropped.name(), name));
     }
 
     private static String origins(Connection connection) throws SQLException {

@@ -6,6 +6,9 @@ import dev.corrosion.sql.Nesting;
 import dev.corrosion.sql.SqlToken;
 import dev.corrosion.sql.SqlTokenizer;
 import dev.corrosion.sql.TableColumn;
+import dev.corrosion.store.sqlite.UserSql;
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.util.List;
 
 /**
@@ -47,6 +50,37 @@ record UserTrigger(String sql, List<SqlToken> tokens, int event, int on) {
         }
         String condition = SqlToken.span(sql, tokens.subList(when + 1, begin));
         return head + " WHEN " + LOCAL + " AND (" + condition + ") " + body;
+    }
+
+    /**
+     * Returns the trigger with its condition and statements as {@link UserSql} rewrites them, since SQLite runs them by itself.
+     *
+     * @param schema a connection that has all tables and views
+     */
+    String rewritten(Connection schema) throws SQLException {
+        String table = tokens.get(tokens.get(on + 2).is(".") ? on + 3 : on + 1).name();
+        int begin = begin();
+        int when = Nesting.find(tokens.subList(0, begin), on, "WHEN");
+        StringBuilder head = new StringBuilder(sql.substring(0, tokens.get(when).end()));
+        boolean changed = false;
+        if (when < begin) {
+            String select = "SELECT 1 WHERE ";
+            String condition = select + SqlToken.span(sql, tokens.subList(when + 1, begin));
+            String rewritten = UserSql.inTrigger(schema, condition, table);
+            changed = !rewritten.equals(condition);
+            head.append(' ').append(rewritten.substring(select.length())).append(" BEGIN");
+        }
+        StringBuilder body = new StringBuilder();
+        for (int first = begin + 1, i = first; i < tokens.size(); i++) {
+            if (tokens.get(i).kind() == SqlToken.Kind.SEMICOLON) {
+                String statement = SqlToken.span(sql, tokens.subList(first, i));
+                String rewritten = UserSql.inTrigger(schema, statement, table);
+                changed |= !rewritten.equals(statement);
+                body.append(rewritten).append("; ");
+                first = i + 1;
+            }
+        }
+        return changed ? head + " " + body + "END" : sql;
     }
 
     /** Returns the trigger as it was declared, if this is a result of {@link #localOnly}. */

@@ -276,7 +276,7 @@ final class SharedQuery {
      */
     void start(Connection snapshot, LongSupplier clock) throws SQLException {
         long begun = clock.getAsLong();
-        Stored known = stored;
+        Stored known = stored == null ? null : stored.withRows(evaluation.analysis()::restored);
         stored = null;
         if (known == null) {
             requireWantedAnew();

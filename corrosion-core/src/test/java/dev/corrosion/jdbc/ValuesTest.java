@@ -166,15 +166,15 @@ class ValuesTest {
         assertThat(query(atLeast.formatted(">"), new BigDecimal("3.33333333333333333333333333")))
                 .isEqualTo(2);
         assertThat(query(atLeast.formatted("<"), new BigDecimal("1E+300"))).isEqualTo(3);
-        assertThat(query("SELECT 10 / ?", new BigDecimal("4.00"))).isEqualTo(2.5);
+        assertThat(query("SELECT 10 / ?", new BigDecimal("4.00"))).isEqualTo(new BigDecimal("2.5000000000000000"));
     }
 
     @Test
     void keepsAllDigitsOfDecimalsInTextColumns() throws SQLException {
         BigDecimal wei = new BigDecimal("1234567890.123456789012345678");
         for (String sql : List.of(
-                "INSERT INTO v (id, text, number) VALUES (1, ?, ?)",
-                "UPDATE v SET text = ?, number = ? WHERE id = 1")) {
+                "INSERT INTO v (id, text, number) VALUES (1, ?, round(?, 2))",
+                "UPDATE v SET text = ?, number = round(?, 2) WHERE id = 1")) {
             try (PreparedStatement write = connection.prepareStatement(sql)) {
                 write.setBigDecimal(1, wei);
                 write.setBigDecimal(2, wei);
@@ -183,7 +183,7 @@ class ValuesTest {
             try (java.sql.Statement statement = connection.createStatement();
                     ResultSet row = statement.executeQuery("SELECT text, number FROM v")) {
                 assertThat(row.getBigDecimal(1)).isEqualTo(wei);
-                assertThat(row.getObject(2)).isEqualTo(wei.doubleValue());
+                assertThat(row.getObject(2)).isEqualTo(new BigDecimal("1234567890.12"));
             }
         }
     }

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NoSuchElementException;
 import java.util.Objects;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,9 +24,9 @@ public final class Row {
     private final @Nullable Object[] values;
 
     /** Null unless the row has decimals. */
-    private final @Nullable BigDecimal @Nullable [] decimals;
+    private final @Nullable BiFunction<Row, Integer, @Nullable BigDecimal> decimals;
 
-    private Row(List<String> columns, @Nullable Object[] values, @Nullable BigDecimal @Nullable [] decimals) {
+    private Row(List<String> columns, @Nullable Object[] values, @Nullable BiFunction<Row, Integer, @Nullable BigDecimal> decimals) {
         this.columns = columns;
         this.values = values;
         this.decimals = decimals;
@@ -39,16 +40,16 @@ public final class Row {
         return new Row(List.copyOf(columns), values.clone(), null);
     }
 
-    /** Returns this row with the decimals for which its numbers stand. The array has null for other columns, and is not copied. */
+    /** Returns this row with the decimals for which its numbers stand; see {@link #decimal}. */
     @Internal
-    public Row withDecimals(@Nullable BigDecimal[] exact) {
+    public Row withDecimals(BiFunction<Row, Integer, @Nullable BigDecimal> exact) {
         return new Row(columns, values, exact);
     }
 
     /** Returns the value of a decimal column or calculation with its scale and all its digits; null for any other value. */
     @Internal
     public @Nullable BigDecimal decimal(int index) {
-        return decimals == null ? null : decimals[index];
+        return decimals == null ? null : decimals.apply(this, index);
     }
 
     public List<String> columns() {

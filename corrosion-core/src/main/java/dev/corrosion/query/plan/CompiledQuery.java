@@ -5,6 +5,8 @@ import dev.corrosion.sql.PlainSql;
 import dev.corrosion.sql.SqlNames;
 import dev.corrosion.store.sqlite.Statements;
 import dev.corrosion.store.sqlite.UserSql;
+import dev.corrosion.store.sqlite.rewrite.ResultDecimals;
+import dev.corrosion.store.sqlite.rewrite.Rewrite.Rewritten;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSetMetaData;
@@ -16,7 +18,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** What SQLite's compiler says about a query, without the grammar. */
-public record CompiledQuery(String sql, List<String> columns, ReadSet readSet, RerunPlan rerun, boolean readsDates) {
+public record CompiledQuery(String sql, List<String> columns, ReadSet readSet, RerunPlan rerun, boolean readsDates, ResultDecimals decimals) {
 
     public static CompiledQuery of(Connection connection, DatabaseSchema schema, Statement query) throws SQLException {
         // EXPLAIN uses the schema that the connection has read last. Only reading a table makes SQLite look for a newer
@@ -30,8 +32,8 @@ public record CompiledQuery(String sql, List<String> columns, ReadSet readSet, R
         ReadSet readSet = ReadSet.of(program, schema, names);
         List<String> columns = new ArrayList<>();
         Map<String, Integer> origins = new HashMap<>();
-        try (PreparedStatement prepared = 
-                PlainSql.prepare(connection, UserSql.ofSubscribed(connection, sql).sql())) {
+        Rewritten rewritten = UserSql.ofSubscribed(connection, sql);
+        try (PreparedStatement prepared = PlainSql.prepare(connection, rewritten.sql())) {
             ResultSetMetaData metaData = prepared.getMetaData();
             for (int i = 1; i <= metaData.getColumnCount(); i++) {
                 columns.add(metaData.getColumnLabel(i));
@@ -43,7 +45,7 @@ public record CompiledQuery(String sql, List<String> columns, ReadSet readSet, R
         }
         RerunPlan rerun =
                 new RerunPlan(sql, List.copyOf(columns), keyColumns(schema, readSet, origins), "it always works");
-        return new CompiledQuery(sql, List.copyOf(columns), readSet, rerun, determinism.readsDates());
+        return new CompiledQuery(sql, List.copyOf(columns), readSet, rerun, determinism.readsDates(), rewritten.decimals());
     }
 
     /** Refuses a text that is not one query that SQLite accepts. */

@@ -50,9 +50,15 @@ public final class Statements {
      */
     public static Executed execute(PreparedStatements statements, Statement statement, int maxReturned)
             throws SQLException {
+        return execute(statements, statement, maxReturned, false);
+    }
+
+    /** @param copy whether the statement copies rows, whose values must stay as an earlier release has stored them */
+    public static Executed execute(PreparedStatements statements, Statement statement, int maxReturned, boolean copy)
+            throws SQLException {
         ParsedStatement parsed = ParsedStatement.parse(statement);
         parsed.requireWrite();
-        Rewritten rewritten = UserSql.of(statements.connection(), parsed.sql());
+        Rewritten rewritten = copy ? Rewritten.unchanged(parsed.sql()) : UserSql.of(statements.connection(), parsed.sql());
         String sql = rewritten.sql();
         if (sql.length() > PreparedStatements.MAX_KEPT_LENGTH) {
             try (PreparedStatement once = statements.prepareOnce(sql)) {

@@ -1,5 +1,6 @@
 package dev.corrosion.store.sqlite;
 
+import dev.corrosion.store.sqlite.rewrite.Generation;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.internal.BoundedMap;
 import dev.corrosion.memory.HeapFullException;
@@ -14,6 +15,7 @@ import java.sql.SQLException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.sqlite.SQLiteErrorCode;
 import org.sqlite.SQLiteException;
@@ -46,6 +48,7 @@ public final class UserSql implements Rewrite.Schema {
     private final DriverConnection connection;
     private final Map<Key, Rewritten> texts = new HashMap<>();
     private final Map<String, List<TableColumn>> tables = BoundedMap.lru(MAX_TABLES);
+    private final Map<List<String>, Generation> generations = BoundedMap.lru(MAX_TABLES);
     private final Map<String, String> views = new HashMap<>();
     private int characters;
     private @Nullable Changed seen;
@@ -63,6 +66,13 @@ public final class UserSql implements Rewrite.Schema {
     /** Like {@link #of}, for a query whose result is compared and sorted, and so has only numbers. */
     public static Rewritten ofSubscribed(Connection connection, String sql) throws SQLException {
         return connection instanceof DriverConnection own ? own.userSql().get(sql, false) : Rewritten.unchanged(sql);
+    }
+
+    /** Returns a statement of a trigger as the file gets it. */
+    public static String inTrigger(Connection connection, String sql, String table) throws SQLException {
+        UserSql known = ((DriverConnection) connection).userSql();
+        known.follow(known.connection.lastChange());
+        return reading(() -> Rewrite.inTrigger(sql, known, table));
     }
 
     /** For a known text, SQLite is asked for the version of the schema only until this connection sees the last change. */
@@ -92,6 +102,7 @@ public final class UserSql implements Rewrite.Schema {
             seen = null;
             forgetTexts();
             tables.clear();
+            generations.clear();
             views.clear();
             // Those of the node have no decimals, and are large.
             PlainSql.forEach(
@@ -121,9 +132,16 @@ public final class UserSql implements Rewrite.Schema {
     }
 
     private Rewritten rewrite(String sql, boolean digits) throws SQLException {
-        Rewritten rewritten;
+        Rewritten rewritten = reading(() -> Rewrite.of(sql, this, digits));
+        if (!rewritten.unknown().isEmpty()) {
+            requireColumns(rewritten);
+        }
+        return rewritten;
+    }
+
+    private static <T> T reading(Supplier<T> rewriting) throws SQLException {
         try {
-            rewritten = Rewrite.of(sql, this, digits);
+            return rewriting.get();
         } catch (Unread e) {
             throw e.failure;
         } catch (HeapFullException e) {
@@ -131,10 +149,6 @@ public final class UserSql implements Rewrite.Schema {
         } catch (CorrosionException e) {
             throw new SQLiteException(e.getMessage(), SQLiteErrorCode.SQLITE_ERROR);
         }
-        if (!rewritten.unknown().isEmpty()) {
-            requireColumns(rewritten);
-        }
-        return rewritten;
     }
 
     private void requireColumns(Rewritten rewritten) throws SQLException {
@@ -157,6 +171,17 @@ public final class UserSql implements Rewrite.Schema {
         return tables.computeIfAbsent(table, name -> {
             try {
                 return TableColumn.read(connection, name);
+            } catch (SQLException e) {
+                throw new Unread(e);
+            }
+        });
+    }
+
+    @Override
+    public Generation generation(String table, TableColumn column) {
+        return generations.computeIfAbsent(List.of(table, column.name()), key -> {
+            try {
+                return Generation.read(connection, table, column);
             } catch (SQLException e) {
                 throw new Unread(e);
             }

@@ -1,5 +1,7 @@
 package dev.corrosion.subscription.journal;
 
+import java.util.function.UnaryOperator;
+import java.util.ArrayList;
 import dev.corrosion.ActorId;
 import dev.corrosion.Row;
 import dev.corrosion.Statement;
@@ -60,7 +62,19 @@ public final class JournalTables implements ConnectionSetup {
      * @param rowId highest id that any row has had
      */
     public record Stored(
-            long number, UUID id, long changeId, long rowId, List<ResultRow> rows, List<RowChange> changes) {}
+            long number, UUID id, long changeId, long rowId, List<ResultRow> rows, List<RowChange> changes) {
+
+        public Stored withRows(UnaryOperator<Row> convert) {
+            List<ResultRow> newRows = rows.stream().map(row -> new ResultRow(row.id(), convert.apply(row.row()))).toList();
+            List<RowChange> newChanges = new ArrayList<>(changes.size());
+            for (RowChange one : changes) {
+                Row old = one.old();
+                newChanges.add(new RowChange(one.type(), one.rowId(), convert.apply(one.row()), old == null ? null : convert.apply(old),
+                        one.changeId(), one.actor(), one.version(), one.last()));
+            }
+            return new Stored(number, id, changeId, rowId, newRows, newChanges);
+        }
+    }
 
     /**
      * Ready after a connection has been configured.

@@ -1,5 +1,6 @@
 package dev.corrosion.console;
 
+import java.math.BigDecimal;
 import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
 
@@ -22,7 +23,7 @@ final class CellText {
             return "x'" + HexFormat.of().formatHex(bytes, 0, shown) + (shown < bytes.length ? "…" : "") + "'"
                     + (shown < bytes.length ? " (" + bytes.length + " bytes)" : "");
         }
-        return cut(value.toString());
+        return cut(value instanceof BigDecimal decimal ? decimal.toPlainString() : value.toString());
     }
 
     static String cut(String text) {

@@ -58,7 +58,7 @@ record RowList(Database database, Supplier<NodeStatus> status) {
     private static Found found(ResultSet row, int columns, List<String> key) throws SQLException {
         List<@Nullable String> cells = new ArrayList<>();
         for (int i = 1; i <= columns; i++) {
-            cells.add(CellText.of(SqlValues.withoutDecimal(row.getObject(i))));
+            cells.add(CellText.of(row.getObject(i)));
         }
         List<@Nullable Object> values = new ArrayList<>();
         for (String name : key) {

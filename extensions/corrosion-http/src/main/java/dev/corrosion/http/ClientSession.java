@@ -55,6 +55,7 @@ public final class ClientSession {
     private final Map<String, List<Statement>> onDisconnect = new LinkedHashMap<>();
     private final SessionStalls stalls = new SessionStalls();
     private @Nullable UUID client;
+    private boolean decimals;
 
     ClientSession(ClientSessions sessions, Caller caller, Output output) {
         this.sessions = sessions;
@@ -76,6 +77,7 @@ public final class ClientSession {
                 throw new IllegalArgumentException("a session has one Hello");
             }
             client = hello.client();
+            decimals = hello.decimals();
             sessions.greet(hello.client(), this);
         } else if (client == null) {
             throw new IllegalArgumentException("a session begins with Hello");
@@ -120,7 +122,7 @@ public final class ClientSession {
         } else if (streams.size() >= MAX_CALLS) {
             fail(call.id(), "this client has " + MAX_CALLS + " operations running: end some of them first");
         } else {
-            SessionStream stream = new SessionStream(this, call.id(), operation.resultType());
+            SessionStream stream = new SessionStream(this, call.id(), operation.resultType(), decimals);
             streams.put(call.id(), stream);
             stream.demand(call.demand());
             sessions.execute(caller, operation).subscribe(stream);

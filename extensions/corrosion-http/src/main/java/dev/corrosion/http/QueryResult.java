@@ -1,5 +1,7 @@
 package dev.corrosion.http;
 
+import dev.corrosion.sql.Decimals;
+import java.math.BigDecimal;
 import dev.corrosion.internal.access.BoundQuery;
 import dev.corrosion.memory.HeapFullException;
 import dev.corrosion.memory.HeapMeter;
@@ -175,7 +177,9 @@ final class QueryResult implements AutoCloseable {
         List<@Nullable Object> cells = new ArrayList<>(columns);
         HeapMeter meter = new HeapMeter();
         for (int i = 1; i <= columns; i++) {
-            cells.add(SqlValues.withoutDecimal(meter.read(from, i)));
+            Object value = meter.read(from, i);
+            boolean hasMoreDigits = value instanceof BigDecimal decimal && !Decimals.isKept(decimal);
+            cells.add(hasMoreDigits ? value : SqlValues.withoutDecimal(value));
         }
         return cells;
     }

@@ -27,7 +27,7 @@ final class SessionStream extends BaseSubscriber<Object> {
     private final ClientSession session;
     private final long id;
     private final Class<?> type;
-    private final RowColumns columns = new RowColumns();
+    private final RowColumns columns;
 
     /** Results that the client still accepts. This and the following fields are guarded by this object's monitor. */
     private long demand;
@@ -35,7 +35,8 @@ final class SessionStream extends BaseSubscriber<Object> {
     private long requested;
     private boolean subscribed;
 
-    SessionStream(ClientSession session, long id, Class<?> type) {
+    SessionStream(ClientSession session, long id, Class<?> type, boolean decimals) {
+        this.columns = new RowColumns(decimals);
         this.session = session;
         this.id = id;
         this.type = type;

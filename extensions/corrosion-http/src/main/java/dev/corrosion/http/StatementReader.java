@@ -1,5 +1,7 @@
 package dev.corrosion.http;
 
+import dev.corrosion.sql.Decimals;
+import java.math.BigDecimal;
 import dev.corrosion.Statement;
 import dev.corrosion.memory.HeapMeter;
 import dev.corrosion.sql.ParameterBinder;
@@ -207,12 +209,17 @@ final class StatementReader {
         };
     }
 
+    /** Returns a decimal if a REAL would lose digits, so that its column can keep or refuse them. */
     private Object real() {
         double real = parser.getDoubleValue();
         if (Double.isInfinite(real)) {
             throw refuse("the number " + parser.getString() + " is too large for a REAL: send it as a string");
         }
-        return real;
+        if (real == 0 || parser.getStringLength() <= Decimals.REAL_DIGITS) {
+            return real;
+        }
+        BigDecimal written = new BigDecimal(parser.getString());
+        return Decimals.isPrinted(written, real) ? real : written;
     }
 
     /** Reads an array as a BLOB, or as JSON text if it is not one. Both are collected until that is known. */

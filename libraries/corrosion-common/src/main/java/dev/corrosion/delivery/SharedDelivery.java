@@ -1,5 +1,6 @@
 package dev.corrosion.delivery;
 
+import java.util.Arrays;
 import dev.corrosion.ActorId;
 import dev.corrosion.Member;
 import dev.corrosion.NodeStatus;
@@ -407,11 +408,9 @@ public final class SharedDelivery {
 
     /** Returns a row with the columns that the result had at the start; the schema of a running node may change. */
     private Row known(Row row) {
-        return Row.of(
-                columns,
-                columns.stream()
-                        .map(column -> row.columns().contains(column) ? row.get(column) : null)
-                        .toArray());
+        int[] places = columns.stream().mapToInt(row.columns()::indexOf).toArray();
+        return Row.of(columns, Arrays.stream(places).mapToObj(place -> place < 0 ? null : row.get(place)).toArray())
+                .withDecimals((same, i) -> places[i] < 0 ? null : row.decimal(places[i]));
     }
 
     /** Returns a row with these columns, since a query that selects all gets those that are added to a table. */

@@ -8,6 +8,7 @@ import java.io.Closeable;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.math.BigDecimal;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -39,6 +40,10 @@ final class RowFile implements Closeable {
         for (Row row : rows) {
             for (int i = 0; i < row.columns().size(); i++) {
                 write(row.get(i));
+                if (row.get(i) instanceof Number) {
+                    BigDecimal decimal = row.decimal(i);
+                    write(decimal == null ? null : decimal.toPlainString());
+                }
             }
         }
         out.flush();
@@ -69,10 +74,12 @@ final class RowFile implements Closeable {
         List<Row> rows = new ArrayList<>(count);
         while (rows.size() < count) {
             @Nullable Object[] values = new @Nullable Object[columns.size()];
+            @Nullable Object[] digits = new @Nullable Object[values.length];
             for (int i = 0; i < values.length; i++) {
                 values[i] = read(in);
+                digits[i] = values[i] instanceof Number ? read(in) : null;
             }
-            rows.add(Row.of(columns, values));
+            rows.add(Row.of(columns, values).withDecimals((row, i) -> digits[i] instanceof String text ? new BigDecimal(text) : null));
         }
         return rows;
     }

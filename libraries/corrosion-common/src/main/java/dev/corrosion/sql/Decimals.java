@@ -18,9 +18,11 @@ public final class Decimals {
     /** Bounds the time and memory of a calculation. */
     public static final int MAX_DIGITS = 2000;
 
+    /** Digits that a REAL always keeps. */
+    public static final int REAL_DIGITS = 15;
+
     private static final String REFUSAL = "the decimal ";
     private static final int QUOTIENT_DIGITS = 16;
-    private static final int REAL_DIGITS = 15;
     private static final int REAL_BITS = 53;
     private static final Pattern NUMBER = Pattern.compile("\\s*+[+-]?(\\d++\\.?\\d*+|\\.\\d++)([eE][+-]?\\d++)?\\s*+");
 
@@ -87,12 +89,18 @@ public final class Decimals {
     }
 
     /** Returns whether the {@link #nearest} number stands for this very value. */
-    static boolean isKept(BigDecimal value) {
+    public static boolean isKept(BigDecimal value) {
         if (value.precision() <= REAL_DIGITS && Math.abs(value.scale()) <= REAL_DIGITS) {
             return true;
         }
         BigDecimal kept = of(nearest(value));
         return kept != null && kept.compareTo(value) == 0;
+    }
+
+    /** Returns whether a program may have written these digits for this REAL. */
+    public static boolean isPrinted(BigDecimal written, double real) {
+        MathContext digits = new MathContext(written.stripTrailingZeros().precision());
+        return BigDecimal.valueOf(real).compareTo(written) == 0 || new BigDecimal(real).round(digits).compareTo(written) == 0;
     }
 
     private static boolean isLong(BigDecimal value) {

@@ -239,6 +239,10 @@ final class ExpressionReader {
         if (column == null && table == null) {
             rewrite.requireName(sql, first);
         }
+        Operand generated = rewrite.generated.name(sql, first, scope, column);
+        if (generated != null) {
+            return generated;
+        }
         asNumber(first, column);
         return calculations.plain(first, column == null ? ValueType.OTHER : column.type());
     }

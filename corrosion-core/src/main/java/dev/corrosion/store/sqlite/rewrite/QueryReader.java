@@ -174,11 +174,12 @@ final class QueryReader {
     List<Column> result(Scope scope) {
         List<Column> columns = new ArrayList<>();
         do {
-            if (sql.take("*")) {
-                columns.addAll(scope.star(null));
-            } else if (sql.word(sql.at + 1).equals(".") && sql.word(sql.at + 2).equals("*")) {
-                columns.addAll(scope.star(sql.name()));
-                sql.at += 2;
+            int first = sql.at;
+            if (sql.is("*") || (sql.word(first + 1).equals(".") && sql.word(first + 2).equals("*"))) {
+                List<Column> all = scope.star(sql.is("*") ? null : sql.name());
+                sql.at += sql.is("*") ? 1 : 2;
+                rewrite.generated.star(sql, first, scope, all);
+                columns.addAll(all);
             } else {
                 columns.add(column(expressions.read(scope)));
             }
@@ -200,6 +201,9 @@ final class QueryReader {
         SqlToken end = sql.token(last);
         boolean isName = end.kind() == SqlToken.Kind.WORD || end.kind() == SqlToken.Kind.QUOTED;
         if (isName && (first == last || (last - first == 2 && sql.word(last - 1).equals(".")))) {
+            if (value.digits() != null) {
+                sql.alias(value.first(), value.last(), rewrite.generated.asDeclared(end.name()));
+            }
             return new Column(SqlNames.lower(end.name()), value.type(), true, value, false);
         }
         String label = sql.original(value.first(), value.last());
@@ -320,6 +324,12 @@ final class QueryReader {
             sql.replace(first, last, "(" + (names.isEmpty() ? query : renamed(query, names, "*")) + ")" + alias);
         }
         return Scope.asTable(columns, names.stream().map(SqlNames::lower).toList());
+    }
+
+    /** Returns the columns of a view that is written to. */
+    static List<Column> columnsOfView(Rewrite rewrite, String definition) {
+        EditedSql unused = new EditedSql("", List.of());
+        return new QueryReader(unused, rewrite, List.of()).view(new Scope(null), definition, 0, 0, "");
     }
 
     /** Returns a query that selects from another one, whose columns get these names. */

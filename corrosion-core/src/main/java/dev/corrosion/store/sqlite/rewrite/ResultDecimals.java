@@ -6,6 +6,7 @@ import dev.corrosion.store.sqlite.rewrite.Scope.Column;
 import java.math.BigDecimal;
 import java.util.BitSet;
 import java.util.List;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /** Which columns of a result are decimals, with their scales. Columns count from 0. Immutable. */
@@ -18,6 +19,9 @@ public final class ResultDecimals {
 
     /** Columns in which SQLite returns a decimal as a text. */
     private final BitSet digits = new BitSet();
+
+    /** Shared by the rows, so that they take no more memory. */
+    private final BiFunction<Row, Integer, @Nullable BigDecimal> ofNumbers = (row, i) -> decimal(i, row.get(i));
 
     private ResultDecimals(int columns) {
         scales = new int[columns];
@@ -61,15 +65,13 @@ public final class ResultDecimals {
 
     /** Returns the row for the values that SQLite has returned. */
     public Row row(List<String> columns, @Nullable Object[] values) {
-        if (isEmpty()) {
-            return Row.of(columns, values);
+        if (digits.isEmpty()) {
+            return isEmpty() ? Row.of(columns, values) : Row.of(columns, values).withDecimals(ofNumbers);
         }
         @Nullable Object[] numbers = new Object[values.length];
-        @Nullable BigDecimal[] exact = new BigDecimal[values.length];
         for (int i = 0; i < values.length; i++) {
             numbers[i] = number(i, values[i]);
-            exact[i] = decimal(i, values[i]);
         }
-        return Row.of(columns, numbers).withDecimals(exact);
+        return Row.of(columns, numbers).withDecimals((row, i) -> decimal(i, values[i]));
     }
 }

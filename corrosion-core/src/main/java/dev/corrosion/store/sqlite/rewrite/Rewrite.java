@@ -23,6 +23,8 @@ public final class Rewrite {
 
         /** Returns the statement that has created a view, or null. */
         @Nullable String view(String name);
+
+        Generation generation(String table, TableColumn column);
     }
 
     /**
@@ -44,14 +46,20 @@ public final class Rewrite {
 
     private static final Set<String> WRITES = EditedSql.words("INSERT REPLACE UPDATE DELETE");
 
+    final GeneratedColumns generated = new GeneratedColumns(this);
     private final Schema schema;
     private final EditedSql sql;
     private final List<String> unknown = new ArrayList<>();
+
+    /** The table or view whose trigger has the statement, or null. */
+    private final @Nullable String fired;
+
     private int depth;
     private int viewTokens;
     private boolean hasDecimals;
 
-    private Rewrite(Schema schema, EditedSql sql) {
+    private Rewrite(Schema schema, EditedSql sql, @Nullable String fired) {
+        this.fired = fired;
         this.schema = schema;
         this.sql = sql;
     }
@@ -68,8 +76,17 @@ public final class Rewrite {
      * @throws CorrosionException if it has decimals, and is too large to find their calculations
      */
     public static Rewritten of(String text, Schema schema, boolean digits) {
+        return of(text, schema, digits, null);
+    }
+
+    /** Rewrites a statement of a trigger on this table or view. */
+    public static String inTrigger(String text, Schema schema, String table) {
+        return of(text, schema, false, SqlNames.lower(table)).sql();
+    }
+
+    private static Rewritten of(String text, Schema schema, boolean digits, @Nullable String fired) {
         List<SqlToken> tokens = SqlTokenizer.tokenize(text);
-        Rewrite rewrite = new Rewrite(schema, new EditedSql(text, tokens));
+        Rewrite rewrite = new Rewrite(schema, new EditedSql(text, tokens), fired);
         try {
             return rewrite.finish(text, rewrite.statement(digits));
         } catch (EditedSql.Unreadable | StackOverflowError e) {
@@ -87,7 +104,12 @@ public final class Rewrite {
         boolean explains = sql.take("EXPLAIN");
         sql.at += explains && sql.is("QUERY") ? 2 : 0;
         QueryReader queries = new QueryReader(sql, this, List.of());
-        Scope scope = queries.with(new Scope(null));
+        Scope outer = new Scope(null);
+        if (fired != null) {
+            outer.sources.add(new Scope.Source("new", columns(fired), List.of()));
+            outer.sources.add(new Scope.Source("old", columns(fired), List.of()));
+        }
+        Scope scope = queries.with(outer);
         Result result = WRITES.contains(sql.word()) ? new WriteReader(sql, this, queries).read(scope) : queries.read(scope);
         if (sql.at != sql.size()) {
             throw new EditedSql.Unreadable();
@@ -111,19 +133,26 @@ public final class Rewrite {
     }
 
     List<Column> columns(String table) {
+        String view = schema.view(table);
+        if (view != null) {
+            return QueryReader.columnsOfView(this, view);
+        }
         List<Column> columns = new ArrayList<>();
         for (TableColumn column : schema.columns(table)) {
             ValueType type = ValueType.declared(column.type());
             hasDecimals |= type.isDecimal();
             columns.add(new Column(SqlNames.lower(column.name()), type, column.kind() != TableColumn.Kind.HIDDEN));
+            if (column.generated()) {
+                generated.add(columns.get(columns.size() - 1), schema.generation(table, column));
+            }
         }
         return columns.isEmpty() ? List.of(Scope.UNKNOWN) : columns;
     }
 
-    /** Keeps SQLite from taking a name for a text, unless the name is in a view. */
+    /** Keeps SQLite from taking a name for a text, unless the name is in a view or a trigger. */
     void requireName(EditedSql text, int index) {
         SqlToken token = text.token(index);
-        if (text.equals(sql) && token.text().startsWith("\"")) {
+        if (fired == null && text.equals(sql) && token.text().startsWith("\"")) {
             sql.replace(index, index, SqlNames.backQuote(token.name()));
             unknown.add(token.name());
         }

@@ -66,6 +66,17 @@ final class Scope {
         return alias != null || outer == null ? alias : outer.find(table, name);
     }
 
+    /** Returns the table in which this very column was found. */
+    @SuppressWarnings("ReferenceEquality") // a table that is joined with itself has equal ones
+    @Nullable Source sourceOf(Column found) {
+        for (Source source : sources) {
+            if (source.columns.stream().anyMatch(column -> column == found)) {
+                return source;
+            }
+        }
+        return outer == null ? null : outer.sourceOf(found);
+    }
+
     @Nullable Column alias(String name) {
         for (Column column : result) {
             if (column.named && column.name.equals(name)) {

@@ -1,5 +1,6 @@
 package dev.corrosion.client.internal;
 
+import java.math.BigDecimal;
 import dev.corrosion.SubscriptionEvent.RowChange;
 import java.io.StringWriter;
 import java.util.List;
@@ -51,6 +52,8 @@ public final class ChangeJson {
             json.writeNull();
         } else if (cell instanceof Double real) {
             json.writeNumber(real);
+        } else if (cell instanceof BigDecimal decimal) {
+            json.writeNumber(decimal.toPlainString());
         } else if (cell instanceof Number integer) {
             json.writeNumber(integer.longValue());
         } else if (cell instanceof byte[] bytes) {

@@ -11,8 +11,13 @@ public sealed interface ClientMessage {
      *
      * @param client identifies the client, also on its next connection
      * @param name name of the application, for logs
+     * @param decimals whether the client reads the decimals of rows, which earlier ones would take for further values
      */
-    record Hello(UUID client, String name) implements ClientMessage {}
+    record Hello(UUID client, String name, boolean decimals) implements ClientMessage {
+        public Hello(UUID client, String name) {
+            this(client, name, true);
+        }
+    }
 
     /**
      * Starts an operation.

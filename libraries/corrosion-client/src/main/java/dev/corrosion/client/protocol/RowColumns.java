@@ -10,6 +10,21 @@ public final class RowColumns {
 
     private List<String> names = List.of();
 
+    private final boolean decimals;
+
+    public RowColumns() {
+        this(false);
+    }
+
+    /** @param decimals whether the other side can read the decimals of a row */
+    public RowColumns(boolean decimals) {
+        this.decimals = decimals;
+    }
+
+    boolean takesDecimals() {
+        return decimals;
+    }
+
     List<String> names() {
         return names;
     }

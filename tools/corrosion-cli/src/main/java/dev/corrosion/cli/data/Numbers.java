@@ -1,8 +1,8 @@
 package dev.corrosion.cli.data;
 
+import dev.corrosion.sql.Decimals;
 import dev.corrosion.sql.SqlValues;
 import java.math.BigDecimal;
-import java.math.MathContext;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -141,8 +141,6 @@ final class Numbers {
         if (printed.compareTo(decimal) == 0 || (kind == ColumnKind.REAL && !integer)) {
             return real;
         }
-        MathContext digits = new MathContext(decimal.stripTrailingZeros().precision());
-        boolean same = new BigDecimal(real).round(digits).compareTo(decimal) == 0;
-        return same && (!integer || kind == ColumnKind.REAL) ? real : null;
+        return Decimals.isPrinted(decimal, real) && (!integer || kind == ColumnKind.REAL) ? real : null;
     }
 }

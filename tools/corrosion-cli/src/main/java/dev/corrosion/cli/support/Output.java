@@ -1,5 +1,6 @@
 package dev.corrosion.cli.support;
 
+import java.math.BigDecimal;
 import dev.corrosion.Row;
 import dev.corrosion.cli.support.CsvRecords.Field;
 import java.io.PrintWriter;
@@ -152,7 +153,12 @@ public final class Output {
     }
 
     private static List<String> cells(Row row) {
-        return row.values().stream().map(Output::cell).toList();
+        List<String> cells = new ArrayList<>();
+        for (int i = 0; i < row.columns().size(); i++) {
+            BigDecimal decimal = row.decimal(i);
+            cells.add(cell(decimal == null ? row.get(i) : decimal.toPlainString()));
+        }
+        return cells;
     }
 
     private static String cell(@Nullable Object value) {

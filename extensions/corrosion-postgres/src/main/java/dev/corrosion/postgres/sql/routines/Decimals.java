@@ -1,5 +1,7 @@
 package dev.corrosion.postgres.sql.routines;
 
+import static dev.corrosion.sql.Decimals.group;
+import static dev.corrosion.sql.Decimals.scale;
 import static dev.corrosion.postgres.type.PgType.FLOAT8;
 
 import dev.corrosion.postgres.type.PgException;
@@ -77,25 +79,6 @@ public final class Decimals {
 
     static BigDecimal round(BigDecimal value, long scale, RoundingMode mode) {
         return value.setScale((int) Math.max(-MAX_DIGITS, Math.min(scale, MAX_DIGITS)), mode);
-    }
-
-    /** PostgreSQL estimates sizes in groups of four digits. This is the position of the first group. */
-    private static int group(BigDecimal value) {
-        return value.signum() == 0 ? 0 : Math.floorDiv(value.precision() - value.scale() - 1, 4);
-    }
-
-    private static int leading(BigDecimal value) {
-        return value.abs().movePointLeft(4 * group(value)).intValue();
-    }
-
-    /** Returns the scale for a result of about ten to the power of {@code size}. */
-    private static int scale(int size, BigDecimal first, BigDecimal second) {
-        return Math.min(1000, Math.max(SIGNIFICANT - size, Math.max(first.scale(), second.scale())));
-    }
-
-    static BigDecimal divide(BigDecimal dividend, BigDecimal divisor) {
-        int groups = group(dividend) - group(divisor) - (leading(dividend) <= leading(divisor) ? 1 : 0);
-        return dividend.divide(divisor, scale(4 * groups, dividend, divisor), RoundingMode.HALF_UP);
     }
 
     private static BigDecimal inexact(BigDecimal value, int scale) {

@@ -114,7 +114,7 @@ final class NumberFunctions {
         t.java("+(T,T) T", a -> a.decimal(0).add(a.decimal(1)));
         t.java("-(T,T) T", a -> a.decimal(0).subtract(a.decimal(1)));
         t.java("*(T,T) T", a -> a.decimal(0).multiply(a.decimal(1)));
-        t.java("/(T,T) T", a -> Decimals.divide(divisible(a).decimal(0), a.decimal(1)));
+        t.java("/(T,T) T", a -> dev.corrosion.sql.Decimals.divide(divisible(a).decimal(0), a.decimal(1)));
         t.java(
                 "% mod(T,T) T",
                 a -> a.decimal(0)
