@@ -17,8 +17,11 @@ final class JdbcDecimals {
 
     private JdbcDecimals() {}
 
-    static boolean isGetter(String method) {
-        return GETTERS.contains(method);
+    static boolean mayAnswer(ResultDecimals decimals, String method, @Nullable Object[] args) {
+        return !decimals.isEmpty()
+                && args.length > 0
+                && (!(args[0] instanceof Integer column) || decimals.has(column - 1))
+                && GETTERS.contains(method);
     }
 
     static @Nullable Object get(ResultDecimals decimals, ResultSet rows, int column, String getter, @Nullable Object[] args)

@@ -91,7 +91,7 @@ final class JdbcResultSet extends ProxyHandler {
     }
 
     private @Nullable Object open(Object self, Method method, @Nullable Object[] args) throws Throwable {
-        if (!decimals.isEmpty() && JdbcDecimals.isGetter(method.getName())) {
+        if (JdbcDecimals.mayAnswer(decimals, method.getName(), args)) {
             Object value = borrowed.use(driver -> JdbcDecimals.get(decimals, rows, column(args), method.getName(), args));
             if (value != null) {
                 return value;

@@ -1,5 +1,6 @@
 package dev.corrosion.jdbc;
 
+import java.util.ArrayList;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -89,6 +90,18 @@ class DecimalsTest {
             """)
     void calculatesExactly(String sql, String expected) throws SQLException {
         assertThat(String.join(" ", TestNode.query(connection, sql))).isEqualTo(expected);
+    }
+
+    @Test
+    void statementsThatDifferOnlyInLiteralsKeepTheirTypes() throws SQLException {
+        String select = "SELECT /* it's */ %s FROM account WHERE id = 3 AND 'a' <> '1.5'";
+        List<String> results = new ArrayList<>();
+        for (String value : List.of("n * 2", "n * 7", "n * 1.0", "n * 1.1", "n * 1.10", "coalesce(balance, 0.1)", "coalesce(balance, 0.125)")) {
+            results.addAll(TestNode.query(connection, select.formatted(value)));
+        }
+        assertThat(results).containsExactly("6", "21", "3.0", "3.3", "3.30", "5.00", "5.000");
+        assertThat(TestNode.query(connection, "SELECT 'account'.'n' / 2 FROM account WHERE id = 3")).containsExactly("1");
+        assertThat(TestNode.query(connection, "SELECT 'account'.'free' / 2 FROM account WHERE id = 3")).containsExactly("2.5000000000000000");
     }
 
     @Test

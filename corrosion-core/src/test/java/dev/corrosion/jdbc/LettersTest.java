@@ -34,7 +34,7 @@ class LettersTest {
     @BeforeAll
     static void open(@TempDir Path directory) throws SQLException {
         try (TestNode first = TestNode.withSchema(directory, SCHEMA)) {
-            first.corrosion.write(Statement.of("INSERT INTO person VALUES (1, 'MÜller'), (2, 'Москва'), (3, 'müller')"));
+            first.corrosion.write(Statement.of("INSERT INTO person VALUES (1, 'MÜller'), (2, 'Москва'), (3, 'müller'), (4, 'Smith'), (5, NULL)"));
         }
         try (Connection plain = DriverManager.getConnection("jdbc:sqlite:" + directory.resolve("corrosion.db"))) {
             TestNode.execute(plain, "REINDEX");
@@ -67,6 +67,12 @@ class LettersTest {
             SELECT id FROM person INDEXED BY by_small WHERE small = 'москва'              | 2
             SELECT id FROM person INDEXED BY by_big WHERE big = 'МОСКВА'                  | 2
             SELECT id FROM person INDEXED BY only_one WHERE lower(name) = 'müller'        | 1 3
+            SELECT id FROM person WHERE upper(name) = upper('smith') OR lower(name) = 'Smith' | 4
+            SELECT id FROM person WHERE NOT lower(name) = 'Smith' AND id > 2 ORDER BY id  | 3 4
+            SELECT id FROM person p WHERE (lower(p.name) LIKE lower('%ÜL%') ESCAPE '!')   | 1 3
+            SELECT id FROM person WHERE upper(name) LIKE concat('%', upper('mit'), '%')   | 4
+            SELECT id FROM person WHERE upper(name) = upper(small) AND id > 3             | 4
+            SELECT quote((upper(name) = 'X')) FROM person WHERE id > 3 ORDER BY id        | 0 NULL
             SELECT upper('straße 𐐨 i')                                                    | STRAßE 𐐀 I
             SELECT lower('ΟΔΟΣ I')                                                        | οδοσ i
             SELECT quote(upper(NULL))                                                     | NULL
@@ -101,6 +107,13 @@ class LettersTest {
         }
         assertThatThrownBy(() -> node.corrosion.query(Statement.of(sql))).hasMessageContaining(message);
         assertThatThrownBy(() -> node.corrosion.live(Statement.of(sql)).blockFirst()).hasMessageContaining(message);
+    }
+
+    @Test
+    void aSearchThatIgnoresCaseUsesItsIndex() {
+        assertThat(node.corrosion.query(Statement.of("EXPLAIN QUERY PLAN SELECT * FROM person WHERE upper(name) = upper(?)", "x")))
+                .singleElement()
+                .satisfies(row -> assertThat(row.getString("detail")).contains("by_upper (<expr>=?)"));
     }
 
     @Test

@@ -1,5 +1,7 @@
 package dev.corrosion.store.sqlite;
 
+import dev.corrosion.store.sqlite.rewrite.ResultDecimals;
+import dev.corrosion.store.sqlite.rewrite.Shapes;
 import dev.corrosion.store.sqlite.rewrite.Generation;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.internal.BoundedMap;
@@ -47,6 +49,10 @@ public final class UserSql implements Rewrite.Schema {
 
     private final DriverConnection connection;
     private final Map<Key, Rewritten> texts = new HashMap<>();
+
+    /** The results of the statements that need no rewriting, by their {@link Shapes}. */
+    private final Map<Key, ResultDecimals> unchanged = new HashMap<>();
+
     private final Map<String, List<TableColumn>> tables = BoundedMap.lru(MAX_TABLES);
     private final Map<List<String>, Generation> generations = BoundedMap.lru(MAX_TABLES);
     private final Map<String, String> views = new HashMap<>();
@@ -75,22 +81,34 @@ public final class UserSql implements Rewrite.Schema {
         return reading(() -> Rewrite.inTrigger(sql, known, table));
     }
 
-    /** For a known text, SQLite is asked for the version of the schema only until this connection sees the last change. */
+    /** SQLite is asked for the version of the schema only until this connection sees the last change. */
     private Rewritten get(String sql, boolean digits) throws SQLException {
-        Key key = new Key(sql, digits);
-        Changed last = connection.lastChange();
-        Rewritten rewritten = texts.get(key);
-        if (rewritten != null && last.equals(seen) && version >= last.version()) {
-            return rewritten;
-        }
         if (!Rewrite.mayChange(sql)) {
             return Rewritten.unchanged(sql);
         }
-        follow(last);
-        rewritten = texts.get(key);
-        if (rewritten == null) {
-            rewritten = rewrite(sql, digits);
-            keep(key, rewritten);
+        Changed last = connection.lastChange();
+        if (!last.equals(seen) || version < last.version()) {
+            follow(last);
+        }
+        Key key = new Key(sql, digits);
+        Rewritten known = texts.get(key);
+        return known == null ? unknown(key) : known;
+    }
+
+    private Rewritten unknown(Key key) throws SQLException {
+        String sql = key.sql();
+        Key shape = new Key(Shapes.of(sql), key.digits());
+        ResultDecimals decimals = unchanged.get(shape);
+        if (decimals != null) {
+            return new Rewritten(sql, decimals, List.of(), true);
+        }
+        Rewritten rewritten = rewrite(sql, key.digits());
+        boolean same = rewritten.forAnyValues();
+        if (makeRoom(sql.length() + (same ? shape.sql() : rewritten.sql()).length())) {
+            texts.put(key, rewritten);
+            if (same) {
+                unchanged.put(shape, rewritten.decimals());
+            }
         }
         return rewritten;
     }
@@ -114,20 +132,21 @@ public final class UserSql implements Rewrite.Schema {
         }
     }
 
-    private void keep(Key key, Rewritten rewritten) {
-        String sql = key.sql();
-        int length = sql.length() + (rewritten.sql().equals(sql) ? 0 : rewritten.sql().length());
-        if (length <= MAX_CHARACTERS / 4) {
-            if (texts.size() == MAX_TEXTS || characters + length > MAX_CHARACTERS) {
-                forgetTexts();
-            }
-            texts.put(key, rewritten);
-            characters += length;
+    /** Returns whether texts of this length may be kept. */
+    private boolean makeRoom(int length) {
+        if (length > MAX_CHARACTERS / 2) {
+            return false;
         }
+        if (texts.size() == MAX_TEXTS || characters + length > MAX_CHARACTERS) {
+            forgetTexts();
+        }
+        characters += length;
+        return true;
     }
 
     private void forgetTexts() {
         texts.clear();
+        unchanged.clear();
         characters = 0;
     }
 

@@ -26,6 +26,9 @@ public record DecimalType(int precision, int scale) {
 
     /** Returns null for any other type. */
     public static @Nullable DecimalType of(String declared) {
+        if (declared.isEmpty() || "NnDd".indexOf(declared.charAt(0)) < 0) {
+            return null; // it is asked for each column of each new statement
+        }
         Matcher match = DECLARED.matcher(declared);
         if (!match.matches()) {
             return null;

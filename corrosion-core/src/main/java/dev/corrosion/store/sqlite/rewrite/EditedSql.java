@@ -51,6 +51,8 @@ final class EditedSql {
     /** Index of the next token. */
     int at;
 
+    boolean hasTextAsName;
+
     EditedSql(String sql, List<SqlToken> split) {
         this.sql = sql;
         this.tokens = joined(sql, split);
@@ -143,6 +145,7 @@ final class EditedSql {
             throw new Unreadable();
         }
         SqlToken token = token(at++);
+        hasTextAsName |= token.kind() == Kind.LITERAL;
         return token.kind() == Kind.LITERAL ? SqlNames.textOf(token.text()) : token.name();
     }
 

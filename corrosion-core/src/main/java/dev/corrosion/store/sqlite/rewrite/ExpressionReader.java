@@ -265,6 +265,9 @@ final class ExpressionReader {
         if (window) {
             window(scope);
         }
+        if (arguments.size() == 1 && (name.equals("upper") || name.equals("lower"))) {
+            CaseFilters.add(sql, first, arguments.get(0));
+        }
         return calculations.function(first, name, arguments, close, window);
     }
 

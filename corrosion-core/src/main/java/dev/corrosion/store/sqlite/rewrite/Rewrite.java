@@ -31,11 +31,12 @@ public final class Rewrite {
      * A statement as SQLite gets it.
      *
      * @param unknown names in double quotes that may be no columns
+     * @param forAnyValues whether all statements with its {@link Shapes shape} stay unchanged, and have these decimals
      */
-    public record Rewritten(String sql, ResultDecimals decimals, List<String> unknown) {
+    public record Rewritten(String sql, ResultDecimals decimals, List<String> unknown, boolean forAnyValues) {
 
         public static Rewritten unchanged(String sql) {
-            return new Rewritten(sql, ResultDecimals.NONE, List.of());
+            return new Rewritten(sql, ResultDecimals.NONE, List.of(), false);
         }
     }
 
@@ -125,7 +126,8 @@ public final class Rewrite {
     }
 
     private Rewritten finish(String text, ResultDecimals decimals) {
-        return new Rewritten(sql.isEdited(0, sql.size()) ? sql.text(0, sql.size() - 1) : text, decimals, List.copyOf(unknown));
+        boolean edited = sql.isEdited(0, sql.size());
+        return new Rewritten(edited ? sql.text(0, sql.size() - 1) : text, decimals, List.copyOf(unknown), !edited && !sql.hasTextAsName);
     }
 
     Schema schema() {
