@@ -85,6 +85,12 @@ class DecimalsTest {
             SELECT round(balance * 10.05, 2) FROM account WHERE id = 1            | 1.01
             SELECT CAST(n AS DECIMAL(9,2)) / 2 FROM account WHERE id = 3          | 1.5000000000000000
             SELECT concat(balance, ' EUR') FROM account WHERE id = 3              | 5.00 EUR
+            SELECT abs(-balance * 12345678901234567.89) FROM account WHERE id = 1 | 1234567890123456.7890
+            SELECT floor(balance * 123456789012345678.9) FROM account WHERE id = 1 | 12345678901234567
+            SELECT nullif(balance / 3, 0) FROM account WHERE id = 1               | 0.03333333333333333333
+            SELECT min(balance / 3) FILTER (WHERE id > 1) FROM account            | 0.06666666666666666667
+            SELECT id, max(balance / 3) FROM account                              | 3
+            SELECT trunc(balance / 3, 2) FROM account WHERE id = 3                | 1.66
             SELECT n / 2 FROM account WHERE id = 3                                | 1
             SELECT balance + ratio FROM account WHERE id = 3                      | 10.0
             """)

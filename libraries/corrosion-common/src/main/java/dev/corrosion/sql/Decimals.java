@@ -126,7 +126,11 @@ public final class Decimals {
 
     /** Rounds a half away from zero. */
     public static BigDecimal round(BigDecimal value, long scale) {
-        return value.setScale((int) Math.max(-MAX_DIGITS, Math.min(scale, MAX_DIGITS)), RoundingMode.HALF_UP);
+        return round(value, scale, RoundingMode.HALF_UP);
+    }
+
+    public static BigDecimal round(BigDecimal value, long scale, RoundingMode mode) {
+        return value.setScale((int) Math.max(-MAX_DIGITS, Math.min(scale, MAX_DIGITS)), mode);
     }
 
     /** Returns a quotient with the scale that PostgreSQL gives it, for 16 significant digits or more. */

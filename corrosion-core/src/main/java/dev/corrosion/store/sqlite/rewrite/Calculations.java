@@ -1,5 +1,6 @@
 package dev.corrosion.store.sqlite.rewrite;
 
+import org.jspecify.annotations.Nullable;
 import static dev.corrosion.store.sqlite.rewrite.EditedSql.words;
 
 import dev.corrosion.sql.Affinity;
@@ -152,9 +153,7 @@ final class Calculations {
             return aggregate(first, name, arguments.get(0), close, window);
         }
         if (name.equals("round") && (count == 1 || count == 2) && (type.isDecimal() || type.kind() == Kind.FRACTION)) {
-            String digits = count == 1 ? "0" : arguments.get(1).number(sql);
-            int scale = digits.matches("\\d{1,3}") ? Integer.parseInt(digits) : Decimals.ANY_SCALE;
-            return call(first, ValueType.decimal(scale), "round", arguments.get(0).exact(sql), digits);
+            return rounded(first, name, arguments.get(0), count == 1 ? "0" : arguments.get(1).number(sql));
         }
         if (name.equals("mod") && count == 2 && type.apply("%", arguments.get(1).type()).isDecimal()) {
             return arithmetic(first, arguments.get(0), "%", arguments.get(1));
@@ -173,6 +172,13 @@ final class Calculations {
         if (TEXTS.contains(name)) {
             arguments.forEach(this::asText);
         }
+        if (type.isDecimal() && name.equals("trunc") && count == 2) {
+            return rounded(first, "trunc", arguments.get(0), arguments.get(1).number(sql));
+        }
+        String digits = type.isDecimal() && !window ? digits(first, name, arguments, close) : null;
+        if (digits != null) {
+            return new Operand(first, sql.at - 1, WHOLE.contains(name) ? ValueType.decimal(0) : type, digits, arguments.get(0).calculated());
+        }
         if (LIKE_ANY.contains(name)) {
             return plain(first, arguments.stream().map(Operand::type).reduce(type, ValueType::or));
         }
@@ -184,6 +190,29 @@ final class Calculations {
         }
         return plain(
                 first, INTEGERS.contains(name) ? ValueType.INTEGER : REALS.contains(name) ? ValueType.REAL : ValueType.OTHER);
+    }
+
+    private Operand rounded(int first, String name, Operand value, String digits) {
+        int scale = digits.matches("\\d{1,3}") ? Integer.parseInt(digits) : Decimals.ANY_SCALE;
+        return call(first, ValueType.decimal(scale), name, value.exact(sql), digits);
+    }
+
+    /** Returns SQL with all digits for a function whose nearest number SQLite finds by itself; null if there is none. */
+    private @Nullable String digits(int first, String name, List<Operand> arguments, int close) {
+        String value = arguments.get(0).digits();
+        if (value == null || arguments.size() != (name.equals("nullif") ? 2 : 1)) {
+            return null;
+        }
+        String own = "iif(" + sql.text(first, sql.at - 1) + " IS NULL, NULL, ";
+        return switch (name) {
+            case "abs", "floor", "ceil" -> DecimalFunctions.call(name, true, value);
+            case "ceiling" -> DecimalFunctions.call("ceil", true, value);
+            case "trunc" -> DecimalFunctions.call(name, true, value, "0");
+            case "nullif" -> own + value + ")";
+            // With its own min or max, SQLite takes the other columns from the row that has it.
+            case "min", "max" -> own + DecimalFunctions.name(name, true) + "(" + value + sql.text(close, sql.at - 1) + ")";
+            default -> null;
+        };
     }
 
     private Operand aggregate(int first, String name, Operand value, int close, boolean window) {

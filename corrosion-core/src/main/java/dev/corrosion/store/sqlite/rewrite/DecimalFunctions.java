@@ -53,12 +53,18 @@ public final class DecimalFunctions {
             division(connection, "divide", digits, Decimals::divide);
             division(connection, "remainder", digits, (a, b) -> a.remainder(b).setScale(Math.max(a.scale(), b.scale())));
             binary(connection, "round", digits, (value, scale) -> Decimals.round(value, scale.longValue()));
+            binary(connection, "trunc", digits, (value, scale) -> Decimals.round(value, scale.longValue(), RoundingMode.DOWN));
             create(connection, name("cast", digits), 3, new Scalar(digits, (call, value) -> call.type()
                     .fit(value, () -> "the type of its CAST")));
             create(connection, name("of_parts", digits), PARTS, new Scalar(digits, DecimalFunctions::ofParts));
-            create(connection, name("sum", digits), 1, new Total(digits, false));
-            create(connection, name("avg", digits), 1, new Total(digits, true));
+            create(connection, name("sum", digits), 1, new Total(digits, BigDecimal::add, false));
+            create(connection, name("avg", digits), 1, new Total(digits, BigDecimal::add, true));
         }
+        create(connection, name("min", true), 1, new Total(true, BigDecimal::min, false));
+        create(connection, name("max", true), 1, new Total(true, BigDecimal::max, false));
+        create(connection, name("abs", true), 1, new Scalar(true, (call, value) -> value.abs()));
+        create(connection, name("floor", true), 1, new Scalar(true, (call, value) -> value.setScale(0, RoundingMode.FLOOR)));
+        create(connection, name("ceil", true), 1, new Scalar(true, (call, value) -> value.setScale(0, RoundingMode.CEILING)));
         create(connection, PART, 2, new Scalar(false, (call, value) -> part(value, call.integer(1))));
         create(connection, TEXT, 2, new Conversion(false));
         create(connection, STORE, 4, new Conversion(true));
@@ -214,11 +220,13 @@ public final class DecimalFunctions {
     /** The driver copies it for each group. */
     private static final class Total extends Function.Aggregate {
         private final boolean digits;
+        private final BinaryOperator<BigDecimal> step;
         private final boolean average;
         private BigDecimal sum = BigDecimal.ZERO;
         private long count;
 
-        Total(boolean digits, boolean average) {
+        Total(boolean digits, BinaryOperator<BigDecimal> step, boolean average) {
+            this.step = step;
             this.digits = digits;
             this.average = average;
         }
@@ -234,8 +242,7 @@ public final class DecimalFunctions {
                             default -> value_text(0);
                         });
                 if (value != null) {
-                    sum = Decimals.bounded(sum.add(value));
-                    count++;
+                    sum = count++ == 0 ? value : Decimals.bounded(step.apply(sum, value));
                 }
             } catch (ArithmeticException e) {
                 error(e.getMessage());

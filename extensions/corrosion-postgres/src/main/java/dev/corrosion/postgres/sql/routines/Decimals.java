@@ -78,7 +78,7 @@ public final class Decimals {
     }
 
     static BigDecimal round(BigDecimal value, long scale, RoundingMode mode) {
-        return value.setScale((int) Math.max(-MAX_DIGITS, Math.min(scale, MAX_DIGITS)), mode);
+        return dev.corrosion.sql.Decimals.round(value, scale, mode);
     }
 
     private static BigDecimal inexact(BigDecimal value, int scale) {
