@@ -105,6 +105,9 @@ public record Feature(int number) {
     /** Says that a node merges no pushed changes of a member that was down, until that member has asked for changes again. */
     public static final Feature SUSPENDED_ADMISSION = new Feature(20);
 
+    /** Says that a node finds times in their sortable forms, so that the others may write these. */
+    public static final Feature SORTABLE_TIMES = new Feature(21);
+
     /** Features that this version supports. */
     public static final Set<Feature> SUPPORTED = Set.of(
             MEMBER_SOFTWARE,
@@ -126,7 +129,8 @@ public record Feature(int number) {
             STAYING,
             CONFIRMED_PHASE,
             ADMISSION,
-            SUSPENDED_ADMISSION);
+            SUSPENDED_ADMISSION,
+            SORTABLE_TIMES);
 
     /** Highest feature number. */
     public static final int MAX_NUMBER = 0xFFFF;

@@ -103,7 +103,7 @@ final class JdbcParameters {
             ZonedDateTime zoned =
                     millis((Date) value).atZone(calendar.getTimeZone().toZoneId());
             return value instanceof Time
-                    ? zoned.toLocalTime().toString()
+                    ? zoned.toLocalTime()
                     : zoned.toLocalDate().toString();
         }
         try {

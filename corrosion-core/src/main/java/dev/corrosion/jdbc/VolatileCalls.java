@@ -112,11 +112,17 @@ final class VolatileCalls {
             readsCounters |= called && COUNTERS.contains(name);
             if (TimeFunctions.KEYWORDS.containsKey(name) || (called && name.equals("random"))) {
                 always.add(new Signature(name, 0));
+                if (name.equals("current_timestamp")) {
+                    always.add(new Signature("datetime", 1)); // the rewriter reads the fraction too
+                }
             } else if (called && name.equals("randomblob")) {
                 always.add(new Signature(name, 1));
             } else if (called && !TimeFunctions.timeArguments(name).isEmpty()) {
                 List<List<SqlToken>> arguments = Nesting.items(tokens, i + 1);
                 (readsClock(name, arguments) ? always : withNow).add(new Signature(name, arguments.size()));
+                if (name.equals("datetime") && readsClock(name, arguments)) {
+                    always.add(new Signature(name, arguments.size() + 1)); // likewise
+                }
             }
         }
         withNow.addAll(always);

@@ -13,6 +13,7 @@ import dev.corrosion.node.damage.DamageWatch;
 import dev.corrosion.node.damage.Healing;
 import dev.corrosion.node.damage.StartCheck;
 import dev.corrosion.node.members.MemberStore;
+import dev.corrosion.node.members.TimeFormGate;
 import dev.corrosion.node.replication.Applier;
 import dev.corrosion.node.runtime.MemberView;
 import dev.corrosion.node.runtime.NodeContext;
@@ -59,7 +60,8 @@ record StartupState(
         boolean healing,
         Optional<String> damage,
         boolean lostWrites,
-        Optional<Admission> undecided) {
+        Optional<Admission> undecided,
+        TimeFormGate times) {
 
     private static final Logger log = LoggerFactory.getLogger(StartupState.class);
 
@@ -146,7 +148,8 @@ record StartupState(
                 healing,
                 check.damage(),
                 check.hasLostWrites(),
-                undecided);
+                undecided,
+                TimeFormGate.load(connection, replica.own().id()));
     }
 
     /** Records which database this is, so that a backup of it is not restored into another one. */

@@ -58,7 +58,7 @@ final class OtherDialects {
             phrase(
                     "\\b(DEFAULT (?:CURRENT_TIMESTAMP|now)" + ARGUMENTS + ")",
                     "DEFAULT CURRENT_TIMESTAMP",
-                    "write " + ReplicationRules.DEFAULT_NOW),
+                    "write DEFAULT CURRENT_TIMESTAMP"),
             phrase(
                     "\\b(DEFAULT \\w+" + ARGUMENTS + ")",
                     "DEFAULT ''",

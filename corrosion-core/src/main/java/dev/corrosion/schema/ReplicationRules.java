@@ -43,13 +43,6 @@ final class ReplicationRules {
             "UNIQUE constraints besides the primary key cannot be guaranteed: two nodes may write one row each, and both rows exist after"
                     + " the merge. Use the primary key, or check for duplicates when reading";
 
-    /** Default with the present time, in the form in which an Instant is stored. */
-    static final String DEFAULT_NOW = "DEFAULT (strftime('%Y-%m-%dT%H:%M:%fZ'))";
-
-    /** Defaults that write a time with a space instead of the T. */
-    private static final Pattern SQLITE_TIME =
-            Pattern.compile("[(\\s]*(CURRENT_TIMESTAMP\\b|datetime\\s*\\()", Pattern.CASE_INSENSITIVE);
-
     static final String OWN_KEY = "use a globally unique key, such as a UUID as TEXT";
 
     private final Connection scratch;
@@ -124,15 +117,6 @@ final class ReplicationRules {
                         column.name(),
                         table.name(),
                         OWN_KEY);
-            }
-            if (SQLITE_TIME.matcher(String.valueOf(column.defaultValue())).lookingAt()) {
-                log.warn(
-                        "{}: the DEFAULT of the column {} of the table {} stores times as '2026-03-01 08:30:00', which compare and sort wrongly with"
-                                + " those of Java ('2026-03-01T08:30:00Z'). In a new table write {}; otherwise compare times with unixepoch()",
-                        table.statement().location(definition(column)),
-                        column.name(),
-                        table.name(),
-                        DEFAULT_NOW);
             }
             if (column.hasDefault() && !isValidText(String.valueOf(column.defaultValue()))) {
                 refuse(

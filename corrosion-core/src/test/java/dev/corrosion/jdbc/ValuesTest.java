@@ -99,12 +99,12 @@ class ValuesTest {
                 Month.MAY,
                 DayOfWeek.FRIDAY,
                 Instant.parse("2026-01-02T03:04:05.678901Z"),
-                OffsetDateTime.parse("2026-01-02T03:04:05+09:00"),
-                ZonedDateTime.parse("2026-01-02T03:04:05+09:00[Asia/Tokyo]"),
+                OffsetDateTime.parse("2026-01-02T03:04:05Z"),
+                ZonedDateTime.parse("2026-01-02T03:04:05Z"),
                 LocalDateTime.parse("2026-01-02T03:04"),
                 LocalDate.parse("2026-03-01"),
                 LocalTime.parse("03:04:05.000000001"),
-                OffsetTime.parse("03:04+09:00"),
+                OffsetTime.parse("03:04Z"),
                 Year.of(2026),
                 YearMonth.of(2026, 5),
                 MonthDay.of(2, 29),
@@ -223,7 +223,7 @@ class ValuesTest {
         TimeZone.setDefault(TimeZone.getTimeZone("America/New_York"));
         try (java.sql.Statement statement = connection.createStatement();
                 ResultSet row = statement.executeQuery("SELECT free, text FROM v")) {
-            assertThat(row.getString(1)).isEqualTo("2026-03-01T00:30:00Z").isEqualTo(row.getString(2));
+            assertThat(row.getString(1)).isEqualTo("2026-03-01T00:30:00.000000000Z").isEqualTo(row.getString(2));
             assertThat(row.getTimestamp(1)).isEqualTo(now).isEqualTo(row.getTimestamp(2));
             assertThat(row.getObject(1, java.util.Date.class)).isEqualTo(java.util.Date.from(now.toInstant()));
         }

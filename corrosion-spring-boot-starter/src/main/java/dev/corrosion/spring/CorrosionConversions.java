@@ -4,9 +4,10 @@ import dev.corrosion.JavaValues;
 import dev.corrosion.Statement;
 import dev.corrosion.sql.ParameterBinder;
 import dev.corrosion.sql.ValueClass;
+import dev.corrosion.values.internal.TimeForms;
 import dev.corrosion.values.internal.ValueType;
 import java.nio.charset.Charset;
-import java.time.Instant;
+import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.OffsetDateTime;
 import java.time.ZoneOffset;
@@ -43,7 +44,6 @@ import org.springframework.util.ConcurrentReferenceHashMap;
  */
 public final class CorrosionConversions {
 
-    private static final Pattern HAS_OFFSET = Pattern.compile(".*(Z|[+-]\\d{2}(:?\\d{2})?)$");
     private static final int UUID_BYTES = 16;
 
     private final DefaultFormattingConversionService service = new DefaultFormattingConversionService(false);
@@ -71,9 +71,6 @@ public final class CorrosionConversions {
         iso.setUseIsoFormat(true);
         iso.registerFormatters(service);
         service.addConverter(Number.class, Boolean.class, number -> number.doubleValue() != 0);
-        service.addConverter(Number.class, Instant.class, millis -> Instant.ofEpochMilli(millis.longValue()));
-        service.addConverter(String.class, LocalDateTime.class, text -> LocalDateTime.parse(withT(text)));
-        service.addConverter(String.class, Instant.class, CorrosionConversions::instant);
         service.addConverter(byte[].class, UUID.class, CorrosionConversions::uuid);
         this.readable = converters.stream().flatMap(c -> register(c).stream()).toList();
     }
@@ -189,6 +186,8 @@ public final class CorrosionConversions {
         return JavaValues.isKnown(wanted)
                 && !readable.contains(wanted)
                 && (Date.class.isAssignableFrom(wanted)
+                        || TimeForms.TYPES.contains(wanted)
+                        || wanted == LocalDate.class
                         || wanted == Calendar.class
                         || wanted == TimeZone.class
                         || wanted == Charset.class
@@ -288,21 +287,5 @@ public final class CorrosionConversions {
             throw new IllegalArgumentException("A UUID must have " + UUID_BYTES + " bytes, but has " + bytes.length);
         }
         return JavaValues.read(bytes, UUID.class);
-    }
-
-    /**
-     * Parses an instant. {@code CURRENT_TIMESTAMP} of SQLite is in UTC, with a space instead of a T and without an
-     * offset.
-     */
-    private static Instant instant(String text) {
-        String iso = withT(text);
-        int time = iso.indexOf('T');
-        return time >= 0 && HAS_OFFSET.matcher(iso.substring(time)).matches()
-                ? OffsetDateTime.parse(iso).toInstant()
-                : LocalDateTime.parse(iso).toInstant(ZoneOffset.UTC);
-    }
-
-    private static String withT(String text) {
-        return text.length() > 10 && text.charAt(10) == ' ' ? text.substring(0, 10) + 'T' + text.substring(11) : text;
     }
 }

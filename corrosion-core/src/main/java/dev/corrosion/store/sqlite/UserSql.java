@@ -12,6 +12,7 @@ import dev.corrosion.sql.TableColumn;
 import dev.corrosion.store.sqlite.SchemaDepths.Changed;
 import dev.corrosion.store.sqlite.rewrite.Rewrite;
 import dev.corrosion.store.sqlite.rewrite.Rewrite.Rewritten;
+import dev.corrosion.store.sqlite.rewrite.TableKeys;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.HashMap;
@@ -55,6 +56,7 @@ public final class UserSql implements Rewrite.Schema {
 
     private final Map<String, List<TableColumn>> tables = BoundedMap.lru(MAX_TABLES);
     private final Map<List<String>, Generation> generations = BoundedMap.lru(MAX_TABLES);
+    private final Map<String, TableKeys> keys = BoundedMap.lru(MAX_TABLES);
     private final Map<String, String> views = new HashMap<>();
     private int characters;
     private @Nullable Changed seen;
@@ -121,6 +123,7 @@ public final class UserSql implements Rewrite.Schema {
             forgetTexts();
             tables.clear();
             generations.clear();
+            keys.clear();
             views.clear();
             // Those of the node have no decimals, and are large.
             PlainSql.forEach(
@@ -201,6 +204,17 @@ public final class UserSql implements Rewrite.Schema {
         return generations.computeIfAbsent(List.of(table, column.name()), key -> {
             try {
                 return Generation.read(connection, table, column);
+            } catch (SQLException e) {
+                throw new Unread(e);
+            }
+        });
+    }
+
+    @Override
+    public TableKeys keys(String table) {
+        return keys.computeIfAbsent(table, name -> {
+            try {
+                return TableKeys.read(connection, name);
             } catch (SQLException e) {
                 throw new Unread(e);
             }

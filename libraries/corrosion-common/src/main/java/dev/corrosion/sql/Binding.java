@@ -7,9 +7,9 @@ import dev.corrosion.sql.ParameterUses.Condition;
 import dev.corrosion.sql.ParameterUses.InList;
 import dev.corrosion.sql.ValuePath.Place;
 import dev.corrosion.sql.ValuePath.Use;
+import dev.corrosion.values.internal.TimeForms;
 import dev.corrosion.values.internal.Writers;
 import java.math.BigDecimal;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
@@ -22,6 +22,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.StringJoiner;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -34,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li>{@code IN (?)} gets a parameter for each element of a list.
  *   <li>{@code id = ?} becomes {@code id IN (?, ?)} if rows may have the value in {@link StoredForms#second two forms}.
- *   <li>{@code at >= ?} with an instant becomes one range for the index, and an exact one of {@link StoredForms#timeKey keys}.
+ *   <li>A time is compared and written through {@link TimeSql}.
  *   <li>A compared decimal becomes {@code CAST(? AS NUMERIC)}, with which SQLite reads a TEXT column as numbers.
  *   <li>A {@link Keyset} is a place in the order of the query, and so compares stored forms.
  * </ul>
@@ -42,11 +43,15 @@ import org.jspecify.annotations.Nullable;
 final class Binding {
 
     private static final int MAX_DEPTH = 64;
+
+    /** In a longer list, a time is looked for only in its own two forms, so that it counts as two values at most. */
+    private static final int SHORT_LIST = 1000;
+
     private static final Set<Use> COMPARED = Set.of(Use.EQUALITY, Use.RANGE, Use.LISTED);
     private static final Comparator<@Nullable Object> VALUE_ORDER = Comparator.nullsFirst(Binding::compare);
 
     /** The form in which an operand gets the values of its parameters. */
-    private enum Form {
+    enum Form {
         /** The one that its place asks for. */
         USUAL,
         FIRST,
@@ -67,17 +72,14 @@ final class Binding {
     /** New numbers of the parameters that have one value, by their given numbers. */
     private final Map<Integer, Integer> renumbered = new HashMap<>();
 
-    /** Keysets by the filter that they are in. */
-    private final Map<Span, Keyset> keysets = new HashMap<>();
+    private final Map<Object, String> shared = new HashMap<>();
+    private final Pages pages;
 
-    /** Parameters of the bounds of keysets by their values. SQLite merges the ranges of an OR only if they have one parameter. */
-    private final Map<Object, String> indexBounds = new HashMap<>();
+    /** The text that a time gets in an operand whose form is not the usual one. */
+    private Function<Object, String> timeForm = TimeForms::sortable;
 
     private boolean rewritten;
     private int depth;
-
-    /** Whether the SQL that is being written looks for the row at which a page starts. */
-    private boolean seeking;
 
     /** Number of the parameter that is being converted, for messages. */
     private int current;
@@ -94,6 +96,7 @@ final class Binding {
         this.binaryUuids = binaryUuids;
         this.uses = ParameterUses.of(sql);
         this.tokens = uses.tokens();
+        this.pages = new Pages(this, uses);
     }
 
     /** @param values value of parameter n at index n - 1 */
@@ -120,11 +123,20 @@ final class Binding {
         return new Statement(sql, byGivenNumber, Map.of());
     }
 
-    private String copy(Span span) {
+    String copy(Span span) {
         return copy(span, Form.USUAL);
     }
 
-    private String copy(Span span, Form form) {
+    /** Copies an operand whose times get this form. */
+    String copy(Span span, Function<Object, String> form) {
+        Function<Object, String> outer = timeForm;
+        timeForm = form;
+        String text = copy(span, Form.FIRST);
+        timeForm = outer;
+        return text;
+    }
+
+    String copy(Span span, Form form) {
         if (++depth > MAX_DEPTH) {
             throw new IllegalArgumentException("its condition is nested in more than " + MAX_DEPTH + " others");
         }
@@ -187,9 +199,12 @@ final class Binding {
             rewritten = true;
             return DecimalParameter.of(decimal, place, tokens, this::add);
         }
-        if (value instanceof Instant instant && use == Use.RANGE && form != Form.USUAL) {
-            value = StoredForms.sortable(instant);
-            use = Use.OTHER; // The caller sees to the order, so there is nothing to warn of.
+        if (value != null && TimeForms.isTime(value)) {
+            rewritten = true;
+            // A subscription is analysed as it is written, so the node must not replace a part.
+            return form == Form.USUAL && binaryUuids
+                    ? TimeSql.written(shared(Objects.requireNonNull(stored(value, use))), value)
+                    : shared(timeForm.apply(value));
         }
         boolean isList = value != null
                 && (value instanceof Collection || value.getClass().isArray());
@@ -214,14 +229,14 @@ final class Binding {
     }
 
     /** Returns the value that an operand gets from its parameters. Of several, it takes one that has several forms. */
-    private @Nullable Object value(Span operand) {
+    @Nullable Object value(Span operand) {
         Object found = null;
         for (int parameter : uses.parameters(operand.first())) {
             Place place = uses.place(parameter);
             Object value = value(uses.number(parameter));
             if (place.operand().equals(operand)
-                    && (!place.calculated() || value instanceof BigDecimal || ParameterValues.isSimple(value))
-                    && (found == null || second(value) != null || value instanceof Instant)) {
+                    && (!place.calculated() || value instanceof BigDecimal || TimeForms.isTime(value) || ParameterValues.isSimple(value))
+                    && (found == null || second(value) != null || TimeForms.isTime(value))) {
                 found = value;
             }
         }
@@ -235,8 +250,18 @@ final class Binding {
     /** Looks at the right operand. */
     private boolean needsRewrite(Comparison comparison) {
         Object value = value(comparison.right());
-        boolean own = comparison.isRange() ? value instanceof Instant : needsTwoForms(value);
-        return own || isOptionalDecimal(comparison.right()) || pagedQuery(comparison) != null;
+        return hasTime(comparison)
+                || (!comparison.isRange() && needsTwoForms(value))
+                || isOptionalDecimal(comparison.right())
+                || pages.contain(comparison);
+    }
+
+    /** Only the node knows in which zone the present is meant. */
+    private boolean hasTime(Comparison comparison) {
+        List<Span> row = tokens.columns(comparison.right());
+        return row.stream().map(this::value).anyMatch(TimeForms::isTime)
+                && row.size() == tokens.columns(comparison.left()).size()
+                && !(binaryUuids && tokens.is(tokens.bare(comparison.left()).first(), "CURRENT_TIMESTAMP"));
     }
 
     private boolean isOptionalDecimal(Span operand) {
@@ -255,7 +280,7 @@ final class Binding {
         return !(value == null || value instanceof Number || value instanceof Boolean);
     }
 
-    private boolean needsTwoForms(@Nullable Object value) {
+    boolean needsTwoForms(@Nullable Object value) {
         // As a number, a decimal with too many digits would also equal its neighbours.
         return value instanceof BigDecimal decimal ? !Writers.isExact(decimal) : second(value) != null;
     }
@@ -264,30 +289,12 @@ final class Binding {
         for (Span item : list.items()) {
             Object value = value(item);
             boolean several = uses.number(item) > 0 && !ParameterValues.isStandard(value);
-            if (several || value instanceof BigDecimal || second(value) != null) {
+            boolean time = tokens.columns(item).stream().map(this::value).anyMatch(TimeForms::isTime);
+            if (several || time || value instanceof BigDecimal || second(value) != null) {
                 return true;
             }
         }
         return false;
-    }
-
-    /** Returns the query of a comparison that belongs to a keyset, if its stored forms compare otherwise than its values. */
-    private @Nullable SortedSelect pagedQuery(Comparison comparison) {
-        List<Span> row = tokens.columns(comparison.right());
-        boolean matters = !seeking
-                && row.size() == tokens.columns(comparison.left()).size()
-                && row.stream()
-                        .map(this::value)
-                        .anyMatch(value -> value instanceof Instant
-                                || value instanceof BigDecimal
-                                || (!comparison.isRange() && needsTwoForms(value)));
-        SortedSelect query =
-                matters ? SortedSelect.around(tokens, comparison.left().first()) : null;
-        if (query == null) {
-            return null;
-        }
-        Keyset keyset = keysets.computeIfAbsent(query.filter(), filter -> new Keyset(query, uses, this::value));
-        return keyset.contains(comparison) ? query : null;
     }
 
     private String condition(Condition condition) {
@@ -300,25 +307,20 @@ final class Binding {
     }
 
     private String comparison(Comparison comparison) {
-        SortedSelect paged = pagedQuery(comparison);
-        if (paged != null) {
-            return inKeyset(comparison, paged);
+        if (pages.contain(comparison)) {
+            return pages.compare(comparison);
         }
         String operator = comparison.operator();
         Object value = value(comparison.right());
+        if (hasTime(comparison)) {
+            return value == null || tokens.columns(comparison.right()).size() > 1
+                    ? ofRows(comparison)
+                    : TimeSql.compare(copy(comparison.left()), operator, value, form -> copy(comparison.right(), form));
+        }
         if (!comparison.isRange() && needsTwoForms(value)) {
             return inBothForms(comparison);
         }
         String left = copy(comparison.left());
-        if (comparison.isRange() && value instanceof Instant) {
-            String right = copy(comparison.right(), Form.FIRST);
-            String indexed = StoredForms.indexedRange(left, operator, right);
-            SortedSelect query = SortedSelect.around(tokens, comparison.left().first());
-            if (query != null && query.sortsByTime(comparison.left())) {
-                indexed += " AND " + StoredForms.indexedRange("rtrim(" + left + ", 'Z')", operator, right);
-            }
-            return indexed + " AND " + StoredForms.timeKey(left) + " " + operator + " " + StoredForms.timeKey(right);
-        }
         String begin = left + " " + operator + " ";
         if (isOptionalDecimal(comparison.right())) {
             // The other value may be a text, of which CAST would make 0.
@@ -334,101 +336,20 @@ final class Binding {
                 + copy(equality.right(), Form.FIRST) + ", " + copy(equality.right(), Form.SECOND) + ")";
     }
 
-    /** The exact comparison depends on the form in each row, so the index gets a wider one that does not. */
-    private String inKeyset(Comparison comparison, SortedSelect query) {
-        String forward =
-                query.forward(query.term(tokens.columns(comparison.left()).get(0)));
-        String exact = fromRow(comparison, query, forward);
-        boolean equality = comparison.operator().startsWith("=");
-        if (!equality && !comparison.isRange()) {
-            return exact;
+    /** Takes a comparison of row values apart. */
+    private String ofRows(Comparison rows) {
+        List<Span> left = tokens.columns(rows.left());
+        List<Span> right = tokens.columns(rows.right());
+        String direction = rows.operator().substring(0, 1);
+        int last = left.size() - 1;
+        String text = comparison(new Comparison(left.get(last), rows.operator(), right.get(last)));
+        for (int i = last - 1; i >= 0; i--) {
+            String operator = rows.isRange() ? direction + "=" : rows.operator();
+            String first = comparison(new Comparison(left.get(i), operator, right.get(i)));
+            text = rows.isRange()
+                    ? first + " AND (" + comparison(new Comparison(left.get(i), direction, right.get(i))) + " OR " + text + ")"
+                    : "(" + first + (direction.equals("=") ? " AND " : " OR ") + text + ")";
         }
-        String operator = equality ? forward + "=" : comparison.operator();
-        List<String> bounds = new ArrayList<>();
-        for (Span item : tokens.columns(comparison.right())) {
-            String limit = indexBound(item, operator.startsWith(">"));
-            if (limit == null) {
-                operator = operator.charAt(0) + "=";
-                break;
-            }
-            bounds.add(limit);
-        }
-        String columns = tokens.columns(comparison.left()).stream()
-                .limit(bounds.size())
-                .map(column -> copy(column, Form.FIRST))
-                .collect(Collectors.joining(", ", "(", ") "));
-        return bounds.isEmpty() ? exact : columns + operator + " (" + String.join(", ", bounds) + ") AND " + exact;
-    }
-
-    /** Returns SQL for a lower or upper bound of all stored forms of an operand; null if there is none. */
-    private @Nullable String indexBound(Span operand, boolean lower) {
-        Object value = value(operand);
-        if (value instanceof BigDecimal decimal) {
-            List<Place> places =
-                    uses.parameters(operand.first()).stream().map(uses::place).toList();
-            boolean certain = places.size() == 1
-                    && !places.get(0).optional()
-                    && !places.get(0).calculated();
-            Object limit = lower ? StoredForms.lowerBound(decimal) : StoredForms.upperBound(decimal);
-            return certain && limit != null ? indexBounds.computeIfAbsent(limit, this::add) : null;
-        }
-        if (value instanceof Instant instant
-                && uses.number(operand) > 0
-                && instant.equals(StoredForms.sortable(instant))) {
-            Object second = lower ? second(instant) : null;
-            return indexBounds.computeIfAbsent(second == null ? instant.toString() : second, this::add);
-        }
-        return copy(operand, lower && value instanceof Instant ? Form.SECOND : Form.FIRST);
-    }
-
-    /**
-     * Compares stored forms. A whole second has two, and the fractions of that second sort between them. The page starts at
-     * the later form if a row has it, and else at the earlier one, so that no row is lost after a deletion.
-     */
-    private String fromRow(Comparison comparison, SortedSelect query, String forward) {
-        List<Span> row = tokens.columns(comparison.right());
-        for (int i = 0; i < row.size(); i++) {
-            if (value(row.get(i)) instanceof Instant instant && second(instant) != null) {
-                Form earlier = forward.equals(">") ? Form.SECOND : Form.FIRST;
-                Form later = earlier == Form.FIRST ? Form.SECOND : Form.FIRST;
-                Span column = tokens.columns(comparison.left()).get(i);
-                String ifEarlier = asStored(comparison, earlier);
-                String ifLater = asStored(comparison, later);
-                String isLater = asStored(new Comparison(column, "=", row.get(i)), later);
-                return "CASE WHEN (" + ifEarlier
-                        + ") = (" + ifLater + ") OR " + isLater + " OR " + exists(query, column, row.get(i), later)
-                        + " THEN " + ifLater + " ELSE " + ifEarlier + " END";
-            }
-        }
-        return asStored(comparison, Form.FIRST);
-    }
-
-    /** Returns a comparison of forms as they are stored. That of a decimal depends on the column. */
-    private String asStored(Comparison comparison, Form ofInstants) {
-        List<Span> columns = tokens.columns(comparison.left());
-        List<Span> row = tokens.columns(comparison.right());
-        StringJoiner right = new StringJoiner(", ", "(", ")");
-        for (int i = 0; i < row.size(); i++) {
-            Span item = row.get(i);
-            Object value = value(item);
-            right.add(
-                    value instanceof BigDecimal
-                            ? "iif(typeof(" + copy(columns.get(i), Form.FIRST) + ") = 'text', CAST("
-                                    + copy(item, Form.SECOND) + " AS TEXT), " + copy(item, Form.FIRST) + ")"
-                            : copy(item, value instanceof Instant ? ofInstants : Form.FIRST));
-        }
-        return copy(comparison.left(), Form.FIRST) + " " + comparison.operator() + " " + right;
-    }
-
-    /** Returns SQL that tells whether the query, without its filter, has a row with this stored value. */
-    private String exists(SortedSelect query, Span column, Span value, Form form) {
-        Span select = query.select();
-        Span filter = query.filter();
-        seeking = true;
-        String text = "EXISTS (" + copy(new Span(select.first(), filter.first() - 1)) + " "
-                + asStored(new Comparison(column, "=", value), form)
-                + (filter.last() < select.last() ? " " + copy(new Span(filter.last() + 1, select.last())) : "") + ")";
-        seeking = false;
         return text;
     }
 
@@ -476,7 +397,15 @@ final class Binding {
         Set<@Nullable Object[]> rows = new TreeSet<>((one, other) -> Arrays.compare(one, other, VALUE_ORDER));
         for (Span item : list.items()) {
             if (uses.number(item) > 0) {
-                values(item).forEach(element -> addRows(rows, element, list.width(), bothForms));
+                List<@Nullable Object> elements = values(item);
+                boolean brief = elements.size() * list.width() * list.items().size() > SHORT_LIST;
+                elements.forEach(element -> addRows(rows, element, list.width(), bothForms, brief));
+                continue;
+            }
+            List<Span> columns = tokens.columns(item);
+            if (columns.stream().map(this::value).anyMatch(TimeForms::isTime)) {
+                List<List<String>> forms = columns.stream().map(column -> forms(column, list.items().size() * list.width() > SHORT_LIST)).toList();
+                combinations(forms).forEach(row -> text.add("(" + String.join(",", row) + ")"));
                 continue;
             }
             text.add(copy(item, Form.FIRST));
@@ -493,20 +422,49 @@ final class Binding {
         return text.toString();
     }
 
-    private void addRows(Set<@Nullable Object[]> rows, @Nullable Object element, int width, boolean bothForms) {
+    /** Returns an operand in each form of its time. */
+    private List<String> forms(Span operand, boolean brief) {
+        Object value = value(operand);
+        return value == null || !TimeForms.isTime(value)
+                ? List.of(copy(operand))
+                : (brief ? StoredTimes.own(value) : StoredTimes.all(value))
+                        .stream().map(form -> copy(operand, time -> form)).toList();
+    }
+
+    /** Returns the rows that have one of the alternatives in each column. */
+    private <T extends @Nullable Object> List<List<T>> combinations(List<? extends List<? extends T>> columns) {
+        List<List<T>> rows = List.of(List.of());
+        for (List<? extends T> alternatives : columns) {
+            requireRoom(rows.size() * alternatives.size());
+            List<List<T>> longer = new ArrayList<>();
+            for (List<T> row : rows) {
+                for (T next : alternatives) {
+                    longer.add(new ArrayList<>(row));
+                    longer.get(longer.size() - 1).add(next);
+                }
+            }
+            rows = longer;
+        }
+        return rows;
+    }
+
+    private void addRows(
+            Set<@Nullable Object[]> rows, @Nullable Object element, int width, boolean bothForms, boolean brief) {
         List<@Nullable Object> components = width > 1 || element instanceof Object[]
                 ? ParameterValues.tuple(element, width)
                 : Collections.singletonList(element);
-        @Nullable Object[] first = new Object[width];
-        @Nullable Object[] second = new Object[width];
-        for (int i = 0; i < width; i++) {
-            Object value = conversion.plain(components.get(i));
+        List<List<? extends @Nullable Object>> columns = new ArrayList<>();
+        for (Object component : components) {
+            Object value = conversion.plain(component);
+            if (value != null && TimeForms.isTime(value)) {
+                columns.add(brief ? StoredTimes.own(value) : StoredTimes.all(value));
+                continue;
+            }
+            Object first = stored(value, Use.EQUALITY);
             Object other = bothForms ? StoredForms.second(value, binaryUuids && width == 1) : null;
-            first[i] = stored(value, Use.EQUALITY);
-            second[i] = other == null ? first[i] : other;
+            columns.add(other == null ? Collections.singletonList(first) : Arrays.asList(first, other));
         }
-        rows.add(first);
-        rows.add(second);
+        this.<@Nullable Object>combinations(columns).forEach(row -> rows.add(row.toArray()));
         requireRoom(rows.size() * width);
     }
 
@@ -523,6 +481,11 @@ final class Binding {
         return StoredForms.second(value, binaryUuids);
     }
 
+    /** Returns one parameter for equal values. SQLite merges the ranges of an OR only if they have the same. */
+    String shared(Object stored) {
+        return shared.computeIfAbsent(stored, this::add);
+    }
+
     private String add(@Nullable Object stored) {
         requireRoom(1);
         bound.add(stored);
@@ -533,7 +496,7 @@ final class Binding {
         if (bound.size() + values > ParameterBinder.MAX_VALUES) {
             throw new IllegalArgumentException(
                     "the statement has more than " + ParameterBinder.MAX_VALUES
-                            + " values, of which a UUID, an Instant or a decimal may count twice; put them into a table, and use a subquery");
+                            + " values, of which a UUID, a time or a decimal may count twice; put them into a table, and use a subquery");
         }
     }
 

@@ -3,14 +3,10 @@ package dev.corrosion.sql;
 import dev.corrosion.internal.Texts;
 import dev.corrosion.sql.ValuePath.Use;
 import java.time.DayOfWeek;
-import java.time.Instant;
 import java.time.Month;
-import java.time.OffsetDateTime;
-import java.time.OffsetTime;
+import java.time.Period;
 import java.time.ZoneOffset;
-import java.time.ZonedDateTime;
 import java.time.temporal.TemporalAccessor;
-import java.time.temporal.TemporalAmount;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -53,29 +49,12 @@ final class BindingWarnings {
                 && stored.startsWith("+")) {
             return "is after the year 9999, so its text sorts before all other dates. Use a date up to 9999-12-31, or NULL";
         }
-        if (use == Use.STORED) {
-            return null;
-        }
-        if (value instanceof OffsetDateTime || value instanceof OffsetTime) {
-            return "is compared as text, which gives wrong rows for other offsets. Write unixepoch(column, 'subsec') and"
-                    + " unixepoch(?, 'subsec') on the two sides, or store and pass an Instant";
-        }
-        if (value instanceof ZonedDateTime) {
-            return "is compared as text, which gives wrong rows for other zones. Pass toInstant(), and write"
-                    + " unixepoch(substr(column, 1, instr(column || '[', '[') - 1), 'subsec') and unixepoch(?, 'subsec')"
-                    + " on the two sides, or store and pass an Instant";
-        }
         return use == Use.RANGE ? orderProblem(value) : null;
     }
 
     private static @Nullable String orderProblem(Object value) {
-        if (value instanceof Instant) {
-            return "is compared as text, which gives wrong rows within a second. Give the parameter one side of the"
-                    + " comparison alone, as in column >= ?, or write unixepoch(..., 'subsec') around both sides";
-        }
-        if (value instanceof TemporalAmount) {
-            return "is compared as text, by which PT9S is more than PT1H. Store a number in an INTEGER column, and write"
-                    + " column_millis > ? with toMillis(), or with the days of a Period";
+        if (value instanceof Period) {
+            return "is compared as text, by which P9D is more than P1M. Store its days in an INTEGER column";
         }
         if (value instanceof Month || value instanceof DayOfWeek) {
             return "is compared by its name. Write column IN (?) with the wanted values, or store and pass getValue()";

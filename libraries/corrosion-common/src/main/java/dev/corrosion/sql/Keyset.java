@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -20,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * part of them, whatever its column and value are.
  *
  * <p>They must compare as ORDER BY does, or pages would skip and repeat rows. ORDER BY cannot be made exact instead: the
- * first page has no parameter, so nothing shows that its texts are instants or decimals.
+ * first page has no parameter, so nothing shows that its texts are decimals, or times in the old forms.
  */
 final class Keyset {
 
@@ -47,6 +48,9 @@ final class Keyset {
     /** The operands of the comparisons that belong to a keyset. */
     private final Set<Span> members = new HashSet<>();
 
+    /** One of these operands for each term of ORDER BY. */
+    private final Map<Integer, Span> place = new TreeMap<>();
+
     /** @param values gives the value of the parameter in an operand, or null */
     Keyset(SortedSelect query, ParameterUses uses, Function<Span, @Nullable Object> values) {
         this.query = query;
@@ -62,6 +66,29 @@ final class Keyset {
         return columns.size() > 1
                 ? comparison.isRange() && columns.stream().allMatch(column -> query.term(column) != NONE)
                 : members.contains(comparison.right());
+    }
+
+    /** Returns the row after which a comparison of this keyset continues: an operand for each term of ORDER BY that it has. */
+    Map<Integer, Span> place(Comparison comparison) {
+        List<Span> columns = tokens.columns(comparison.left());
+        Map<Integer, Span> row = new TreeMap<>(columns.size() > 1 ? Map.of() : place);
+        for (int i = 0; i < columns.size(); i++) {
+            row.put(query.term(columns.get(i)), tokens.columns(comparison.right()).get(i));
+        }
+        return row;
+    }
+
+    /** Returns the conditions that all rows of the query meet, apart from those that have a part of a place. */
+    List<Span> others(Span condition, Comparison comparison) {
+        Span span = tokens.bare(condition);
+        if (Stream.concat(members.stream(), Stream.of(comparison.right()))
+                .noneMatch(member -> member.first() >= span.first() && member.first() <= span.last())) {
+            return List.of(condition);
+        }
+        List<Span> parts = tokens.split(span.first(), span.last() + 1, Set.of("AND"));
+        return parts.size() < 2 || tokens.split(span.first(), span.last() + 1, ALTERNATIVES).size() > 1
+                ? List.of()
+                : parts.stream().flatMap(part -> others(part, comparison).stream()).toList();
     }
 
     /** Reads a condition, and adds the keysets within it to the members, the inner ones first. */
@@ -134,7 +161,10 @@ final class Keyset {
                         .filter(bound -> bound.term() > range.term() && Operands.RANGES.contains(bound.operator()))
                         .toList();
                 if (!later.isEmpty() || breaksTies(other, range.term())) {
-                    Stream.concat(Stream.of(range, tie), later.stream()).forEach(bound -> members.add(bound.operand()));
+                    Stream.concat(Stream.of(range, tie), later.stream()).forEach(bound -> {
+                        members.add(bound.operand());
+                        place.putIfAbsent(bound.term(), bound.operand());
+                    });
                 }
             }
         }

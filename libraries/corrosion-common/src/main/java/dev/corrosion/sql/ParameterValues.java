@@ -6,6 +6,7 @@ import java.io.InputStream;
 import java.io.Reader;
 import java.lang.reflect.Array;
 import java.sql.Time;
+import java.time.LocalTime;
 import java.util.ArrayList;
 import java.util.Calendar;
 import java.util.Collection;
@@ -65,7 +66,9 @@ final class ParameterValues {
             return optional.isPresent() ? optional.getAsDouble() : null;
         } else if (value instanceof Calendar calendar) {
             return calendar.toInstant();
-        } else if (value instanceof Date date && !(value instanceof java.sql.Date || value instanceof Time)) {
+        } else if (value instanceof Time) {
+            return LocalTime.parse(String.valueOf(SqlValues.stored(value)));
+        } else if (value instanceof Date date && !(value instanceof java.sql.Date)) {
             return date.toInstant();
         }
         ValueClass valueClass = ValueClass.of(value.getClass());

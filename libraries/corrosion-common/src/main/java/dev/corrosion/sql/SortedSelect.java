@@ -105,15 +105,10 @@ final class SortedSelect {
         return filter;
     }
 
-    /** Returns whether a term of ORDER BY is {@code rtrim(column, 'Z')}, the exact order of instants. */
-    boolean sortsByTime(Span column) {
-        return terms.stream()
-                .flatMap(term -> term.spellings().stream())
-                .filter(term -> tokens.is(term.first(), "RTRIM"))
-                .map(term -> tokens.items(term.first() + 1))
-                .anyMatch(items -> items.size() == 2
-                        && same(items.get(0), column)
-                        && tokens.is(items.get(1).first(), "'Z'"));
+    /** Returns the expression by which a term sorts, without an alias or a position. */
+    Span expression(int term) {
+        List<Span> spellings = terms.get(term).spellings();
+        return spellings.get(Math.min(1, spellings.size() - 1));
     }
 
     /** Returns the index of the term of ORDER BY that sorts by this expression, or NONE. */

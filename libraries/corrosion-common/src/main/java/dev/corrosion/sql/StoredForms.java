@@ -5,8 +5,6 @@ import java.math.MathContext;
 import java.math.RoundingMode;
 import java.nio.ByteBuffer;
 import java.nio.charset.Charset;
-import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.time.temporal.TemporalAccessor;
 import java.time.temporal.TemporalAmount;
 import java.util.TimeZone;
@@ -21,8 +19,6 @@ final class StoredForms {
 
     /** Digits that a REAL keeps in every version of SQLite when it becomes text. */
     private static final int REAL_DIGITS = 15;
-
-    private static final Instant LAST = Instant.parse("9999-12-31T23:59:59.999999999Z");
 
     private StoredForms() {}
 
@@ -42,10 +38,6 @@ final class StoredForms {
                     .putLong(uuid.getMostSignificantBits())
                     .putLong(uuid.getLeastSignificantBits())
                     .array();
-        }
-        if (value instanceof Instant instant
-                && instant.equals(instant.truncatedTo(ChronoUnit.SECONDS))) { // strftime with %f
-            return instant.toString().replace("Z", ".000Z");
         }
         if (value instanceof TimeZone || value instanceof Charset) { // JSON, from older nodes
             return "\"" + SqlValues.stored(value) + "\"";
@@ -92,25 +84,5 @@ final class StoredForms {
             return SqlValues.stored(floor);
         }
         return decimal.signum() < 0 ? null : 0L;
-    }
-
-    /**
-     * Returns SQL for a text by which stored instants sort by time. They have fractions of several lengths, and their final
-     * Z sorts after the digits of a longer one. Without it and the zeros before it, equal times have equal texts.
-     */
-    static String timeKey(String instant) {
-        return "rtrim(" + instant + ", '0.:Z')";
-    }
-
-    /** Returns SQL for a range over instants as they are stored, which an index can use. It admits a few more rows. */
-    static String indexedRange(String stored, String operator, String instant) {
-        return operator.startsWith(">")
-                ? stored + " >= " + timeKey(instant)
-                : stored + " <= substr(" + instant + ", 1, " + "2000-01-01T00:00".length() + ") || 'Z'";
-    }
-
-    /** Returns the instant, or the last one whose text does not begin with a plus and so sorts first. */
-    static Instant sortable(Instant instant) {
-        return instant.isAfter(LAST) ? LAST : instant;
     }
 }

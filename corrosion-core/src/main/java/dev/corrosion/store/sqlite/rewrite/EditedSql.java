@@ -51,7 +51,8 @@ final class EditedSql {
     /** Index of the next token. */
     int at;
 
-    boolean hasTextAsName;
+    /** Whether what a literal says may decide about a replacement, as it does if it is a name, a mark or a time. */
+    boolean dependsOnTexts;
 
     EditedSql(String sql, List<SqlToken> split) {
         this.sql = sql;
@@ -145,7 +146,7 @@ final class EditedSql {
             throw new Unreadable();
         }
         SqlToken token = token(at++);
-        hasTextAsName |= token.kind() == Kind.LITERAL;
+        dependsOnTexts |= token.kind() == Kind.LITERAL;
         return token.kind() == Kind.LITERAL ? SqlNames.textOf(token.text()) : token.name();
     }
 

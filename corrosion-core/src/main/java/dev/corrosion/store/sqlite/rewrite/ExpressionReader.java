@@ -25,6 +25,8 @@ final class ExpressionReader {
     /** SQLite refuses an expression with more operators in a row. */
     private static final int MAX_CHAIN = 1000;
 
+    final TimeValues times;
+    private final TimeComparisons comparisons;
     private final EditedSql sql;
     private final Rewrite rewrite;
     private final QueryReader queries;
@@ -35,11 +37,15 @@ final class ExpressionReader {
         this.rewrite = rewrite;
         this.queries = queries;
         this.calculations = new Calculations(sql);
+        this.times = new TimeValues(sql, rewrite);
+        this.comparisons = new TimeComparisons(sql, rewrite, times);
     }
 
     Operand read(Scope scope) {
         int first = sql.at;
         Operand value = operators(scope, 0);
+        Operand before = null;
+        Operand left = value;
         while (true) {
             boolean negated = sql.take("NOT");
             if (sql.take("IN")) {
@@ -49,7 +55,10 @@ final class ExpressionReader {
                 if (sql.take("DISTINCT")) {
                     sql.expect("FROM");
                 }
-                operators(scope, 0);
+                Operand right = operators(scope, 0);
+                comparisons.read(scope, first, before, left, right);
+                before = left;
+                left = right;
             } else if (!((negated || !sql.is("NULL")) && sql.take(NULL_TESTS))) {
                 return value.last() == sql.at - 1 ? value : calculations.plain(first, ValueType.INTEGER);
             }
@@ -119,6 +128,10 @@ final class ExpressionReader {
             }
             String operator = sql.word(sql.at++);
             Operand right = operators(scope, level + 1);
+            if (level == 0) {
+                comparisons.added(scope, left);
+                comparisons.added(scope, right);
+            }
             if (level < LEVELS.size() - 1) {
                 left = calculations.arithmetic(left.first(), left, operator, right);
                 continue;
@@ -193,6 +206,7 @@ final class ExpressionReader {
         String type = close > sql.at ? sql.original(sql.at, close - 1) : "";
         sql.at = close;
         sql.expect(")");
+        times.cast(first, value, type);
         return calculations.cast(first, value, type);
     }
 
@@ -202,12 +216,14 @@ final class ExpressionReader {
             sql.expect(")");
             Column only = result.columns().get(0);
             Operand value = only.value();
+            times.choice(first, value == null || result.columns().size() > 1 ? List.of() : List.of(value));
             return result.mayHaveDigits() && value != null && result.columns().size() == 1
                     ? calculations.choice(first, List.of(value))
                     : calculations.plain(first, only.type());
         }
         List<Operand> values = list(scope);
         sql.expect(")");
+        times.choice(first, values.size() == 1 ? values : List.of());
         return values.size() == 1 ? same(first, values.get(0)) : calculations.plain(first, ValueType.OTHER);
     }
 
@@ -225,6 +241,7 @@ final class ExpressionReader {
             values.add(read(scope));
         }
         sql.expect("END");
+        times.choice(first, values);
         return calculations.choice(first, values);
     }
 
@@ -238,6 +255,7 @@ final class ExpressionReader {
         Column column = scope.find(table, name);
         if (column == null && table == null) {
             rewrite.requireName(sql, first);
+            times.keyword(first);
         }
         Operand generated = rewrite.generated.name(sql, first, scope, column);
         if (generated != null) {
@@ -265,6 +283,7 @@ final class ExpressionReader {
         if (window) {
             window(scope);
         }
+        times.function(first, name, arguments);
         if (arguments.size() == 1 && (name.equals("upper") || name.equals("lower"))) {
             CaseFilters.add(sql, first, arguments.get(0));
         }

@@ -152,6 +152,7 @@ final class QueryReader {
 
     void where(Scope scope) {
         if (sql.take("WHERE")) {
+            scope.where = sql.at;
             expressions.read(scope);
         }
     }

@@ -8,7 +8,9 @@ import dev.corrosion.sql.TableColumn;
 import dev.corrosion.store.sqlite.rewrite.QueryReader.Result;
 import dev.corrosion.store.sqlite.rewrite.Scope.Column;
 import java.util.ArrayList;
+import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -23,6 +25,8 @@ public final class Rewrite {
 
         /** Returns the statement that has created a view, or null. */
         @Nullable String view(String name);
+
+        TableKeys keys(String table);
 
         Generation generation(String table, TableColumn column);
     }
@@ -55,6 +59,8 @@ public final class Rewrite {
     /** The table or view whose trigger has the statement, or null. */
     private final @Nullable String fired;
 
+    private final Map<List<Column>, String> tables = new IdentityHashMap<>(4);
+    private boolean subscribed;
     private int depth;
     private int viewTokens;
     private boolean hasDecimals;
@@ -102,6 +108,7 @@ public final class Rewrite {
     }
 
     private ResultDecimals statement(boolean digits) {
+        subscribed = !digits && fired == null;
         boolean explains = sql.take("EXPLAIN");
         sql.at += explains && sql.is("QUERY") ? 2 : 0;
         QueryReader queries = new QueryReader(sql, this, List.of());
@@ -127,7 +134,7 @@ public final class Rewrite {
 
     private Rewritten finish(String text, ResultDecimals decimals) {
         boolean edited = sql.isEdited(0, sql.size());
-        return new Rewritten(edited ? sql.text(0, sql.size() - 1) : text, decimals, List.copyOf(unknown), !edited && !sql.hasTextAsName);
+        return new Rewritten(edited ? sql.text(0, sql.size() - 1) : text, decimals, List.copyOf(unknown), !edited && !sql.dependsOnTexts);
     }
 
     Schema schema() {
@@ -148,7 +155,17 @@ public final class Rewrite {
                 generated.add(columns.get(columns.size() - 1), schema.generation(table, column));
             }
         }
+        tables.put(columns, table);
         return columns.isEmpty() ? List.of(Scope.UNKNOWN) : columns;
+    }
+
+    /** Returns null for a view or a subquery. */
+    @Nullable String tableOf(Scope.Source source) {
+        return tables.get(source.columns());
+    }
+
+    boolean isSubscribed() {
+        return subscribed;
     }
 
     /** Keeps SQLite from taking a name for a text, unless the name is in a view or a trigger. */

@@ -35,6 +35,9 @@ final class Scope {
     /** The result, once it has been read. Later clauses can use its aliases. */
     List<Column> result = List.of();
 
+    /** The first token of the condition of the WHERE, once that is reached. */
+    int where = -1;
+
     private final @Nullable Scope outer;
 
     Scope(@Nullable Scope outer) {

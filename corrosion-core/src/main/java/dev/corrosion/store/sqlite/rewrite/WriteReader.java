@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.StringJoiner;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Reads one INSERT, UPDATE or DELETE, and rounds what it writes to decimal columns. */
@@ -30,6 +31,7 @@ final class WriteReader {
     private final QueryReader queries;
     private final ExpressionReader expressions;
     private String table = "";
+    private TimeWrites times;
     private List<TableColumn> declared = List.of();
 
     WriteReader(EditedSql sql, Rewrite rewrite, QueryReader queries) {
@@ -37,6 +39,7 @@ final class WriteReader {
         this.rewrite = rewrite;
         this.queries = queries;
         this.expressions = queries.expressions;
+        this.times = new TimeWrites(sql, rewrite, expressions.times, table, table);
     }
 
     /** Returns the columns of RETURNING. */
@@ -51,6 +54,7 @@ final class WriteReader {
         String name = sql.take("AS") ? sql.name() : table;
         sql.at += sql.is("INDEXED") ? 3 : sql.is("NOT") ? 2 : 0;
         Scope scope = scope(outer, name);
+        times = new TimeWrites(sql, rewrite, expressions.times, table, name);
         if (verb.equals("UPDATE")) {
             update(scope);
         } else if (!verb.equals("DELETE")) {
@@ -87,19 +91,22 @@ final class WriteReader {
     private void assignments(Scope scope) {
         sql.expect("SET");
         do {
-            List<Target> targets = targets(sql.is("(") ? sql.names() : List.of(sql.name()));
+            List<String> names = sql.is("(") ? sql.names() : List.of(sql.name());
+            List<Target> targets = targets(names);
             if (!sql.take("==")) {
                 sql.expect("=");
             }
             if (targets.size() == 1) {
-                store(targets.get(0), expressions.read(scope));
+                Operand value = expressions.read(scope);
+                times.assigned(names, List.of(value));
+                store(targets.get(0), value);
                 continue;
             }
             sql.expect("(");
             if (queries.begins()) {
                 query(scope, targets);
             } else {
-                row(scope, targets);
+                row(scope, targets, values -> times.assigned(names, values));
             }
             sql.expect(")");
         } while (sql.take(","));
@@ -113,16 +120,19 @@ final class WriteReader {
                         .map(TableColumn::name)
                         .toList();
         List<Target> targets = targets(names);
+        times.addDefaults(names);
         if (sql.take("DEFAULT")) {
             sql.expect("VALUES");
         } else if (!COMPOUNDS.contains(sql.word(sql.find(AFTER_ROWS))) && sql.take("VALUES")) {
             do {
                 sql.expect("(");
-                row(scope, targets);
+                row(scope, targets, values -> times.inserted(names, values));
                 sql.expect(")");
             } while (sql.take(","));
         } else {
+            int first = sql.at;
             query(scope, targets);
+            times.insertedQuery(names, first);
         }
     }
 
@@ -151,8 +161,9 @@ final class WriteReader {
         return targets;
     }
 
-    private void row(Scope scope, List<Target> targets) {
+    private void row(Scope scope, List<Target> targets, Consumer<List<Operand>> withTimes) {
         List<Operand> values = expressions.list(scope);
+        withTimes.accept(values);
         for (int i = 0; i < Math.min(values.size(), targets.size()); i++) {
             store(targets.get(i), values.get(i));
         }
@@ -180,6 +191,7 @@ final class WriteReader {
         int first = sql.at;
         Result result = queries.read(scope);
         List<Column> columns = result.columns();
+        columns.forEach(column -> times.selected(column.value()));
         boolean known = !columns.contains(Scope.UNKNOWN);
         if (known && columns.size() != targets.size()) {
             return; // SQLite refuses it

@@ -156,6 +156,10 @@ final class Casts {
         boolean kept = text && (Types.TIMES.contains(from) || from == INTERVAL || Types.isArray(from));
         Expr fitting = limited(
                 kept ? value.as(type) : to(value, type), declaration.length(), declaration.scale(), column.name());
+        PgType written = kept ? from : type;
+        if (written == TIME || written == INTERVAL || (written != PgType.DATE && Types.TIMES.contains(written))) {
+            return new Expr.Call(Routines.named("$time").get(0), List.of(fitting)).as(type);
+        }
         return type == NUMERIC || type == JSONB || type == JSON
                 ? analysis.calls.call("$store", fitting, Expr.of(column.name()))
                 : fitting;

@@ -1,6 +1,8 @@
 package dev.corrosion.postgres.type;
 
+import dev.corrosion.values.internal.TimeForms;
 import java.math.BigDecimal;
+import java.time.Duration;
 import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -31,6 +33,9 @@ public record Interval(int months, int days, long micros) {
     public static Interval parse(String text) {
         try {
             String stripped = text.strip();
+            if (stripped.length() >= TimeForms.ZEROS.length() && TimeForms.parse(stripped) instanceof Duration length) {
+                return parseIso(length.toString()); // the sortable form has more digits
+            }
             return stripped.startsWith("P") ? parseIso(stripped) : parseFields(stripped);
         } catch (ArithmeticException | NumberFormatException e) {
             throw new PgException("22015", "a field of the interval is out of range: \"" + text + '"');
@@ -169,7 +174,7 @@ public record Interval(int months, int days, long micros) {
         appendIso(out, months % 12, 'M');
         appendIso(out, days, 'D');
         if (micros != 0 || out.length() == 1) {
-            String time = java.time.Duration.of(micros, java.time.temporal.ChronoUnit.MICROS)
+            String time = Duration.of(micros, java.time.temporal.ChronoUnit.MICROS)
                     .toString();
             out.append(time, 1, time.length());
         }

@@ -118,7 +118,7 @@ public final class Readers {
     }
 
     /** Returns a {@link ZonedDateTime} or {@link LocalDateTime}. */
-    private static Object dateTime(Object value) {
+    static Object dateTime(Object value) {
         if (value instanceof Number millis) {
             return Instant.ofEpochMilli(millis.longValue()).atZone(ZoneOffset.UTC);
         }

@@ -11,6 +11,12 @@ enum ColumnKind {
     DECIMAL,
     BOOLEAN,
     DATE,
+    /** A date with a time, which is local unless it has a zone. */
+    TIMESTAMP,
+    /** A date with a time, which is in UTC unless it has a zone. */
+    INSTANT,
+    TIME,
+    UUID,
     /** Keeps each value with its storage class. */
     ANY,
     /** Holds any text, but SQLite converts one that looks like a number. */
@@ -34,6 +40,16 @@ enum ColumnKind {
         } else if (type.matches("BOOL.*|BIT(\\(1\\))?")) {
             return BOOLEAN;
         }
-        return type.matches("(DATE|TIMESTAMP).*") ? DATE : OTHER;
+        if (type.matches("(DATETIME|TIMESTAMP).*")) {
+            return type.matches("TIMESTAMPTZ.*|DATETIMEOFFSET.*|.* WITH .*") ? INSTANT : TIMESTAMP;
+        } else if (type.matches("UUID|GUID|UNIQUEIDENTIFIER")) {
+            return UUID;
+        }
+        return type.startsWith("DATE") ? DATE : type.startsWith("TIME") ? TIME : OTHER;
+    }
+
+    /** Returns whether it holds any text that has no form of its type. */
+    boolean isOther() {
+        return this == OTHER || this == TIME || this == UUID;
     }
 }

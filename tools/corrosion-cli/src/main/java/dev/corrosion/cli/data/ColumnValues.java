@@ -5,7 +5,10 @@ import dev.corrosion.cli.support.Cells;
 import dev.corrosion.cli.support.CsvRecords.Field;
 import dev.corrosion.internal.Texts;
 import dev.corrosion.sql.SqlValues;
+import dev.corrosion.values.internal.TimeForms;
+import java.time.LocalTime;
 import java.time.Month;
+import java.time.OffsetTime;
 import java.time.Year;
 import java.util.HexFormat;
 import java.util.Locale;
@@ -31,6 +34,9 @@ final class ColumnValues {
 
     /** Seconds or milliseconds since 1970, or a Julian day. Five digits are the days that spreadsheets count. */
     private static final Pattern NUMERIC_DATE = Pattern.compile("0|-?[1-9](\\d{0,3}|\\d{5,}(\\.\\d+)?|\\.\\d+E\\d+)");
+
+    private static final Pattern UUID = Pattern.compile(
+            "\\{?(\\p{XDigit}{8})-?(\\p{XDigit}{4})-?(\\p{XDigit}{4})-?(\\p{XDigit}{4})-?(\\p{XDigit}{12})}?");
 
     /** How spreadsheets save an integer of twelve or more digits. */
     private static final Pattern ROUNDED = Pattern.compile("-?\\d[.,]\\d{1,5}E\\+1[1-9]");
@@ -67,7 +73,9 @@ final class ColumnValues {
     private static boolean isReadAs(Object value, Field field, ColumnKind kind) {
         try {
             Object read = AS_EXPORTED.read(field, kind);
-            return Objects.deepEquals(value, read);
+            // Times come back as the same values, in the form that the cluster writes.
+            boolean sameTime = value instanceof String text && (read instanceof WrittenDate || TimeForms.isTime(read)) && TimeForms.parse(text) != null;
+            return sameTime || Objects.deepEquals(value, read instanceof WrittenDate date ? date.dayFirst() : read);
         } catch (IllegalArgumentException e) {
             return false;
         }
@@ -88,15 +96,31 @@ final class ColumnValues {
         return switch (kind) {
             case TEXT -> text;
             case ANY -> field.isQuoted() ? text : Numbers.asExported(text);
-            case OTHER -> Numbers.isPlain(bare) ? converted(bare) : text;
+            case OTHER -> other(text);
+            case TIME -> timeOfDay(text);
+            case UUID -> uuid(text);
             case INTEGER, REAL, DECIMAL -> require(number(TextFile.strip(text), kind), text, "a number");
             case BOOLEAN -> require(truth(bare), text, "true, false, 1 or 0");
-            case DATE ->
+            case DATE, TIMESTAMP, INSTANT ->
                 require(
                         date(text),
                         text,
                         "a date like 2027-03-01 or 1 Mar 2027, with an existing day and all digits of the year");
         };
+    }
+
+    private Object other(String text) {
+        return Numbers.isPlain(text.strip()) ? converted(text.strip()) : text;
+    }
+
+    private Object timeOfDay(String text) {
+        Object time = TimeForms.parse(text.strip().replaceFirst("^\\d:", "0$0").replaceFirst("[-+]\\d\\d$", "$0:00"));
+        return time instanceof LocalTime || time instanceof OffsetTime ? time : other(text);
+    }
+
+    private Object uuid(String text) {
+        Matcher parts = UUID.matcher(text.strip());
+        return parts.matches() ? parts.replaceFirst("$1-$2-$3-$4-$5").toLowerCase(Locale.ROOT) : other(text);
     }
 
     private @Nullable Object number(String text, ColumnKind kind) {
@@ -134,8 +158,8 @@ final class ColumnValues {
 
     private static @Nullable Object truth(String text) {
         return switch (text.toLowerCase(Locale.ROOT)) {
-            case "true", "t", "yes" -> 1L;
-            case "false", "f", "no" -> 0L;
+            case "true", "t", "yes", "y", "on" -> 1L;
+            case "false", "f", "no", "n", "off" -> 0L;
             default -> Numbers.isPlain(text) ? Numbers.exact(text, ColumnKind.BOOLEAN) : null;
         };
     }
@@ -144,7 +168,9 @@ final class ColumnValues {
         String bare = text.strip();
         Matcher iso = ISO_DATE.matcher(bare);
         if (iso.matches()) {
-            return iso.group("day") == null || dayExists(iso) ? bare : null;
+            return iso.group("day") == null || dayExists(iso)
+                    ? Objects.requireNonNullElseGet(WrittenDate.parse(bare), () -> new WrittenDate(bare, bare, bare))
+                    : null;
         }
         return Numbers.isPlain(bare) && NUMERIC_DATE.matcher(bare).matches()
                 ? Numbers.exact(bare, ColumnKind.DATE)

@@ -149,7 +149,7 @@ final class CsvFile {
                     line, "an apostrophe that keeps a spreadsheet from running a text is removed; two are read as one");
         }
         ColumnKind kind = column.kind();
-        boolean holdsText = kind == ColumnKind.TEXT || kind == ColumnKind.ANY || kind == ColumnKind.OTHER;
+        boolean holdsText = kind == ColumnKind.TEXT || kind == ColumnKind.ANY || kind.isOther();
         if (holdsText
                 ? field.equals(Field.EMPTY) && column.isNullable()
                 : field.text().isBlank()) {

@@ -160,13 +160,13 @@ final class DataFile {
         row.values().add(value instanceof WrittenDate date ? date(row.line(), column, date) : value);
     }
 
-    private String date(long line, Column column, WrittenDate date) {
+    private Object date(long line, Column column, WrittenDate date) {
         DateOrder order = dateOrders.computeIfAbsent(column.name(), named -> new DateOrder(this, named));
         String value = order.read(line, date);
         if (!checking && !lenient) {
             order.requireDecided(false); // a long pipe is written without a check
         }
-        return value;
+        return WrittenDate.value(value, column.kind());
     }
 
     /** Tells the user once of something that may not be intended. The remark must be a constant. */

@@ -1,8 +1,10 @@
 package dev.corrosion.cli.data;
 
+import dev.corrosion.values.internal.TimeForms;
 import java.time.DateTimeException;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
+import java.time.LocalTime;
 import java.time.Month;
 import java.time.ZoneOffset;
 import java.util.List;
@@ -64,6 +66,18 @@ record WrittenDate(
             }
         }
         return null;
+    }
+
+    /** Returns the value that an application would write into this column for an ISO text, and any other text as it is. */
+    static Object value(String iso, ColumnKind kind) {
+        Object time = TimeForms.parse(iso.contains("T") ? iso : iso + "T00:00");
+        if (!(time instanceof LocalDateTime local)) {
+            return time == null ? iso : time;
+        }
+        if (kind == ColumnKind.DATE && local.toLocalTime().equals(LocalTime.MIDNIGHT)) {
+            return local.toLocalDate().toString();
+        }
+        return kind == ColumnKind.INSTANT ? local.toInstant(ZoneOffset.UTC) : local;
     }
 
     private static @Nullable String iso(Matcher parts, String dayGroup, String monthGroup) {

@@ -158,6 +158,8 @@ final class Conversions {
                 a -> rest(a.decimal(0)).signum() == 0
                         ? nearest(a.decimal(0))
                         : a.decimal(0).stripTrailingZeros().toString().getBytes(StandardCharsets.UTF_8));
+        // the node chooses the form of a time
+        table.sql("$time(unknown) unknown", "corrosion_time(#1)");
         table.java("$store(numeric,text) unknown", a -> storable(a.decimal(0), a.text(1)));
         // SQLite stores JSON that is only a number as a number
         table.java(

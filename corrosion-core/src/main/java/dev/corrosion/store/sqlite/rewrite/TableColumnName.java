@@ -1,0 +1,57 @@
+package dev.corrosion.store.sqlite.rewrite;
+
+import dev.corrosion.sql.SqlNames;
+import dev.corrosion.sql.SqlToken;
+import dev.corrosion.sql.TableColumn;
+import dev.corrosion.store.sqlite.rewrite.Scope.Column;
+import dev.corrosion.store.sqlite.rewrite.Scope.Source;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An expression that is only the name of a column.
+ *
+ * @param table null if the source is a view or a subquery
+ */
+record TableColumnName(Source source, @Nullable String table, Column column) {
+
+    private static final Pattern TIME_TYPE = Pattern.compile("(?i)(?:DATE|TIME|DATETIME|TIMESTAMP)(?:TZ)?\\b.*");
+
+    /** Returns null if these tokens are something else. */
+    static @Nullable TableColumnName at(EditedSql sql, Rewrite rewrite, Scope scope, int first, int last) {
+        SqlToken name = sql.token(last);
+        boolean qualified = last == first + 2 && sql.word(first + 1).equals(".");
+        if ((first != last && !qualified) || (name.kind() != SqlToken.Kind.WORD && name.kind() != SqlToken.Kind.QUOTED)) {
+            return null;
+        }
+        Column column = scope.find(qualified ? SqlNames.lower(sql.token(first).name()) : null, SqlNames.lower(name.name()));
+        Source source = column == null ? null : scope.sourceOf(column);
+        return column == null || source == null ? null : new TableColumnName(source, rewrite.tableOf(source), column);
+    }
+
+    /** Returns whether it is declared with a type of dates or times. */
+    boolean isTime(Rewrite rewrite) {
+        TableColumn declared = column.type().equals(ValueType.OTHER) ? declared(rewrite) : null;
+        return declared != null && TIME_TYPE.matcher(declared.type()).matches();
+    }
+
+    boolean isKey(Rewrite rewrite) {
+        TableColumn declared = declared(rewrite);
+        return declared != null && declared.key() > 0;
+    }
+
+    boolean mayHaveIndex(Rewrite rewrite) {
+        return table == null || rewrite.schema().keys(table).isIndexed(column.name());
+    }
+
+    private @Nullable TableColumn declared(Rewrite rewrite) {
+        if (table != null) {
+            for (TableColumn declared : rewrite.schema().columns(table)) {
+                if (SqlNames.same(declared.name(), column.name())) {
+                    return declared;
+                }
+            }
+        }
+        return null;
+    }
+}

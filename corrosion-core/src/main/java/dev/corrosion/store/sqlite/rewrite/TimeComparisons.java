@@ -1,0 +1,209 @@
+package dev.corrosion.store.sqlite.rewrite;
+
+import static dev.corrosion.store.sqlite.rewrite.EditedSql.words;
+
+import dev.corrosion.sql.SqlNames;
+import dev.corrosion.sql.SqlToken;
+import dev.corrosion.sql.TimeSql;
+import dev.corrosion.store.sqlite.rewrite.TimeValues.Kind;
+import dev.corrosion.store.sqlite.rewrite.TimeValues.Time;
+import dev.corrosion.values.internal.TimeForms;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/** Lets comparisons with {@link TimeValues}, and those between columns of times, go by value, whatever forms their sides have. */
+final class TimeComparisons {
+
+    private static final Set<String> RANGES = words("< <= > >=");
+    private static final Set<String> EQUALITIES = words("= == <> != IS");
+    private static final Map<String, String> MIRRORED = Map.of("<", ">", "<=", ">=", ">", "<", ">=", "<=");
+
+    /** Operators that would take an operand away from a comparison beside them. */
+    private static final Set<String> OPERATORS = words("< <= > >= & | << >> ESCAPE");
+
+    private static final Set<String> BEFORE = words("= == <> != IS LIKE GLOB MATCH REGEXP BETWEEN");
+
+    private static final Pattern PARAMETER = Pattern.compile("\\?\\d+|replace\\(\\?\\d+, 'Z', '\\+00:00'\\)");
+
+    private record Side(int first, int last) {}
+
+    private final EditedSql sql;
+    private final Rewrite rewrite;
+    private final TimeValues times;
+
+    TimeComparisons(EditedSql sql, Rewrite rewrite, TimeValues times) {
+        this.sql = sql;
+        this.rewrite = rewrite;
+        this.times = times;
+    }
+
+    /**
+     * Looks at the operator between the last two operands of an expression.
+     *
+     * @param start first token of the expression
+     * @param before the operand before these, which is the subject if they are the bounds of a BETWEEN
+     */
+    void read(Scope scope, int start, @Nullable Operand before, Operand leftOperand, Operand rightOperand) {
+        Side left = side(leftOperand);
+        Side right = side(rightOperand);
+        String operator = sql.word(left.last() + 1);
+        boolean between = before != null && operator.equals("AND") && sql.word(left.first() - 1).equals("BETWEEN");
+        if (!(between || RANGES.contains(operator) || EQUALITIES.contains(operator)) || OPERATORS.contains(sql.word())) {
+            return;
+        }
+        Side subject = before != null && between ? side(before) : left;
+        String previous = subject.first() > start ? sql.word(subject.first() - 1) : "";
+        if (OPERATORS.contains(previous) || BEFORE.contains(previous) || right.first() != rightOperand.first()) {
+            return;
+        }
+        String text = null;
+        if (between) {
+            String low = compare(scope, subject, ">=", left);
+            String high = compare(scope, subject, "<=", right);
+            if (low != null || high != null) {
+                text = (sql.word(subject.last() + 1).equals("NOT") ? "NOT (" : "(")
+                        + (low == null ? text(subject) + " >= " + text(left) : low) + " AND "
+                        + (high == null ? text(subject) + " <= " + text(right) : high) + ")";
+            }
+        } else if (operator.equals("IS")) {
+            boolean negated = sql.word(left.last() + 2).equals("NOT") != sql.word(right.first() - 1).equals("FROM");
+            String equal = sql.word(right.first()).equals("NULL") ? null : compare(scope, left, "=", right);
+            text = equal == null ? null : (negated ? "NOT " : "") + "(" + isSame(left, right, equal) + ")";
+        } else if (right.first() == left.last() + 2) {
+            text = compare(scope, left, operator, right);
+        }
+        if (text != null) {
+            sql.replace(subject.first(), right.last(), "(" + text + ")");
+        }
+    }
+
+    private String isSame(Side left, Side right, String equal) {
+        return "(" + equal + ") AND " + text(left) + " NOTNULL AND " + text(right) + " NOTNULL OR " + text(left) + " ISNULL AND "
+                + text(right) + " ISNULL";
+    }
+
+    /** The reader takes a NOT for a part of the operand that follows it. */
+    private Side side(Operand operand) {
+        int first = operand.first();
+        while (sql.word(first).equals("NOT")) {
+            first++;
+        }
+        return new Side(first, operand.last());
+    }
+
+    /** Returns null if SQLite's comparison is right. */
+    private @Nullable String compare(Scope scope, Side left, String operator, Side right) {
+        String mark = sql.token(Math.max(right.first(), right.last() - 1)).text();
+        if (mark.equals(TimeSql.BOUND)) {
+            String bound = new TimeRanges(sql, rewrite, scope).narrowed(left.first(), left.last(), operator, right.first(), right.last());
+            return bound == null ? null : text(left) + " " + operator + " " + bound;
+        }
+        int leftRank = rank(left);
+        int rightRank = rank(right);
+        if (mark.equals(TimeSql.DAY)) {
+            return null;
+        }
+        if (leftRank == 0 && rightRank == 0) {
+            return ofColumns(scope, left, operator, right);
+        }
+        return leftRank > rightRank
+                ? withTime(scope, right, MIRRORED.getOrDefault(operator, operator), left)
+                : withTime(scope, left, operator, right);
+    }
+
+    /** Of two times, the one whose kind is known decides. */
+    private int rank(Side side) {
+        int rank = 0;
+        for (Time time : times.of(side.first(), side.last())) {
+            rank = Math.max(rank, time.kind() == Kind.SQLITE || time.kind() == Kind.CALCULATED ? 2 : 1);
+        }
+        return rank;
+    }
+
+    private @Nullable String withTime(Scope scope, Side other, String operator, Side side) {
+        Time only = times.only(side.first(), side.last());
+        Time otherTime = times.only(other.first(), other.last());
+        SqlToken single = other.first() == other.last() ? sql.token(other.first()) : null;
+        boolean literal = single != null && single.kind() == SqlToken.Kind.LITERAL;
+        sql.dependsOnTexts |= literal;
+        if ((only != null && otherTime != null && only.kind() == Kind.SQLITE && otherTime.kind() == Kind.SQLITE)
+                || (single != null && literal && TimeForms.parse(SqlNames.textOf(single.text())) == null)) {
+            return null;
+        }
+        String value = times.text(side.first(), side.last(), Time::value);
+        String compared = times.text(other.first(), other.last(), Time::value);
+        String is = " " + operator + " ";
+        TableColumnName column = TableColumnName.at(sql, rewrite, scope, other.first(), other.last());
+        boolean ranged = column != null && column.mayHaveIndex(rewrite) && !column.column().type().equals(ValueType.INTEGER);
+        if (rank(side) == 1) {
+            return ofAnyKind(compared, operator, value, only != null, ranged);
+        }
+        String written = text(side);
+        if (only != null && only.kind() == Kind.SQLITE && !value.contains("'subsec") && single != null && (literal || single.kind() == SqlToken.Kind.PARAMETER)) {
+            // The call may have an index, so the constant takes its form.
+            String instant = TimeRoutines.INSTANT + "(" + compared + ")";
+            return "coalesce(datetime(substr(" + instant + ", 1, 19)) || rtrim(substr(" + instant + ", 20, 10), '.0'), " + compared + ")" + is + written;
+        }
+        String both = "(" + TimeRoutines.INSTANT + "(" + value + "), " + TimeRoutines.LOCAL + "(" + value + "))";
+        String exact = ofDateTimes(compared, is, value);
+        return ranged ? TimeSql.within(compared, operator, "min" + both, "max" + both, false, exact) : exact;
+    }
+
+    /** A row without a zone is a local time, unless it has the space with which SQLite writes UTC. */
+    private static String ofDateTimes(String other, String is, String value) {
+        return "iif(" + TimeSql.isLocal(other) + " AND substr(" + other + ", 11, 1) <> ' ', " + TimeSql.local(other) + is + TimeRoutines.LOCAL + "(" + value + "), "
+                + TimeSql.instant(other) + is + TimeRoutines.INSTANT + "(" + value + "))";
+    }
+
+    private static String ofAnyKind(String other, String operator, String value, boolean alone, boolean ranged) {
+        Object time = alone && value.matches("'[^']*'") ? TimeForms.parse(SqlNames.textOf(value)) : null;
+        if (time != null) {
+            return TimeSql.compare(other, operator, time, form -> SqlNames.literal(form.apply(time)));
+        }
+        if (alone && operator.startsWith("=") && PARAMETER.matcher(value).matches()) {
+            return other + " IN " + TimeWrites.forms(value);
+        }
+        String is = " " + operator + " ";
+        String hasDate = "substr(" + value + ", 5, 1) = '-'";
+        String day = "coalesce(date(iif(" + hasDate + ", substr(" + value + ", 1, 10), NULL), ";
+        String from = ranged && operator.matches("[>=]=?") ? other + " >= " + day + "'-2 days'), '') AND " : "";
+        String to = ranged && operator.matches("[<=]=?") ? other + " < " + day + "'+3 days'), 'z') AND " : "";
+        return from + to + "iif(" + hasDate + ", " + ofDateTimes(other, is, value) + ", " + TimeRoutines.SORTABLE + "(" + other + ")" + is
+                + TimeRoutines.SORTABLE + "(" + value + "))";
+    }
+
+    /** Between two tables, only a key is looked for in both forms, since other comparisons would lose their indexes. */
+    private @Nullable String ofColumns(Scope scope, Side left, String operator, Side right) {
+        TableColumnName second = TableColumnName.at(sql, rewrite, scope, right.first(), right.last());
+        TableColumnName first = second == null || !second.isTime(rewrite) ? null : TableColumnName.at(sql, rewrite, scope, left.first(), left.last());
+        if (first == null || second == null || !first.isTime(rewrite) || rewrite.isSubscribed()) {
+            return null;
+        }
+        String one = text(left);
+        String other = text(right);
+        if (first.source().name().equals(second.source().name())) {
+            String is = " " + operator + " ";
+            // Most rows have the same form in both, and without an offset.
+            return "iif(length(" + one + ") = length(" + other + ") AND substr(" + one + ", -1) = substr(" + other + ", -1) AND substr(" + one
+                    + ", -1) = 'Z' OR " + one + " < '', " + one + is + other + ", " + TimeRoutines.INSTANT + "(" + one + ")" + is + TimeRoutines.INSTANT + "(" + other + "))";
+        }
+        return operator.startsWith("=") && (first.isKey(rewrite) || second.isKey(rewrite))
+                ? one + " IN " + TimeWrites.bothForms(other) + " AND " + other + " IN " + TimeWrites.bothForms(one)
+                : null;
+    }
+
+    /** Refuses a sum or difference with the text of a time, for which SQLite would take its year. Milliseconds stay numbers. */
+    void added(Scope scope, Operand value) {
+        TableColumnName column = TableColumnName.at(sql, rewrite, scope, value.first(), value.last());
+        boolean clock = value.first() == value.last() && sql.word(value.first()).matches("CURRENT_(DATE|TIME|TIMESTAMP)");
+        if (clock || (column != null && column.isTime(rewrite)) || times.only(value.first(), value.last()) != null) {
+            sql.replace(value.first(), value.last(), TimeRoutines.NUMBER + "(" + value.number(sql) + ")");
+        }
+    }
+
+    private String text(Side side) {
+        return sql.text(side.first(), side.last());
+    }
+}

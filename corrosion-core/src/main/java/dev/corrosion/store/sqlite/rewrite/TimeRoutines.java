@@ -1,0 +1,143 @@
+package dev.corrosion.store.sqlite.rewrite;
+
+import dev.corrosion.sql.StoredTimes;
+import dev.corrosion.values.internal.TimeForms;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.DateTimeException;
+import java.time.Instant;
+import java.time.LocalDateTime;
+import java.time.ZoneId;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.UnaryOperator;
+import org.sqlite.Function;
+import org.sqlite.core.Codes;
+
+/** The SQL functions for the forms of times. Unless said otherwise, each returns a value that is no time as it is. */
+public final class TimeRoutines {
+
+    /**
+     * Returns the form that the cluster writes: the argument while a member is of an earlier release, and else its sortable form.
+     * With a second argument, the sortable form is that of the second.
+     */
+    static final String WRITTEN = "corrosion_time";
+
+    /** Returns the sortable form. Users convert a column with it. */
+    static final String SORTABLE = "sortable_time";
+
+    /** Returns the form of an instant for a date and time. One without a zone counts as UTC. */
+    static final String INSTANT = "time_as_instant";
+
+    /** Returns the form of a local date and time. One with a zone is read in that of this process. */
+    static final String LOCAL = "time_as_local";
+
+    /** Returns the old form for a sortable one, and the reverse. */
+    static final String OTHER = "time_in_other_form";
+
+    /** Returns the forms of a time as a JSON array. */
+    static final String FORMS = "time_forms";
+
+    /** Returns a number, and refuses a text. */
+    static final String NUMBER = "time_as_number";
+
+    private static final int DATE_LENGTH = 10;
+
+    /** The URLs of nodes that have a member of an earlier release. Connections are opened before the members are known. */
+    private static final Set<String> HELD_BACK = ConcurrentHashMap.newKeySet();
+
+    private TimeRoutines() {}
+
+    /** Sets whether the database with this JDBC URL gets the sortable forms. Any thread. */
+    public static void writeSortable(String url, boolean sortable) {
+        if (sortable) {
+            HELD_BACK.remove(url);
+        } else {
+            HELD_BACK.add(url);
+        }
+    }
+
+    public static void install(Connection connection, String url) throws SQLException {
+        create(connection, WRITTEN, text -> HELD_BACK.contains(url) ? text : TimeForms.converted(text));
+        Function.create(connection, WRITTEN, new Either(url), 2, Function.FLAG_DETERMINISTIC);
+        create(connection, SORTABLE, TimeForms::converted);
+        create(connection, INSTANT, text -> {
+            String form = dateTime(text);
+            return form.length() == TimeForms.ZEROS.length() ? form + "Z" : form;
+        });
+        create(connection, LOCAL, TimeRoutines::local);
+        create(connection, OTHER, TimeRoutines::other);
+        create(connection, FORMS, text -> {
+            Object time = TimeForms.parse(text);
+            List<String> forms = time == null ? List.of() : StoredTimes.all(time);
+            return time == null ? "[]" : "[\"" + text + "\",\"" + String.join("\",\"", forms) + "\"]";
+        });
+        create(connection, NUMBER, text -> {
+            throw new DateTimeException("+ and - would calculate with the first digits of the time '" + text
+                    + "'; write datetime(x, '+1 day') or date(x, '+1 day') for a later time, and"
+                    + " unixepoch(x, 'subsec') - unixepoch(y, 'subsec') for the seconds between two");
+        });
+    }
+
+    private static String dateTime(String text) {
+        boolean day = text.length() == DATE_LENGTH && text.charAt(4) == '-';
+        return TimeForms.converted(day ? text + TimeForms.ZEROS.substring(DATE_LENGTH) : text);
+    }
+
+    private static String local(String text) {
+        String form = dateTime(text.replace(' ', 'T'));
+        return form.endsWith("Z") && TimeForms.parse(form) instanceof Instant instant
+                ? TimeForms.sortable(LocalDateTime.ofInstant(instant, ZoneId.systemDefault()))
+                : form;
+    }
+
+    private static String other(String text) {
+        String sortable = TimeForms.converted(text);
+        Object time = sortable.equals(text) ? TimeForms.parse(text) : null;
+        return time == null ? sortable : time.toString();
+    }
+
+    private static void create(Connection connection, String name, UnaryOperator<String> body) throws SQLException {
+        Function.create(connection, name, new OfText(body), 1, Function.FLAG_DETERMINISTIC);
+    }
+
+    private static final class OfText extends Function {
+        private final UnaryOperator<String> body;
+
+        OfText(UnaryOperator<String> body) {
+            this.body = body;
+        }
+
+        @Override
+        protected void xFunc() throws SQLException {
+            try {
+                switch (value_type(0)) {
+                    case Codes.SQLITE_TEXT -> result(body.apply(value_text(0)));
+                    case Codes.SQLITE_INTEGER -> result(value_long(0));
+                    case Codes.SQLITE_FLOAT -> result(value_double(0));
+                    case Codes.SQLITE_BLOB -> result(Objects.requireNonNullElse(value_blob(0), new byte[0]));
+                    default -> result();
+                }
+            } catch (DateTimeException e) {
+                error(e.getMessage());
+            }
+        }
+    }
+
+    private static final class Either extends Function {
+        private final String url;
+
+        Either(String url) {
+            this.url = url;
+        }
+
+        @Override
+        protected void xFunc() throws SQLException {
+            boolean old = HELD_BACK.contains(url);
+            String text = value_text(old ? 0 : 1);
+            result(old || text == null ? text : TimeForms.converted(text));
+        }
+    }
+}

@@ -1,0 +1,195 @@
+package dev.corrosion.store.sqlite.rewrite;
+
+import static dev.corrosion.store.sqlite.rewrite.EditedSql.words;
+
+import dev.corrosion.sql.SqlNames;
+import dev.corrosion.sql.SqlToken;
+import dev.corrosion.sql.TimeSql;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds the expressions of a text whose value is a time that SQLite or Corrosion has formatted. A text of the application is none,
+ * whatever it looks like. Each method that finds one is called just after its last token.
+ */
+final class TimeValues {
+
+    enum Kind {
+        /** A date and time of SQLite's functions. */
+        SQLITE,
+        /** A time of day of SQLite's functions. */
+        OF_DAY,
+        /** A date and time that Corrosion has calculated. */
+        CALCULATED,
+        /** Any kind of time that is given to {@link TimeRoutines#WRITTEN}. */
+        WRITTEN
+    }
+
+    /** @param value SQL for the time with all its digits, and with a zone if it is an instant */
+    record Time(int first, int last, Kind kind, String value) {}
+
+    private record Span(int first, int last) {}
+
+    private static final Set<String> CHOICES = words("coalesce ifnull nullif min max iif if");
+    private static final Set<String> ISO_FORMATS = Set.of("'%Y-%m-%dT%H:%M:%fZ'", "'%Y-%m-%dT%H:%M:%SZ'", TimeSql.INSTANT_FORMAT);
+
+    private final EditedSql sql;
+    private final Rewrite rewrite;
+
+    /** The times that each expression may pass on, in the order of the text. */
+    private final Map<Span, List<Time>> found = new HashMap<>(0);
+
+    private final List<Time> written = new ArrayList<>(0);
+
+    TimeValues(EditedSql sql, Rewrite rewrite) {
+        this.sql = sql;
+        this.rewrite = rewrite;
+    }
+
+    List<Time> of(int first, int last) {
+        return found.isEmpty() ? List.of() : found.getOrDefault(new Span(first, last), List.of());
+    }
+
+    List<Time> of(Operand value) {
+        return of(value.first(), value.last());
+    }
+
+    /** Returns the time that is all of an expression, apart from parentheses. */
+    @Nullable Time only(int first, int last) {
+        List<Time> times = of(first, last);
+        if (times.size() != 1) {
+            return null;
+        }
+        for (int i = first; i < times.get(0).first(); i++) {
+            if (!sql.word(i).equals("(")) {
+                return null;
+            }
+        }
+        return times.get(0);
+    }
+
+    List<Time> writtenSince(int token) {
+        return written.stream().filter(time -> time.first() >= token).toList();
+    }
+
+    /** Returns an expression with other SQL for its times. */
+    String text(int first, int last, Function<Time, String> replacement) {
+        StringBuilder text = new StringBuilder();
+        int next = first;
+        for (Time time : of(first, last)) {
+            text.append(sql.text(next, time.first() - 1)).append(' ').append(replacement.apply(time)).append(' ');
+            next = time.last() + 1;
+        }
+        return text.append(sql.text(next, last)).toString().strip();
+    }
+
+    /** Returns an expression as a column stores it. */
+    String stored(Operand value) {
+        return text(value.first(), value.last(), time -> {
+            String text = sql.text(time.first(), time.last());
+            return switch (time.kind()) {
+                case SQLITE -> TimeRoutines.WRITTEN + "(" + text + ", replace(" + time.value() + ", ' ', 'T'))";
+                case OF_DAY, CALCULATED -> TimeRoutines.WRITTEN + "(" + text + ")";
+                case WRITTEN -> text;
+            };
+        });
+    }
+
+    /** A subscription refuses the present, and names it as it is written. */
+    void keyword(int first) {
+        if (sql.word(first).equals("CURRENT_TIMESTAMP") && !rewrite.isSubscribed()) {
+            add(first, Kind.SQLITE, "(datetime('subsec') || 'Z')");
+        } else if (sql.word(first).equals("CURRENT_TIME")) {
+            add(first, Kind.OF_DAY, "CURRENT_TIME");
+        }
+    }
+
+    /** Notes an expression whose value is that of one of its parts. */
+    void choice(int first, List<Operand> parts) {
+        if (!found.isEmpty()) {
+            List<Time> times = parts.stream().flatMap(part -> of(part).stream()).toList();
+            found.put(new Span(first, sql.at - 1), times);
+        }
+    }
+
+    void function(int first, String name, List<Operand> arguments) {
+        int count = arguments.size();
+        sql.dependsOnTexts |= name.equals("strftime")
+                || name.equals("datetime")
+                || (name.equals("coalesce") && sql.token(sql.at - 2).kind() == SqlToken.Kind.LITERAL);
+        if (name.equals("coalesce") && count == 2 && is(arguments.get(1), TimeSql.WRITTEN)) {
+            written(first, arguments.get(0).number(sql));
+        } else if (name.equals("coalesce") && count == 2 && is(arguments.get(1), TimeSql.WRITTEN_IN_UTC)) {
+            written(first, arguments.get(0).number(sql));
+            add(first, Kind.WRITTEN, "replace(" + arguments.get(0).number(sql) + ", 'Z', '+00:00')");
+        } else if (name.equals(TimeRoutines.WRITTEN) && count == 1) {
+            written(first, arguments.get(0).number(sql));
+        } else if (name.equals("datetime")) {
+            add(first, Kind.SQLITE, dateTime(arguments));
+        } else if (name.equals("time")) {
+            add(first, Kind.OF_DAY, sql.text(first, sql.at - 1));
+        } else if (name.equals(TimeRoutines.INSTANT)
+                || name.equals(TimeRoutines.LOCAL)
+                || (name.equals("strftime") && count > 0 && ISO_FORMATS.contains(arguments.get(0).number(sql)))) {
+            add(first, Kind.CALCULATED, sql.text(first, sql.at - 1));
+        } else if (CHOICES.contains(name) && count > 0) {
+            choice(first, name.endsWith("if") && !name.equals("nullif") ? arguments.subList(1, count) : arguments);
+        }
+    }
+
+    private void written(int first, String time) {
+        sql.replace(first, sql.at - 1, TimeRoutines.WRITTEN + "(" + time + ")");
+        add(first, Kind.WRITTEN, time);
+        written.addAll(of(first, sql.at - 1));
+    }
+
+    /** SQLite returns UTC without saying so. The result has a zone if the time that it begins with has one. */
+    private String dateTime(List<Operand> arguments) {
+        List<String> texts = arguments.stream().map(argument -> argument.number(sql)).toList();
+        String all = String.join(", ", texts);
+        String words = all.toLowerCase(Locale.ROOT);
+        String start = texts.isEmpty() ? "'now'" : texts.get(0).toLowerCase(Locale.ROOT);
+        boolean now = start.equals("'now'") || start.startsWith("'subsec") || start.equals("current_timestamp");
+        String call = "datetime(" + (texts.isEmpty() ? "'subsec'" : now ? all + ", 'subsec'" : all) + ")";
+        String local = "replace(" + call + ", ' ', 'T')";
+        if (words.contains("'localtime'")) {
+            return local;
+        }
+        if (now || words.contains("'utc'")) {
+            return "(" + call + " || 'Z')";
+        }
+        return "iif(substr(" + texts.get(0) + ", 11, 1) = ' ', " + call + ", " + local + " || iif(" + TimeSql.isLocal(texts.get(0)) + ", '', 'Z'))";
+    }
+
+    /** Replaces a CAST to a type of times, of which SQLite would make the year. */
+    void cast(int first, Operand value, String type) {
+        String name = SqlNames.lower(type).replaceAll("\\s*\\(.*\\)| without time zone", "");
+        String text = text(value.first(), value.last(), Time::value);
+        String local = TimeRoutines.LOCAL + "(" + text + ")";
+        switch (name) {
+            case "date" -> sql.replace(first, sql.at - 1, "date(" + local + ")");
+            case "time" -> written(first, "substr(" + local + ", -" + "00:00:00.000000000".length() + ")");
+            case "timestamp", "datetime", "timestamptz", "timestamp with time zone" -> {
+                // Instants are stored in columns of each of these types, so a zone stays.
+                String time = "replace(" + text + ", ' ', 'T')";
+                sql.replace(first, sql.at - 1, time);
+                add(first, Kind.CALCULATED, time);
+            }
+            default -> {}
+        }
+    }
+
+    boolean is(Operand value, String literal) {
+        return value.first() == value.last() && sql.token(value.first()).text().equals(literal);
+    }
+
+    private void add(int first, Kind kind, String value) {
+        found.put(new Span(first, sql.at - 1), List.of(new Time(first, sql.at - 1, kind, value)));
+    }
+}

@@ -1,0 +1,139 @@
+package dev.corrosion.values.internal;
+
+import java.time.DateTimeException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.LocalDateTime;
+import java.time.LocalTime;
+import java.time.OffsetDateTime;
+import java.time.OffsetTime;
+import java.time.ZoneOffset;
+import java.time.ZonedDateTime;
+import java.util.Set;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The texts in which times are stored: ISO 8601 with a fixed number of digits and in UTC, so that they sort by value. The
+ * old form of each is its {@code toString()}. {@link Readers} reads both.
+ */
+public final class TimeForms {
+
+    /**
+     * A negative duration is this many days back and some seconds forward, since the digits after a plain minus would sort
+     * in reverse. {@link Duration#parse} reads that.
+     */
+    public static final long DAYS_BACK = Long.MAX_VALUE / 86_400;
+
+    private static final long FIRST_SECOND = LocalDate.MIN.toEpochDay() * 86_400;
+    private static final long LAST_SECOND = LocalDate.MAX.toEpochDay() * 86_400 + 86_399;
+
+    /** The types whose sortable form differs from their old one. */
+    public static final Set<Class<?>> TYPES = Set.of(
+            Instant.class, LocalDateTime.class, OffsetDateTime.class, ZonedDateTime.class, LocalTime.class, OffsetTime.class, Duration.class);
+
+    /** What a shorter text of a date and time lacks. */
+    public static final String ZEROS = "0000-00-00T00:00:00.000000000";
+
+    private static final Pattern PLAIN =
+            Pattern.compile("\\d{4}-\\d\\d-\\d\\dT\\d\\d:\\d\\d(?::\\d\\d(?:\\.\\d{1,9})?)?Z?");
+
+    private static final int DATE_LENGTH = 10;
+    private static final int MINUTES_LENGTH = 16;
+
+    private TimeForms() {}
+
+    /**
+     * Returns the {@linkplain #isTime time} of a stored text; null for other texts, and for a date alone. With a space and without a
+     * zone it is an instant, as SQLite's functions write one.
+     */
+    public static @Nullable Object parse(String text) {
+        try {
+            if (text.startsWith("PT") || text.startsWith("P-" + DAYS_BACK)) { // a Period may have only days
+                return Duration.parse(text);
+            }
+            if (text.indexOf(':') == 2) {
+                return text.matches("[\\d:.]+") ? LocalTime.parse(text) : OffsetTime.parse(text);
+            }
+            Object time = text.length() > DATE_LENGTH ? Readers.dateTime(text) : null;
+            if (time instanceof ZonedDateTime zoned && !text.endsWith("]")) {
+                // Only an OffsetDateTime leaves out the seconds.
+                return text.endsWith("Z") && !text.startsWith("Z", MINUTES_LENGTH) ? zoned.toInstant() : zoned.toOffsetDateTime();
+            }
+            return time instanceof LocalDateTime local && text.charAt(DATE_LENGTH) == ' '
+                    ? local.toInstant(ZoneOffset.UTC)
+                    : time;
+        } catch (DateTimeException e) {
+            return null;
+        }
+    }
+
+    /** Returns the sortable form of a time in any form, and other texts as they are. */
+    public static String converted(String text) {
+        if (PLAIN.matcher(text).matches()) { // parsing takes several times as long
+            int end = text.endsWith("Z") ? text.length() - 1 : text.length();
+            return text.substring(0, end) + ZEROS.substring(end) + text.substring(end);
+        }
+        Object time = parse(text);
+        return time == null ? text : sortable(time);
+    }
+
+    /** Returns whether the value has one of the {@link #TYPES}. */
+    public static boolean isTime(@Nullable Object value) {
+        return value != null && TYPES.contains(value.getClass());
+    }
+
+    /** Returns the text of a {@linkplain #isTime time}, and the {@code toString()} of any other value. */
+    public static String sortable(Object value) {
+        StringBuilder text = new StringBuilder(48);
+        Instant instant = instant(value);
+        if (instant != null && instant.getEpochSecond() >= FIRST_SECOND && instant.getEpochSecond() <= LAST_SECOND) {
+            append(text, LocalDateTime.ofEpochSecond(instant.getEpochSecond(), instant.getNano(), ZoneOffset.UTC))
+                    .append('Z');
+        } else if (value instanceof LocalDateTime local) {
+            append(text, local);
+        } else if (value instanceof LocalTime time) {
+            append(text, time);
+        } else if (value instanceof OffsetTime time) {
+            append(text, time.withOffsetSameInstant(ZoneOffset.UTC).toLocalTime())
+                    .append('Z');
+        } else if (value instanceof Duration duration && duration.getSeconds() >= -DAYS_BACK * 86_400) {
+            boolean negative = duration.isNegative();
+            text.append(negative ? "P-" + DAYS_BACK + "DT" : "PT");
+            digits(text, duration.getSeconds() + (negative ? DAYS_BACK * 86_400 : 0), 19)
+                    .append('.');
+            digits(text, duration.getNano(), 9).append('S');
+        } else {
+            return value.toString();
+        }
+        return text.toString();
+    }
+
+    /** Returns the instant of a value that has one; otherwise null. */
+    public static @Nullable Instant instant(Object value) {
+        if (value instanceof OffsetDateTime time) {
+            return time.toInstant();
+        }
+        if (value instanceof ZonedDateTime time) {
+            return time.toInstant();
+        }
+        return value instanceof Instant instant ? instant : null;
+    }
+
+    private static StringBuilder append(StringBuilder text, LocalDateTime time) {
+        return append(text.append(time.toLocalDate()).append('T'), time.toLocalTime());
+    }
+
+    private static StringBuilder append(StringBuilder text, LocalTime time) {
+        digits(text, time.getHour(), 2).append(':');
+        digits(text, time.getMinute(), 2).append(':');
+        digits(text, time.getSecond(), 2).append('.');
+        return digits(text, time.getNano(), 9);
+    }
+
+    private static StringBuilder digits(StringBuilder text, long number, int width) {
+        String digits = Long.toString(number);
+        return text.append("0000000000000000000", digits.length(), width).append(digits);
+    }
+}

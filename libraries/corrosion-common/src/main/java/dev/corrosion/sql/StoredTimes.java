@@ -1,0 +1,107 @@
+package dev.corrosion.sql;
+
+import dev.corrosion.values.internal.TimeForms;
+import java.time.Instant;
+import java.time.LocalDateTime;
+import java.time.LocalTime;
+import java.time.OffsetDateTime;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
+import java.time.ZonedDateTime;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.DoubleStream;
+import java.util.stream.IntStream;
+
+/** The texts in which rows may have one time. The first is the sortable form, and the second the old one, if that differs. */
+public final class StoredTimes {
+
+    private static final int MINUTES = "2000-01-01T00:00".length();
+    private static final int SECONDS = MINUTES + 3;
+    private static final int MILLIS = SECONDS + 4;
+
+    private static final Instant FIRST = Instant.parse("0000-01-02T00:00:00Z");
+    private static final Instant LAST = Instant.parse("9999-12-31T23:59:59.999999999Z");
+
+    /** The offsets that zones have today. */
+    private static final List<ZoneOffset> OFFSETS = DoubleStream.concat(
+                    IntStream.rangeClosed(-12, 14).asDoubleStream(),
+                    DoubleStream.of(-9.5, -3.5, -2.5, 3.5, 4.5, 5.5, 5.75, 6.5, 8.75, 9.5, 10.5, 12.75, 13.75))
+            .mapToObj(hours -> ZoneOffset.ofTotalSeconds((int) (hours * 3600)))
+            .toList();
+
+    private StoredTimes() {}
+
+    /** Returns the forms that Corrosion writes for this very value. */
+    static List<String> own(Object time) {
+        List<String> forms = new ArrayList<>(List.of(TimeForms.sortable(time)));
+        add(forms, time.toString());
+        return forms;
+    }
+
+    /** Adds the forms that a row has if it reads as this value, and is near it in the order of the texts. */
+    static List<String> near(Object time) {
+        List<String> forms = own(time);
+        if (TimeForms.instant(time) != null) {
+            addShort(forms, MILLIS, 'T', "Z"); // strftime with %f
+        } else if (time instanceof LocalDateTime local) {
+            addShort(forms, SECONDS, 'T', "");
+            add(forms, TimeForms.sortable(zoned(local)));
+        }
+        return forms;
+    }
+
+    /** Adds those of SQLite's functions, of imported files, and of other offsets. */
+    public static List<String> all(Object time) {
+        List<String> forms = near(time);
+        Instant instant = TimeForms.instant(time);
+        if (time instanceof LocalTime local && local.getNano() == 0) {
+            add(forms, forms.get(0).substring(0, "00:00:00".length()));
+        } else if (time instanceof LocalDateTime) {
+            addShort(forms, SECONDS, ' ', "");
+            addShort(forms, MILLIS, ' ', "");
+        } else if (instant != null) {
+            add(forms, instant.toString());
+            addShort(forms, MINUTES, 'T', "Z");
+            addShort(forms, SECONDS, ' ', "");
+            addShort(forms, TimeForms.ZEROS.length(), 'T', "");
+            if (!(time instanceof Instant) && instant.isAfter(FIRST) && instant.isBefore(LAST)) {
+                OFFSETS.forEach(offset -> add(forms, instant.atOffset(offset).toString()));
+            }
+        }
+        return forms;
+    }
+
+    /** Adds the start of the sortable form, if only zeros follow. */
+    private static void addShort(List<String> forms, int length, char separator, String zone) {
+        String sortable = forms.get(0);
+        if (sortable.startsWith(TimeForms.ZEROS.substring(length), length) && sortable.charAt(MINUTES) == ':') {
+            add(forms, sortable.substring(0, length).replace('T', separator) + zone);
+        }
+    }
+
+    private static void add(List<String> forms, String form) {
+        if (!forms.contains(form)) {
+            forms.add(form);
+        }
+    }
+
+    /** A row with a zone is read as a local time of this process. */
+    public static ZonedDateTime zoned(LocalDateTime time) {
+        return time.atZone(ZoneId.systemDefault());
+    }
+
+    /** Returns the form of a bound. A year after 9999 begins with a plus and would sort first, so the end of 9999 stands for it. */
+    static String bound(Object time) {
+        String form = TimeForms.sortable(time);
+        if (!form.startsWith("+")) {
+            return form;
+        }
+        return TimeForms.sortable(time instanceof LocalDateTime ? LocalDateTime.ofInstant(LAST, ZoneOffset.UTC) : LAST);
+    }
+
+    /** Returns whether old rows of this type have their own offsets. */
+    static boolean hasOffset(Object time) {
+        return time instanceof OffsetDateTime || time instanceof ZonedDateTime;
+    }
+}

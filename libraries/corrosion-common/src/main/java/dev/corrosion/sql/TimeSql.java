@@ -1,0 +1,159 @@
+package dev.corrosion.sql;
+
+import dev.corrosion.values.internal.TimeForms;
+import java.time.Duration;
+import java.time.LocalDateTime;
+import java.time.LocalTime;
+import java.time.OffsetDateTime;
+import java.time.OffsetTime;
+import java.time.ZonedDateTime;
+import java.util.List;
+import java.util.StringJoiner;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
+
+/**
+ * SQL that compares times in any stored form by their values. It uses only SQLite's own functions, so an agent of any version runs
+ * it. Operands are repeated, so their parameters must have numbers.
+ *
+ * <p>What only a node can decide is a {@code coalesce} whose last argument is a mark. As it stands it gives its first argument,
+ * which is right for an earlier release. The node's rewriter replaces it.
+ */
+public final class TimeSql {
+
+    /** Format for {@code strftime} that gives the form of an instant. */
+    public static final String INSTANT_FORMAT = "'%Y-%m-%dT%H:%M:%f000000Z'";
+
+    /** Marks the old form of a time, which becomes that of an existing key, or else the one that the cluster writes. */
+    public static final String WRITTEN = "'corrosion:time'";
+
+    /** Like {@link #WRITTEN}, for a time with an offset whose text is that of an instant. Old keys may have other offsets. */
+    public static final String WRITTEN_IN_UTC = "'corrosion:utc'";
+
+    /** Marks a day that is beyond all texts of a time, whatever their offsets are. */
+    public static final String DAY = "'corrosion:day'";
+
+    /** Marks such a day if no offsets are expected, so that an index may be searched from the time itself, which precedes the mark. */
+    public static final String BOUND = "'corrosion:bound'";
+
+    private static final Pattern ALONE = Pattern.compile("\\?\\d+|'[^']*'");
+
+    /** An operand that has a time. */
+    public interface Time {
+
+        /** Returns SQL for the operand with this text of its time. */
+        String as(Function<Object, String> form);
+    }
+
+    private TimeSql() {}
+
+    /** @param old SQL for the old form of the time */
+    static String written(String old, Object time) {
+        boolean likeInstant = time instanceof OffsetDateTime offset && offset.toString().equals(offset.toInstant().toString());
+        return "coalesce(" + old + ", " + (likeInstant ? WRITTEN_IN_UTC : WRITTEN) + ")";
+    }
+
+    /**
+     * Returns a condition that holds for the rows whose value, read as the type of a time, compares in this way with it.
+     *
+     * @param time a {@linkplain TimeForms#isTime time}
+     * @param right the operand that has it
+     */
+    public static String compare(String left, String operator, Object time, Time right) {
+        if (!Operands.RANGES.contains(operator) && !(time instanceof ZonedDateTime || time instanceof OffsetTime)) {
+            StringJoiner list = new StringJoiner(", ", left + (operator.startsWith("=") ? " IN (" : " NOT IN ("), ")");
+            List<String> forms = StoredTimes.all(time);
+            forms.forEach(form -> list.add(right.as(other -> other.equals(time) ? form : TimeForms.sortable(other))));
+            return list.toString();
+        }
+        String is = " " + operator + " ";
+        if (time instanceof LocalTime) {
+            // Each form is a start of the sortable one, so the shortest and the longest enclose the others.
+            return left + is + right.as(is.equals(" < ") || is.equals(" >= ") ? Object::toString : TimeForms::sortable);
+        }
+        String bound = right.as(StoredTimes::bound);
+        // Unless the operand is only the value, it may also give another one, in any form.
+        boolean alone = ALONE.matcher(bound).matches();
+        if (time instanceof OffsetTime) {
+            return offsetTime(left) + is + (alone ? bound : offsetTime(bound));
+        }
+        if (time instanceof Duration length) {
+            // The old texts of a second or more sort after the new ones. An expression may give nanoseconds, which sort first.
+            String range = operator.startsWith("<") ? " < 'Q'" : " >= " + (alone && length.getSeconds() > 0 ? bound : "''");
+            return (left.contains("(") ? "" : left + range + " AND ") + duration(left) + is + (alone ? bound : duration(bound));
+        }
+        if (time instanceof LocalDateTime) {
+            String zoned = right.as(
+                    other -> StoredTimes.bound(other instanceof LocalDateTime local ? StoredTimes.zoned(local) : other));
+            String exact = "iif(" + isLocal(left) + ", " + local(left) + is + (alone ? bound : local(bound)) + ", " + instant(left) + is + zoned + ")";
+            return within(left, operator, "min(" + bound + ", " + zoned + ")", "max(" + bound + ", " + zoned + ")", true, exact);
+        }
+        String exact = instant(left) + is + (alone ? bound : instant(bound));
+        return within(left, operator, bound, bound, !StoredTimes.hasOffset(time), exact);
+    }
+
+    /**
+     * Adds to an exact comparison the range of texts that an index needs. Rows far from the time are decided by that alone.
+     *
+     * @param low the earliest sortable form that rows are compared with
+     * @param high the latest
+     * @param near see {@link #BOUND}
+     */
+    public static String within(String left, String operator, String low, String high, boolean near, String exact) {
+        String before = "coalesce(date(" + low + ", '-18 hours'), '', ";
+        String after = "coalesce(date(" + high + ", '+42 hours'), 'A', ";
+        UnaryOperator<String> mark = time -> (near ? time + ", " + BOUND : DAY) + ")";
+        String from = left + " >= " + before + mark.apply(low) + " AND ";
+        String to = left + " < " + after + mark.apply(high) + " AND ";
+        return switch (operator) {
+            case ">", ">=" -> from + "(" + left + " >= " + after + DAY + ") OR " + exact + ")";
+            case "<", "<=" ->
+                to + "(" + left + " < " + before + DAY + ") AND " + left + " >= '0000-' OR " + exact + ")";
+            case "=", "==" -> from + to + exact;
+            default -> exact;
+        };
+    }
+
+    /**
+     * Returns the form of an instant for a date with or without a time, or for milliseconds since 1970. A time without a
+     * zone counts as UTC. Years after 9999 come last, and other values stay as they are.
+     */
+    public static String instant(String operand) {
+        return ("CASE WHEN substr(@, 30) = 'Z' THEN @ WHEN @ < '' THEN strftime(" + INSTANT_FORMAT
+                        + ", @ / 1000.0, 'unixepoch') ELSE coalesce(strftime('%Y-%m-%dT%H:%M:%S', substr(@, 1,"
+                        + " instr(@ || '[', '[') - 1)) || " + fraction(20) + " || 'Z', replace(@, '+', 'A')) END")
+                .replace("@", operand);
+    }
+
+    /** Returns the form of a local date and time for a text that {@link #isLocal}. */
+    public static String local(String operand) {
+        return "replace(" + operand + ", ' ', 'T') || substr('" + TimeForms.ZEROS + "', length(" + operand + ") + 1)";
+    }
+
+    /** Returns SQL that is true for a date and time without a zone, and for a date. */
+    public static String isLocal(String operand) {
+        return "(" + operand + " >= '0000-' AND substr(" + operand + ", 17) NOT GLOB '*[-+Z]*')";
+    }
+
+    private static String offsetTime(String operand) {
+        return ("coalesce(strftime('%H:%M:%S', @) || " + fraction(9) + " || 'Z', @)").replace("@", operand);
+    }
+
+    /** SQLite's functions keep only milliseconds. A number is read from the start of a text, so the zone does no harm. */
+    private static String fraction(int position) {
+        return "substr(printf('%.9f', '0' || substr(@, " + position + ")), 2)";
+    }
+
+    /** Returns the form of a {@code Duration} for its text or its nanoseconds. */
+    public static String duration(String operand) {
+        String whole = "iif(instr(@, 'H'), 3600 * CAST(substr(@, 3) AS INT), 0)"
+                + " + iif(instr(@, 'M'), 60 * CAST(substr(@, max(instr(@, 'H'), 2) + 1) AS INT), 0)";
+        String nanos = "iif(@ < '', @, CAST(round(1e9 * substr(@, max(instr(@, 'H'), instr(@, 'M'), 2) + 1)) AS INT))";
+        return ("iif(length(@) >= 32 AND instr(@, 'H') = 0 OR @ IS NULL, @, printf(iif(instr(@, '-'), 'P-"
+                        + TimeForms.DAYS_BACK + "D', 'P') || 'T%019d.%09dS', iif(instr(@, '-'), "
+                        + TimeForms.DAYS_BACK * 86_400 + ", 0) + " + whole + " + " + nanos + " / 1000000000 - (" + nanos
+                        + " % 1000000000 < 0), (" + nanos + " % 1000000000 + 1000000000) % 1000000000))")
+                .replace("@", operand);
+    }
+}
