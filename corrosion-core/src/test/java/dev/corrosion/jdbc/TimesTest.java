@@ -178,7 +178,7 @@ class TimesTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"INSTANT", "LOCAL", "OFFSET", "TIME", "DURATION"})
+    @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "ZONED")
     void listsFindOldAndNewRows(Type type) throws SQLException {
         List<Object> values = fill(type, id -> id % 2 == 0);
         for (Object time : values) {

@@ -10,6 +10,7 @@ import dev.corrosion.sql.ValuePath.Use;
 import dev.corrosion.values.internal.TimeForms;
 import dev.corrosion.values.internal.Writers;
 import java.math.BigDecimal;
+import java.time.LocalDate;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
@@ -205,6 +206,9 @@ final class Binding {
             return form == Form.USUAL && binaryUuids
                     ? TimeSql.written(shared(Objects.requireNonNull(stored(value, use))), value)
                     : shared(timeForm.apply(value));
+        }
+        if (value instanceof LocalDate day && use == Use.RANGE && day.getYear() > 9999) {
+            value = "9999-12-32"; // with its plus, it would sort first
         }
         boolean isList = value != null
                 && (value instanceof Collection || value.getClass().isArray());

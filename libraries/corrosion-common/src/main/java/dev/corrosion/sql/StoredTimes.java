@@ -5,6 +5,7 @@ import java.time.Instant;
 import java.time.LocalDateTime;
 import java.time.LocalTime;
 import java.time.OffsetDateTime;
+import java.time.OffsetTime;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
@@ -57,6 +58,8 @@ public final class StoredTimes {
         Instant instant = TimeForms.instant(time);
         if (time instanceof LocalTime local && local.getNano() == 0) {
             add(forms, forms.get(0).substring(0, "00:00:00".length()));
+        } else if (time instanceof OffsetTime withOffset) {
+            OFFSETS.forEach(offset -> add(forms, withOffset.withOffsetSameInstant(offset).toString()));
         } else if (time instanceof LocalDateTime) {
             addShort(forms, SECONDS, ' ', "");
             addShort(forms, MILLIS, ' ', "");

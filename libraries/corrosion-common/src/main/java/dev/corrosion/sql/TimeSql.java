@@ -61,7 +61,7 @@ public final class TimeSql {
      * @param right the operand that has it
      */
     public static String compare(String left, String operator, Object time, Time right) {
-        if (!Operands.RANGES.contains(operator) && !(time instanceof ZonedDateTime || time instanceof OffsetTime)) {
+        if (!Operands.RANGES.contains(operator) && !(time instanceof ZonedDateTime)) {
             StringJoiner list = new StringJoiner(", ", left + (operator.startsWith("=") ? " IN (" : " NOT IN ("), ")");
             List<String> forms = StoredTimes.all(time);
             forms.forEach(form -> list.add(right.as(other -> other.equals(time) ? form : TimeForms.sortable(other))));
@@ -76,7 +76,8 @@ public final class TimeSql {
         // Unless the operand is only the value, it may also give another one, in any form.
         boolean alone = ALONE.matcher(bound).matches();
         if (time instanceof OffsetTime) {
-            return offsetTime(left) + is + (alone ? bound : offsetTime(bound));
+            // With their offsets, old rows may lie anywhere in an index.
+            return left + " >= '' AND " + offsetTime(left) + is + (alone ? bound : offsetTime(bound));
         }
         if (time instanceof Duration length) {
             // The old texts of a second or more sort after the new ones. An expression may give nanoseconds, which sort first.

@@ -7,6 +7,7 @@ import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.sql.Statement;
 import java.time.Instant;
 import java.time.ZoneOffset;
@@ -38,6 +39,7 @@ class SqlRulesTests {
             CREATE VIEW v AS SELECT id, n + 1 AS more, n / 2.0 AS half, upper(code) AS big, coalesce(at, 0) AS seen FROM t;
             CREATE TABLE event (id INTEGER NOT NULL PRIMARY KEY, kind INTEGER, at TIMESTAMP);
             CREATE INDEX event_at ON event (kind, at);
+            CREATE TABLE slot (at TIMESTAMPTZ PRIMARY KEY, n INTEGER, begins TIME, length INTERVAL);
             CREATE TABLE tag (name TEXT PRIMARY KEY, n INTEGER);
             """;
 
@@ -61,6 +63,19 @@ class SqlRulesTests {
     static void stop() throws SQLException {
         client.close();
         node.close();
+    }
+
+    @Test
+    void writesSortableTimesAndKeepsOldKeys() throws SQLException {
+        store("INSERT INTO slot VALUES ('2024-06-01T12:00:00Z', 0, '08:00', ?)", Duration.ofSeconds(-90));
+        TestNode.answer(client, """
+                INSERT INTO slot VALUES ('2024-06-01 14:00+02', 0, NULL, NULL), ('2024-06-01 12:00:00.2', 0, '9:00', '1 hour')
+                ON CONFLICT (at) DO UPDATE SET n = slot.n + 1""");
+
+        assertThat(node.corrosion.query("SELECT at, n, begins FROM slot ORDER BY n"))
+                .map(row -> row.values().toString())
+                .containsExactly("[2024-06-01T12:00:00.200000000Z, 0, 09:00:00.000000000]", "[2024-06-01T12:00:00Z, 1, 08:00]");
+        assertThat(TestNode.answer(client, "SELECT length FROM slot ORDER BY length").toString()).contains("-00:01:30", "01:00:00");
     }
 
     private static void store(String sql, Object... parameters) throws SQLException {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.corrosion.postgres.type.PgException;
 import dev.corrosion.postgres.type.PgType;
+import dev.corrosion.store.sqlite.rewrite.TimeRoutines;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.PreparedStatement;
@@ -27,6 +28,7 @@ class WritesTest {
     void open() throws SQLException {
         database = DriverManager.getConnection("jdbc:sqlite::memory:");
         new SqlFunctions().install(database);
+        TimeRoutines.install(database, "");
         try (Statement statement = database.createStatement()) {
             statement.execute(
                     "CREATE TABLE notes (id TEXT PRIMARY KEY, size INTEGER DEFAULT 7, at TIMESTAMP, active BOOLEAN)");
@@ -100,7 +102,7 @@ class WritesTest {
         run(
                 "INSERT INTO notes (id, at) SELECT size, date '2026-03-02' FROM notes WHERE id = 'a' ON CONFLICT DO NOTHING");
         assertThat(run("SELECT id, size, at FROM notes ORDER BY id"))
-                .containsExactly("3|7|2026-03-02T00:00:00Z", "a|3|2026-03-01T08:00:00Z", "b|3|null");
+                .containsExactly("3|7|2026-03-02T00:00:00.000000000Z", "a|3|2026-03-01T08:00:00.000000000Z", "b|3|null");
         assertThat(translator
                         .translate("INSERT INTO notes (size, at) SELECT $1, $2")
                         .parameters())

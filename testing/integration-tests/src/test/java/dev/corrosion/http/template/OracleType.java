@@ -141,14 +141,12 @@ record OracleType(
                         "text",
                         "TIMESTAMP(9)",
                         r -> LocalDateTime.ofInstant(instant(r), ZoneOffset.UTC)),
-                of(OffsetDateTime.class, "text", INSTANT, OracleType::offset).warning(),
-                of(ZonedDateTime.class, "text", INSTANT, r -> instant(r).atZone(zone(r)))
-                        .warning(),
+                of(OffsetDateTime.class, "text", INSTANT, OracleType::offset),
+                of(ZonedDateTime.class, "text", INSTANT, r -> instant(r).atZone(zone(r))),
                 of(OffsetTime.class, "text", "TIME(9) WITH TIME ZONE", r -> offset(r)
-                                .toOffsetTime())
-                        .warning(),
-                of(Duration.class, "text", "INTERVAL SECOND(9, 9)", r -> Duration.ofMillis(1L << r.nextInt(26)))
-                        .warning(),
+                                .plusHours(12) // H2 tells a time in UTC from the same one on the next day
+                                .toOffsetTime()),
+                of(Duration.class, "text", "INTERVAL SECOND(9, 9)", r -> Duration.ofMillis(1L << r.nextInt(26))),
                 of(Period.class, "text", "INTERVAL MONTH", r -> Period.ofMonths(1 + r.nextInt(20)))
                         .warning(),
                 of(Year.class, "integer", "INTEGER", r -> Year.from(day(r))).inH2(year -> ((Year) year).getValue()),

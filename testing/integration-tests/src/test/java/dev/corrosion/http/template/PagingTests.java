@@ -59,7 +59,6 @@ class PagingTests {
         ways = new Ways(directory, """
                 CREATE TABLE t (id INTEGER PRIMARY KEY, at TEXT, price TEXT, amount NUMERIC);
                 CREATE INDEX t_at ON t (at);
-                CREATE INDEX t_time ON t (rtrim(at, 'Z'), id);
                 CREATE INDEX t_price ON t (price);
                 CREATE INDEX t_value ON t (CAST(price AS NUMERIC), id);
                 CREATE INDEX t_amount ON t (amount);""");
@@ -79,7 +78,7 @@ class PagingTests {
             execute(
                     "INSERT INTO t VALUES (?1, ?2, ?3, ?4)",
                     id,
-                    NOON.plusMillis(MILLIS.get(id)),
+                    NOON.plusMillis(MILLIS.get(id)).toString(), // as earlier releases wrote it
                     new BigDecimal(prices.get(id)),
                     new BigDecimal(id * 7 + ".10"));
         }
@@ -141,6 +140,9 @@ class PagingTests {
         fill();
         execute("UPDATE t SET at = strftime('%Y-%m-%dT%H:%M:%fZ', at)");
         assertPages("at", query, next, 1, id -> execute("DELETE FROM t WHERE id = ?", id));
+        fill();
+        execute("UPDATE t SET at = sortable_time(at)");
+        assertPages("at", query, next, 2, id -> execute("DELETE FROM t WHERE id = ? AND id % 2 = 1", id));
     }
 
     @Test
@@ -179,12 +181,8 @@ class PagingTests {
     void aPollerGetsTheRestOfAWholeSecond() {
         assertThat(ids("SELECT id FROM t WHERE at > ? ORDER BY at LIMIT 9", NOON))
                 .containsExactly(1L, 2L, 3L, 4L, 5L);
-        assertPages(
-                "at",
-                "SELECT id, # FROM t WHERE @ ORDER BY rtrim(#, 'Z'), id",
-                "# >= ?1 AND (# > ?1 OR id > ?2)",
-                1,
-                id -> {});
+        execute("UPDATE t SET at = sortable_time(at)");
+        assertPages("at", "SELECT id, # FROM t WHERE @ ORDER BY #", "# > ?1 AND ?2 >= 0", 1, id -> {});
     }
 
     @ParameterizedTest
@@ -239,7 +237,6 @@ class PagingTests {
             (at, id) > (?1, 0)                       | at, id                     | t_at (at>?)
             at >= ?1 AND (at > ?1 OR id > 0)         | at, id                     | t_at (at>?)
             at > ?1 OR at = ?1 AND id > 0            | at, id                     | t_at (at>?)
-            at >= ?1 AND (at > ?1 OR id > 0)         | rtrim(at, 'Z'), id         | t_time (<expr>>?)
             amount > ?1                              | amount                     | t_amount (amount>?)
             amount > max(?1, 0)                      | amount                     | t_amount (amount>?)
             (amount, id) > (?1, 0)                   | amount, id                 | t_amount (amount>?)

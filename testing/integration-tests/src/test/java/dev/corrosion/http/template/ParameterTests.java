@@ -19,7 +19,7 @@ import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.sql.Timestamp;
-import java.time.Duration;
+import java.time.Period;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.OffsetDateTime;
@@ -407,11 +407,12 @@ class ParameterTests {
 
     @Test
     void rangesOfInstantsUseTheIndex() {
-        Row plan = template.queryOne(Row.class, "EXPLAIN QUERY PLAN SELECT * FROM t WHERE at >= ?1 AND at < ?1", NOON)
-                .block();
+        Row plan = template.query(Row.class, "EXPLAIN QUERY PLAN SELECT * FROM t WHERE at >= ?1 AND at < ?1", NOON)
+                .blockFirst();
 
         assertThat(plan.getString("detail")).contains("USING INDEX t_at (at>? AND at<?)");
         assertThat(ids("at BETWEEN ? AND ?", Instant.MIN, Instant.MAX)).isEqualTo("abc");
+        assertThat(ids("at < ?", LocalDate.MAX)).isEqualTo("abc");
     }
 
     @Test
@@ -426,10 +427,7 @@ class ParameterTests {
         record Case(String condition, Object value, String remedy) {}
         OffsetDateTime time = OffsetDateTime.parse("2026-03-01T14:01+02:00");
         for (Case one : List.of(
-                new Case("at > ?", time, "unixepoch(?, 'subsec')"),
-                new Case("text > ?", Duration.ofSeconds(30), "toMillis()"),
-                new Case("(at, id) > (?, 'a')", NOON, "column >= ?"),
-                new Case("at < ?", LocalDate.MAX, "9999-12-31"),
+                new Case("text > ?", Period.ofDays(30), "INTEGER column"),
                 new Case("id = ?", List.of("a"), "IN (?)"),
                 new Case("text = ?", new Code("a"), "Converter"))) {
             String condition = one.condition() + " /* " + way + " */";

@@ -13,6 +13,10 @@ import java.lang.reflect.RecordComponent;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.nio.file.Path;
+import java.time.OffsetDateTime;
+import java.time.OffsetTime;
+import java.time.ZoneOffset;
+import java.time.ZonedDateTime;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -437,9 +441,19 @@ class TemplateOracleTests {
                 if (value instanceof BigDecimal decimal && !type.column().equals("v_text")) {
                     value = decimal.setScale(2); // a number has no trailing zeros
                 }
-                assertThat(value).isEqualTo(id < ROWS ? rows.get(id) : null);
+                assertThat(value).isEqualTo(id < ROWS ? inUtc(rows.get(id)) : null);
             }
         }
+    }
+
+    private static Object inUtc(Object value) {
+        if (value instanceof OffsetDateTime time) {
+            return time.withOffsetSameInstant(ZoneOffset.UTC);
+        }
+        if (value instanceof OffsetTime time) {
+            return time.withOffsetSameInstant(ZoneOffset.UTC);
+        }
+        return value instanceof ZonedDateTime time ? time.withZoneSameInstant(ZoneOffset.UTC) : value;
     }
 
     private static Map<String, Object> parameters(

@@ -35,7 +35,7 @@ class ImportValuesTests {
     static void start() {
         agent = new TestAgent(directory, """
                 CREATE TABLE t (id INTEGER PRIMARY KEY, a TEXT DEFAULT 'd', n INTEGER CHECK (n IS NOT 13), r REAL,
-                    m DECIMAL(30, 2), b BOOLEAN, d DATE, u UUID, x);
+                    m DECIMAL(30, 2), b BOOLEAN, d DATE, u UUID, x, s TIMESTAMP, z TIMESTAMPTZ, h TIME);
                 CREATE TABLE dates (id INTEGER PRIMARY KEY, d DATE, e TIMESTAMP);
                 CREATE TABLE g (id TEXT PRIMARY KEY, size AS (length(a)), a TEXT);
                 """);
@@ -90,11 +90,22 @@ class ImportValuesTests {
                 arguments("id;d\n1;14-MAR-2026", "d", "2026-03-14"),
                 arguments("id;d\n1;Saturday, March 14th, 2026", "d", "2026-03-14"),
                 arguments("id;d\n1;03/03/2026", "d", "2026-03-03"),
-                arguments("id;d\n1;14.03.2026 8:30:05,25", "d", "2026-03-14T08:30:05.250"),
-                arguments("id;d\n1;3/14/2026 12:30 AM", "d", "2026-03-14T00:30"),
-                arguments("id;d\n1;Mar 14, 2026, 2:30\u202Fpm", "d", "2026-03-14T14:30"),
-                arguments("id;d\n1;Sat, 14 Mar 2026 08:30:00 GMT", "d", "2026-03-14T08:30:00Z"),
-                arguments("id;d\n1;2026/03/14 08:30:01 +0100", "d", "2026-03-14T08:30:01+01:00"),
+                arguments("id;d\n1;14.03.2026 8:30:05,25", "d", "2026-03-14T08:30:05.250000000"),
+                arguments("id;d\n1;3/14/2026 12:30 AM", "d", "2026-03-14T00:30:00.000000000"),
+                arguments("id;d\n1;Mar 14, 2026, 2:30\u202Fpm", "d", "2026-03-14T14:30:00.000000000"),
+                arguments("id;d\n1;Sat, 14 Mar 2026 08:30:00 GMT", "d", "2026-03-14T08:30:00.000000000Z"),
+                arguments("id;d\n1;2026/03/14 08:30:01 +0100", "d", "2026-03-14T07:30:01.000000000Z"),
+                arguments("id,d\n1,2026-03-14 00:00:00", "d", "2026-03-14"),
+                arguments("id,s\n1,2026-03-14 14:30:00.000", "s", "2026-03-14T14:30:00.000000000"),
+                arguments("id,s\n1,2026-03-14", "s", "2026-03-14T00:00:00.000000000"),
+                arguments("id,s\n1,2026-03-14 14:30:00+02", "s", "2026-03-14T12:30:00.000000000Z"),
+                arguments("id,s\n1,\\text:2026-03-14 14:30", "s", "2026-03-14 14:30"),
+                arguments("id,z\n1,2026-03-14 14:30:00", "z", "2026-03-14T14:30:00.000000000Z"),
+                arguments("id,h\n1,8:30", "h", "08:30:00.000000000"),
+                arguments("id,a\n1,2026-03-14 14:30:00", "a", "2026-03-14 14:30:00"),
+                arguments("id,u\n1,{5D2F9C1E-7AB4-4C3D-9E8F-0A1B2C3D4E5F}", "u", "5d2f9c1e-7ab4-4c3d-9e8f-0a1b2c3d4e5f"),
+                arguments("id,u\n1,5d2f9c1e7ab44c3d9e8f0a1b2c3d4e5f", "u", "5d2f9c1e-7ab4-4c3d-9e8f-0a1b2c3d4e5f"),
+                arguments("id,b\n1,N", "b", 0L),
                 arguments("{\"id\":1,\"d\":\"14.03.2026\"}", "d", "2026-03-14"),
                 arguments("{\"id\":1,\"a\":true}", "a", "true"),
                 arguments("{\"id\":1,\"u\":false}", "u", "false"),
@@ -224,7 +235,7 @@ class ImportValuesTests {
         load("g", "id,a\r\n,1,x\r\nk,,\r\n");
         load("g", "{\"id\":\"l\",\"size\":2,\"a\":\"yz\"}\n");
 
-        assertThat(agent.values("SELECT * FROM t"))
+        assertThat(agent.values("SELECT id, a, n, r, m, b, d, u, x FROM t"))
                 .containsExactly(
                         1L, "\\x00", 1.125, Double.POSITIVE_INFINITY, 1e20, 1L, 1709251200000L, "12-ab", new byte[] {10
                         });
@@ -235,7 +246,7 @@ class ImportValuesTests {
     void lastDateDecidesTheOrderOfItsColumn() throws IOException {
         load("dates", "id,d,e\n" + "1,01/02/2026,01/02/2026\n".repeat(600) + "2,14/03/2026,03/14/2026");
 
-        assertThat(agent.values("SELECT d, e FROM dates WHERE id = 1")).containsExactly("2026-02-01", "2026-01-02");
+        assertThat(agent.values("SELECT d, e FROM dates WHERE id = 1")).containsExactly("2026-02-01", "2026-01-02T00:00:00.000000000");
     }
 
     @Test

@@ -1,0 +1,68 @@
+package dev.corrosion.simulation.scenarios;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.corrosion.Statement;
+import dev.corrosion.feature.Feature;
+import dev.corrosion.feature.Software;
+import dev.corrosion.simulation.simulator.LogsDisabled;
+import dev.corrosion.simulation.simulator.Machine;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+
+@Tag("medium")
+@ExtendWith(LogsDisabled.class)
+class TimeFormsClusterTest {
+
+    private static final String SCHEMA = "CREATE TABLE t (at TEXT PRIMARY KEY, n INTEGER, created TEXT DEFAULT CURRENT_TIMESTAMP)";
+
+    @Test
+    void writesSortableFormsOnceNoMemberIsOfAnEarlierRelease(@TempDir Path directory) {
+        try (ScriptedCluster cluster = new ScriptedCluster(directory)) {
+            Set<Feature> features = new HashSet<>(Feature.SUPPORTED);
+            features.remove(Feature.SORTABLE_TIMES);
+            Software today = cluster.c.software;
+            cluster.c.software = new Software("0.1", features);
+            cluster.start(SCHEMA, cluster.a, cluster.b, cluster.c);
+            upsert(cluster, cluster.a, 1);
+
+            // The old member may be writing on the other side, also while this node restarts.
+            cluster.world.cutOff(cluster.c);
+            cluster.world.run(Duration.ofSeconds(40));
+            cluster.start(SCHEMA, cluster.b);
+            cluster.world.run(Duration.ofSeconds(10));
+            upsert(cluster, cluster.b, 2);
+
+            cluster.healAndAgree();
+            cluster.c.software = today;
+            cluster.start(SCHEMA, cluster.c);
+            cluster.world.run(Duration.ofSeconds(10));
+            upsert(cluster, cluster.a, 1);
+            upsert(cluster, cluster.b, 3);
+            upsert(cluster, cluster.c, 4);
+
+            cluster.assertEverywhere(
+                    "SELECT at, n, length(created) FROM t",
+                    "[1970-01-01T00:00:01Z, 2, 19]",
+                    "[1970-01-01T00:00:02Z, 1, 19]",
+                    "[1970-01-01T00:00:03.000000000Z, 1, 30]",
+                    "[1970-01-01T00:00:04.000000000Z, 1, 30]");
+        }
+    }
+
+    private static void upsert(ScriptedCluster cluster, Machine machine, int second) {
+        Statement upsert = Statement.of(
+                "INSERT INTO t (at, n) VALUES (?, 1) ON CONFLICT DO UPDATE SET n = n + 1", Instant.ofEpochSecond(second));
+        var written = machine.process().node().write(List.of(upsert));
+        cluster.world.run(Duration.ofSeconds(2));
+        assertThat(written).isCompleted();
+    }
+}
