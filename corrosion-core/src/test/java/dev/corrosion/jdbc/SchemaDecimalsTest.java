@@ -99,6 +99,13 @@ class SchemaDecimalsTest {
     }
 
     @Test
+    void aDefaultIsRounded() throws SQLException {
+        write("INSERT INTO account (id) VALUES (11), (12)");
+        write("INSERT INTO account (id) SELECT 13");
+        assertThat(query("SELECT fee FROM account WHERE id BETWEEN 11 AND 13")).containsExactly("0.13", "0.13", "0.13");
+    }
+
+    @Test
     void aCopyKeepsWhatAnEarlierReleaseHasStored() throws SQLException {
         Statement insert = Statement.of("INSERT INTO account VALUES (20, ?, ?)", 1.005, 1e12);
         assertThatThrownBy(() -> node.corrosion.write(insert)).hasMessageContaining("too large");

@@ -40,6 +40,12 @@ public record DecimalType(int precision, int scale) {
                         match.group(2) == null ? 0 : Integer.parseInt(match.group(2)));
     }
 
+    /** Returns whether SQL is a number that needs no rounding. */
+    public boolean keeps(String sql) {
+        BigDecimal value = Decimals.of(sql);
+        return value != null && (scale == Decimals.ANY_SCALE || value.stripTrailingZeros().scale() <= scale);
+    }
+
     /**
      * Rounds a value to the scale.
      *

@@ -1,5 +1,6 @@
 package dev.corrosion.store.sqlite.rewrite;
 
+import dev.corrosion.sql.DecimalType;
 import dev.corrosion.sql.SqlNames;
 import dev.corrosion.sql.SqlTokenizer;
 import dev.corrosion.sql.TableColumn;
@@ -32,7 +33,7 @@ final class TimeWrites {
     private final String table;
     private final String alias;
 
-    /** What an INSERT leaves to defaults that are times, by the quoted names of the columns. */
+    /** What an INSERT leaves to defaults that are times or must be rounded, by the quoted names of the columns. */
     private final Map<String, String> defaults = new LinkedHashMap<>(0);
 
     TimeWrites(EditedSql sql, Rewrite rewrite, TimeValues times, String table, String alias) {
@@ -53,14 +54,21 @@ final class TimeWrites {
         return "(" + value + ", " + TimeRoutines.OTHER + "(" + value + "))";
     }
 
-    /** Adds the columns whose defaults are times to an INSERT. Called before VALUES, DEFAULT VALUES or its query. */
+    /** Adds the columns whose defaults SQLite would store wrongly to an INSERT. Called before VALUES, DEFAULT VALUES or its query. */
     void addDefaults(List<String> names) {
         boolean none = sql.is("DEFAULT");
         for (TableColumn column : rewrite.schema().columns(table)) {
             String value = column.defaultValue();
-            if (value != null
-                    && SqlNames.lower(value).contains("time")
-                    && (none || names.stream().noneMatch(name -> SqlNames.same(name, column.name())))) {
+            if (value == null || (!none && names.stream().anyMatch(name -> SqlNames.same(name, column.name())))) {
+                continue;
+            }
+            DecimalType decimal = DecimalType.of(column.type());
+            if (decimal != null && column.hasDefault() && !decimal.keeps(value)) {
+                EditedSql text = new EditedSql(value, SqlTokenizer.tokenizeStored(value));
+                Operand read = new QueryReader(text, rewrite, List.of()).expressions.read(new Scope(null));
+                String stored = decimal.precision() == 0 ? read.number(text) : read.exact(text);
+                defaults.put(SqlNames.quote(column.name()), Calculations.stored(stored, decimal, table + "." + column.name()));
+            } else if (SqlNames.lower(value).contains("time")) {
                 EditedSql text = new EditedSql(value, SqlTokenizer.tokenizeStored(value));
                 ExpressionReader reader = new QueryReader(text, rewrite, List.of()).expressions;
                 Operand read = reader.read(new Scope(null));

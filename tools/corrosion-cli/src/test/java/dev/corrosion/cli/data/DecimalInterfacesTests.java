@@ -88,7 +88,7 @@ class DecimalInterfacesTests {
     }
 
     private static String post(String route, String body) throws IOException, InterruptedException {
-        HttpRequest request = HttpRequest.newBuilder(URI.create("http://" + agent.address() + "/v1/" + route))
+        HttpRequest request = HttpRequest.newBuilder(URI.create(agent.address() + "/v1/" + route))
                 .header("Content-Type", "application/json")
                 .POST(BodyPublishers.ofString(body))
                 .build();

@@ -1,5 +1,7 @@
 package dev.corrosion.cli.data;
 
+import dev.corrosion.sql.SkipTriggers;
+import dev.corrosion.Statement;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 
@@ -121,9 +123,9 @@ class RoundTripTests {
                             values[i] = real.longValue(); // nodes refuse a whole REAL as a key
                         }
                     }
-                    agent.write(
-                            "INSERT OR IGNORE INTO " + quoted + " VALUES (?" + ", ?".repeat(values.length - 1) + ")",
-                            values);
+                    // As a copy, since earlier releases have stored numbers that a decimal column now refuses.
+ agent.node.write(SkipTriggers.STATEMENT, Statement.of(                            "INSERT OR IGNORE INTO " + quoted + " VALUES (?" + ", ?".repeat(values.length - 1) + ")",
+                            values));
                 }
                 String all = "SELECT * FROM " + quoted;
                 List<Object> before = agent.values(all);
