@@ -219,6 +219,10 @@ class TimesTest {
         assertThat(run("SELECT sensor || n || (at = ?) FROM reading ORDER BY sensor", time.toString())).containsExactly("a31", "b00");
         assertThat(run("SELECT id FROM remark JOIN reading USING (sensor, at) ORDER BY id")).containsExactly("1", "2");
         assertThatThrownBy(() -> run("INSERT INTO reading VALUES ('a', ?, 0)", time)).hasMessageContaining("UNIQUE");
+
+        run("DELETE FROM remark");
+        run("UPDATE reading SET at = sortable_time(at) WHERE at <> sortable_time(at)");
+        assertThat(run("SELECT count(DISTINCT at) || count(*) FROM reading")).containsExactly("12");
     }
 
     @Test
@@ -305,6 +309,19 @@ class TimesTest {
             """)
     void expressions(String sql, String expected) throws SQLException {
         assertThat(run(sql)).containsExactly(expected);
+    }
+
+    @Test
+    void theNodeDoesNotCompareABoundTimeOnceMore() throws SQLException {
+        try (PreparedStatement explain = connection.prepareStatement("EXPLAIN SELECT id FROM t WHERE at > ?")) {
+            explain.setObject(1, NOON);
+            ResultSet steps = explain.executeQuery();
+            List<String> operands = new ArrayList<>();
+            while (steps.next()) {
+                operands.add(String.valueOf(steps.getString("p4")));
+            }
+            assertThat(operands).contains("rtrim(2)").noneMatch(operand -> operand.startsWith("time_as"));
+        }
     }
 
     @Test

@@ -51,7 +51,7 @@ class SchemaFaultsTest extends SchemaTestBase {
             , # REFERENCES public.@             | , # REFERENCES @  | remove the name of the schema
             , # DEFAULT (CAST(x'ff' AS TEXT))   | , # DEFAULT x'ff' | make it a BLOB
             , # ENUM('a', 'b)') NOT NULL        | , # TEXT CHECK (# IN ('a', 'b)')) | write TEXT with a CHECK
-            , # TIMESTAMP NOT NULL DEFAULT now() | , # TIMESTAMP NOT NULL DEFAULT (strftime('%Y-%m-%dT%H:%M:%fZ')) | write DEFAULT (strftime('%Y-%m-%dT%H:%M:%fZ'))
+            , # TIMESTAMP NOT NULL DEFAULT now() | , # TIMESTAMP NOT NULL DEFAULT CURRENT_TIMESTAMP | write DEFAULT CURRENT_TIMESTAMP
             , # TIMESTAMP(6) WITH TIME ZONE     | , # TIMESTAMP(6)  | 'WITH TIME ZONE' is not supported; remove it
             , # DATE ON UPDATE CURRENT_TIMESTAMP | , # DATE         | set the column in each UPDATE
             , # UUID DEFAULT gen_random_uuid()  | , # UUID          | pass the value with each INSERT

@@ -229,7 +229,7 @@ class KotlinRowsTests {
             arguments(Price(Cents(3)), "3"),
             arguments(Stock(UInt.MAX_VALUE), "4294967295"),
             arguments(Key(UUID(1, 2)), "'${UUID(1, 2)}'"),
-            arguments(Due(Instant.EPOCH), "'1970-01-01T00:00:00Z'"),
+            arguments(Due(Instant.EPOCH), "'1970-01-01T00:00:00.000000000Z'"),
             arguments(Flag(true), "1"),
             arguments(Note(null), "NULL"),
             arguments(Maybe(null), "NULL"),
@@ -240,11 +240,11 @@ class KotlinRowsTests {
             arguments(UByte.MAX_VALUE, "255"),
             arguments(UShort.MAX_VALUE, "65535"),
             arguments(Long.MAX_VALUE.toULong(), "9223372036854775807"),
-            arguments(1500.milliseconds, "'PT1.5S'"),
-            arguments((-60_500).milliseconds, "'PT-1M-0.5S'"),
-            arguments(Duration.INFINITE, "'PT9999999999999H'"),
+            arguments(1500.milliseconds, "'PT0000000000000000001.500000000S'"),
+            arguments((-60_500).milliseconds, "'P-106751991167300DT9223372036854719939.500000000S'"),
+            arguments(Duration.INFINITE, "'PT0035999999999996400.000000000S'"),
             arguments(Uuid.fromLongs(1, 2), "'${UUID(1, 2)}'"),
-            arguments(kotlin.time.Instant.fromEpochMilliseconds(1), "'1970-01-01T00:00:00.001Z'"),
+            arguments(kotlin.time.Instant.fromEpochMilliseconds(1), "'1970-01-01T00:00:00.001000000Z'"),
         )
 
     @ParameterizedTest

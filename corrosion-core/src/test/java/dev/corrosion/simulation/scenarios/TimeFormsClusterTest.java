@@ -2,6 +2,7 @@ package dev.corrosion.simulation.scenarios;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.corrosion.MembershipOptions;
 import dev.corrosion.Statement;
 import dev.corrosion.feature.Feature;
 import dev.corrosion.feature.Software;
@@ -29,6 +30,7 @@ class TimeFormsClusterTest {
         try (ScriptedCluster cluster = new ScriptedCluster(directory)) {
             Set<Feature> features = new HashSet<>(Feature.SUPPORTED);
             features.remove(Feature.SORTABLE_TIMES);
+            cluster.world.membership = MembershipOptions.builder().build(); // which remembers a member for long
             Software today = cluster.c.software;
             cluster.c.software = new Software("0.1", features);
             cluster.start(SCHEMA, cluster.a, cluster.b, cluster.c);

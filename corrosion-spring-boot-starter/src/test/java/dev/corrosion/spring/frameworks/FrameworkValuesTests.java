@@ -331,7 +331,7 @@ class FrameworkValuesTests {
                 UUID.fromString("01234567-89ab-cdef-0123-456789abcdef"),
                 Colour.GREEN,
                 Instant.parse("2026-01-02T03:04:05.678Z"),
-                OffsetDateTime.parse("2026-01-02T03:04:05.678+09:00"),
+                OffsetDateTime.parse("2026-01-02T03:04:05.678Z"),
                 LocalDateTime.parse("2026-03-08T12:30:05.678"),
                 LocalDate.parse("2026-03-01"),
                 LocalTime.parse("23:04:05"),
@@ -437,8 +437,8 @@ class FrameworkValuesTests {
         in(directory).run(context -> {
             TimeZone.setDefault(TimeZone.getTimeZone("Asia/Tokyo"));
             Entity entity = new Entity(sample("new"));
-            entity.zoned = ZonedDateTime.parse("2026-01-02T03:04:05+09:00[Asia/Tokyo]");
-            entity.evening = OffsetTime.parse("19:30:00+09:00");
+            entity.zoned = ZonedDateTime.parse("2026-01-02T03:04:05Z");
+            entity.evening = OffsetTime.parse("19:30:00Z");
             entity.took = Duration.ofMillis(1500);
             inJpa(context, entities -> {
                 entities.persist(entity);

@@ -64,7 +64,7 @@ public final class StoredTimes {
             addShort(forms, SECONDS, ' ', "");
             addShort(forms, MILLIS, ' ', "");
         } else if (instant != null) {
-            add(forms, instant.toString());
+            addShort(forms, SECONDS, 'T', "Z");
             addShort(forms, MINUTES, 'T', "Z");
             addShort(forms, SECONDS, ' ', "");
             addShort(forms, TimeForms.ZEROS.length(), 'T', "");

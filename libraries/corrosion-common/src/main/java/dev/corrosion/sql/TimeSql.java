@@ -121,8 +121,9 @@ public final class TimeSql {
      * zone counts as UTC. Years after 9999 come last, and other values stay as they are.
      */
     public static String instant(String operand) {
-        return ("CASE WHEN substr(@, 30) = 'Z' THEN @ WHEN @ < '' THEN strftime(" + INSTANT_FORMAT
-                        + ", @ / 1000.0, 'unixepoch') ELSE coalesce(strftime('%Y-%m-%dT%H:%M:%S', substr(@, 1,"
+        // With INSTANT_FORMAT, the node would take this for a time of the user, and compare it by value once more.
+        return ("CASE WHEN substr(@, 30) = 'Z' THEN @ WHEN @ < '' THEN strftime('%Y-%m-%dT%H:%M:%f'"
+                        + ", @ / 1000.0, 'unixepoch') || '000000Z' ELSE coalesce(strftime('%Y-%m-%dT%H:%M:%S', substr(@, 1,"
                         + " instr(@ || '[', '[') - 1)) || " + fraction(20) + " || 'Z', replace(@, '+', 'A')) END")
                 .replace("@", operand);
     }

@@ -40,7 +40,7 @@ public final class TimeRoutines {
     /** Returns the forms of a time as a JSON array. */
     static final String FORMS = "time_forms";
 
-    /** Returns a number, and refuses a text. */
+    /** Refuses the text of a time. */
     static final String NUMBER = "time_as_number";
 
     private static final int DATE_LENGTH = 10;
@@ -75,6 +75,9 @@ public final class TimeRoutines {
             return time == null ? "[]" : "[\"" + text + "\",\"" + String.join("\",\"", forms) + "\"]";
         });
         create(connection, NUMBER, text -> {
+            if (TimeForms.parse(dateTime(text)) == null) {
+                return text;
+            }
             throw new DateTimeException("+ and - would calculate with the first digits of the time '" + text
                     + "'; write datetime(x, '+1 day') or date(x, '+1 day') for a later time, and"
                     + " unixepoch(x, 'subsec') - unixepoch(y, 'subsec') for the seconds between two");

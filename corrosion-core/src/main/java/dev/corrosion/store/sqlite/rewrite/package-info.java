@@ -10,6 +10,9 @@
  * <p>A calculation has two forms. One returns the nearest number, for conditions, sorting and subqueries. The other returns all
  * digits as text, for further calculations, for a column that stores it, and for the result.
  *
+ * <p>Times are texts, and most columns that hold them are declared as TEXT. So the classes {@code Time...} do not go by declared types,
+ * but by where a value comes from: SQLite's functions, or a parameter that {@link dev.corrosion.sql.TimeSql} has marked.
+ *
  * <p>A name in double quotes that is no column gets back quotes, since SQLite would take it for a text. The driver cannot turn that
  * off, and stored schemas may rely on it.
  */

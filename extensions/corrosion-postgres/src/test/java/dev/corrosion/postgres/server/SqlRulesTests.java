@@ -72,7 +72,7 @@ class SqlRulesTests {
                 INSERT INTO slot VALUES ('2024-06-01 14:00+02', 0, NULL, NULL), ('2024-06-01 12:00:00.2', 0, '9:00', '1 hour')
                 ON CONFLICT (at) DO UPDATE SET n = slot.n + 1""");
 
-        assertThat(node.corrosion.query("SELECT at, n, begins FROM slot ORDER BY n"))
+        assertThat(node.corrosion.query(dev.corrosion.Statement.of("SELECT at, n, begins FROM slot ORDER BY n")))
                 .map(row -> row.values().toString())
                 .containsExactly("[2024-06-01T12:00:00.200000000Z, 0, 09:00:00.000000000]", "[2024-06-01T12:00:00Z, 1, 08:00]");
         assertThat(TestNode.answer(client, "SELECT length FROM slot ORDER BY length").toString()).contains("-00:01:30", "01:00:00");

@@ -11,7 +11,6 @@ import java.time.OffsetTime;
 import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
 import java.util.Set;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,9 +35,6 @@ public final class TimeForms {
     /** What a shorter text of a date and time lacks. */
     public static final String ZEROS = "0000-00-00T00:00:00.000000000";
 
-    private static final Pattern PLAIN =
-            Pattern.compile("\\d{4}-\\d\\d-\\d\\dT\\d\\d:\\d\\d(?::\\d\\d(?:\\.\\d{1,9})?)?Z?");
-
     private static final int DATE_LENGTH = 10;
     private static final int MINUTES_LENGTH = 16;
 
@@ -56,6 +52,12 @@ public final class TimeForms {
             if (text.indexOf(':') == 2) {
                 return text.matches("[\\d:.]+") ? LocalTime.parse(text) : OffsetTime.parse(text);
             }
+            String full = text.length() > MINUTES_LENGTH + 1 ? padded(text) : null;
+            if (full != null) {
+                LocalDateTime local = LocalDateTime.of(
+                        number(full, 0, 4), number(full, 5, 2), number(full, 8, 2), number(full, 11, 2), number(full, 14, 2), number(full, 17, 2), number(full, 20, 9));
+                return full.endsWith("Z") ? local.toInstant(ZoneOffset.UTC) : local;
+            }
             Object time = text.length() > DATE_LENGTH ? Readers.dateTime(text) : null;
             if (time instanceof ZonedDateTime zoned && !text.endsWith("]")) {
                 // Only an OffsetDateTime leaves out the seconds.
@@ -71,12 +73,28 @@ public final class TimeForms {
 
     /** Returns the sortable form of a time in any form, and other texts as they are. */
     public static String converted(String text) {
-        if (PLAIN.matcher(text).matches()) { // parsing takes several times as long
-            int end = text.endsWith("Z") ? text.length() - 1 : text.length();
-            return text.substring(0, end) + ZEROS.substring(end) + text.substring(end);
+        String padded = padded(text);
+        Object time = padded == null ? parse(text) : null;
+        return padded != null ? padded : time == null ? text : sortable(time);
+    }
+
+    /** Returns the sortable form of a text that lacks only its final zeros; otherwise null. A formatter takes ten times as long. */
+    private static @Nullable String padded(String text) {
+        int end = text.endsWith("Z") ? text.length() - 1 : text.length();
+        if (end > ZEROS.length() || (end != MINUTES_LENGTH && end < MINUTES_LENGTH + 3)) {
+            return null;
         }
-        Object time = parse(text);
-        return time == null ? text : sortable(time);
+        for (int i = 0; i < end; i++) {
+            char c = text.charAt(i);
+            if (ZEROS.charAt(i) == '0' ? c < '0' || c > '9' : c != ZEROS.charAt(i)) {
+                return null;
+            }
+        }
+        return text.substring(0, end) + ZEROS.substring(end) + text.substring(end);
+    }
+
+    private static int number(String text, int start, int length) {
+        return Integer.parseInt(text, start, start + length, 10);
     }
 
     /** Returns whether the value has one of the {@link #TYPES}. */
