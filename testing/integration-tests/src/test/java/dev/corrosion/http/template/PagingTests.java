@@ -215,7 +215,7 @@ class PagingTests {
                 "12345678.50",
                 "1E+30")) {
             for (String sign : List.of("", "-")) {
-                execute("INSERT INTO t VALUES (?1, NULL, ?2, ?2)", id++, new BigDecimal(sign + digits));
+                execute("INSERT INTO t VALUES (?1, NULL, ?2, CAST(?2 AS REAL))", id++, new BigDecimal(sign + digits));
             }
         }
 
