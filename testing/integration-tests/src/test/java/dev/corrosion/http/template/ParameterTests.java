@@ -251,17 +251,17 @@ class ParameterTests {
                 "INSERT INTO t (id) VALUES ('a') ON CONFLICT DO UPDATE SET text = ?1, amount = ?1"
             })
     void keepsAllDigitsOfDecimals(String sql) {
-        for (String digits : List.of("12345678901234567.89", "19.90")) {
-            execute(sql, new BigDecimal(digits));
+        execute(sql, new BigDecimal("19.90"));
+        assertThat(ofA(String.class, "text")).isEqualTo("19.90");
+        assertThat(ofA(String.class, "typeof(amount)")).isEqualTo("real");
+        assertThat(ids("text = ?1 AND text IN (?1) AND amount = ?1", new BigDecimal("19.9"))).startsWith("a");
 
-            assertThat(ofA(String.class, "text")).isEqualTo(digits);
-            assertThat(ofA(String.class, "typeof(amount)")).isIn("integer", "real");
-            assertThat(ids("text = ?1 AND text IN (?1) AND amount = ?1", new BigDecimal(digits)))
-                    .startsWith("a");
-            assertThat(ids("text = ?", new BigDecimal(digits).add(new BigDecimal("0.01"))))
-                    .isEmpty();
-        }
-        assertThat(ids("text = ?", new BigDecimal("19.9"))).startsWith("a");
+        BigDecimal large = new BigDecimal("12345678901234567.89");
+        assertThatThrownBy(() -> execute(sql, large)).hasMessageContaining("would lose digits in the column t.amount");
+        execute(sql.replace("amount", "at"), large);
+        assertThat(ofA(String.class, "text")).isEqualTo(large.toString());
+        assertThat(ids("text = ?1 AND text IN (?1)", large)).startsWith("a");
+        assertThat(ids("text = ?", large.add(new BigDecimal("0.01")))).isEmpty();
     }
 
     @ParameterizedTest
