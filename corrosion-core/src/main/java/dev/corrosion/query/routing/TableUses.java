@@ -1,5 +1,6 @@
 package dev.corrosion.query.routing;
 
+import dev.corrosion.store.sqlite.UserSql;
 import dev.corrosion.query.grammar.SQLiteParser.Column_aliasContext;
 import dev.corrosion.query.grammar.SQLiteParser.Common_tableContext;
 import dev.corrosion.query.grammar.SQLiteParser.Derived_tableContext;
@@ -366,9 +367,11 @@ final class TableUses {
         List<Relation.Output> columns = new ArrayList<>();
         for (Column column : table.columns()) {
             requireNoTruth(column.name());
+            boolean isStored = !column.generated() || !UserSql.computes(connection, table.name(), column.name());
             columns.add(new Relation.Output(
                     column.name(),
                     catalog.collation(connection, table, column)
+                            .filter(collation -> isStored)
                             .<Operand>map(collation -> new Operand.Stored(
                                     List.of(new Operand.Origin(use, column, collation)), Facts.NONE, false))
                             .orElse(Operand.unknown())));

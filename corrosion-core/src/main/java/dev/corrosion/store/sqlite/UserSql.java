@@ -76,6 +76,12 @@ public final class UserSql implements Rewrite.Schema {
         return connection instanceof DriverConnection own ? own.userSql().get(sql, false) : Rewritten.unchanged(sql);
     }
 
+    /** Returns whether statements get another value for a generated column than the one that SQLite has. */
+    public static boolean computes(Connection connection, String table, String column) throws SQLException {
+        String select = "SELECT " + SqlNames.quote(column) + " FROM " + SqlNames.quote(table);
+        return !ofSubscribed(connection, select).sql().equals(select);
+    }
+
     /** Returns a statement of a trigger as the file gets it. */
     public static String inTrigger(Connection connection, String sql, String table) throws SQLException {
         UserSql known = ((DriverConnection) connection).userSql();

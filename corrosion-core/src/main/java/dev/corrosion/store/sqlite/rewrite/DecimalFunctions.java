@@ -17,6 +17,8 @@ import org.sqlite.core.Codes;
 /** The SQL functions that rewritten statements call. They take numbers, or their digits as text. */
 public final class DecimalFunctions {
 
+    static final String PREFIX = "decimal_";
+
     /** Returns the number that a column stores. Arguments: the value, precision, scale, and the column's name. */
     static final String STORE = "decimal_store";
 
@@ -38,7 +40,7 @@ public final class DecimalFunctions {
 
     /** @param digits whether the function returns all digits as text, instead of the nearest number */
     static String name(String calculation, boolean digits) {
-        return "decimal_" + calculation + (digits ? "_text" : "");
+        return PREFIX + calculation + (digits ? "_text" : "");
     }
 
     static String call(String calculation, boolean digits, String... arguments) {

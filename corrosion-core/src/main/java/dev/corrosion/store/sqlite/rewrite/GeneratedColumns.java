@@ -89,13 +89,16 @@ final class GeneratedColumns {
         String expression = inColumnsOf(source, generation.expression());
         Scope scope = new Scope(null);
         scope.sources.add(source);
-        EditedSql text = read(converted(expression, generation.column().type()));
-        Operand value = new QueryReader(text, rewrite, List.of()).expressions.read(scope);
-        if (!text.isEdited(0, text.size()) && !column.type().isDecimal()) {
+        EditedSql plain = read(expression);
+        Operand computed = new QueryReader(plain, rewrite, List.of()).expressions.read(scope);
+        boolean rounded = computed.type().isDecimal() && column.type().isDecimal();
+        if (!rounded && !computed.number(plain).contains(DecimalFunctions.PREFIX)) {
             return null;
         }
+        EditedSql text = read(converted(expression, generation.column().type()));
+        Operand value = new QueryReader(text, rewrite, List.of()).expressions.read(scope);
         // Without a division, SQLite's value differs only by rounding, which is not worth the loss of the index.
-        boolean stored = mayUseIndex && generation.indexed() && column.type().isDecimal() && !expression.contains("/") && !expression.contains("%");
+        boolean stored = mayUseIndex && generation.indexed() && !expression.contains("/") && !expression.contains("%");
         return new Inlined(
                 stored ? qualified(source, column.name()) : value.number(text),
                 column.type().isDecimal() && value.type().isDecimal() ? value.exact(text) : null);
