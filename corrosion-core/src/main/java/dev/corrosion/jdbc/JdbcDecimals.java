@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
 final class JdbcDecimals {
 
     /** The other getters return numbers of Java, to which SQLite converts all forms of a decimal. */
-    private static final Set<String> GETTERS = Set.of("getBigDecimal", "getObject", "getString", "getNString", "getBoolean");
+    private static final Set<String> GETTERS =
+            Set.of("getBigDecimal", "getObject", "getString", "getNString", "getBoolean");
 
     private JdbcDecimals() {}
 
@@ -24,7 +25,8 @@ final class JdbcDecimals {
                 && GETTERS.contains(method);
     }
 
-    static @Nullable Object get(ResultDecimals decimals, ResultSet rows, int column, String getter, @Nullable Object[] args)
+    static @Nullable Object get(
+            ResultDecimals decimals, ResultSet rows, int column, String getter, @Nullable Object[] args)
             throws SQLException {
         BigDecimal value = decimals.has(column - 1) ? decimals.decimal(column - 1, SqlValues.read(rows, column)) : null;
         if (value == null) {

@@ -1,8 +1,8 @@
 package dev.corrosion.jdbc;
 
-import dev.corrosion.sql.LikeEscape;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.Statement;
+import dev.corrosion.sql.LikeEscape;
 import dev.corrosion.sql.ParameterBinder;
 import dev.corrosion.sql.SqlValues;
 import dev.corrosion.store.sqlite.SizeLimits;
@@ -136,7 +136,8 @@ final class JdbcParameters {
         return bind(sql.withText(escaped.sql()), escaped.parameters());
     }
 
-    private static StatementExecution.BoundStatement bind(JdbcSql sql, List<@Nullable Object> values) throws SQLException {
+    private static StatementExecution.BoundStatement bind(JdbcSql sql, List<@Nullable Object> values)
+            throws SQLException {
         if (ParameterBinder.areSimple(values)) {
             return new StatementExecution.BoundStatement(sql, new ArrayList<>(values));
         }

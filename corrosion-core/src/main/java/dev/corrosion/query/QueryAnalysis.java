@@ -89,7 +89,8 @@ public final class QueryAnalysis {
 
     /** Returns the row of the result with which these values begin. */
     Row row(@Nullable Object[] values) {
-        return compiled.decimals().row(columns(), Arrays.copyOf(values, columns().size()));
+        return compiled.decimals()
+                .row(columns(), Arrays.copyOf(values, columns().size()));
     }
 
     /** Returns a row of the result that was stored, and so has lost its decimals. */

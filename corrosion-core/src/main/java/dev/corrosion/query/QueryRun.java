@@ -54,8 +54,8 @@ record QueryRun(
      */
     void each(Connection snapshot, String sql, List<?> keys, Consumer<@Nullable Object[]> consumer)
             throws SQLException {
-        PreparedStatement statement = 
-                statements.get(snapshot, lists.restore(UserSql.ofSubscribed(snapshot, sql).sql()));
+        PreparedStatement statement = statements.get(
+                snapshot, lists.restore(UserSql.ofSubscribed(snapshot, sql).sql()));
         bind(statement, keys);
         try (ResultSet rows = statement.executeQuery()) {
             int width = rows.getMetaData().getColumnCount();

@@ -79,7 +79,10 @@ final class SchemaReader {
             Other other = others.get(i);
             if (other.kind() == Kind.TRIGGER) {
                 String installed = UserTrigger.of(other.sql()).rewritten(scratch);
-                others.set(i, new Other(Kind.TRIGGER, other.name(), other.target(), other.sql(), installed, other.statement()));
+                others.set(
+                        i,
+                        new Other(
+                                Kind.TRIGGER, other.name(), other.target(), other.sql(), installed, other.statement()));
             }
         }
         return schema;

@@ -51,7 +51,9 @@ public final class StoredSchema {
                 ? made.name()
                 : step instanceof DropObject dropped && dropped.kind() == Kind.TRIGGER ? dropped.name() : null;
         return all.stream()
-                .anyMatch(other -> other instanceof DropObject dropped && dropped.replaced() && SqlNames.same(dropped.name(), name));
+                .anyMatch(other -> other instanceof DropObject dropped
+                        && dropped.replaced()
+                        && SqlNames.same(dropped.name(), name));
     }
 
     private static String origins(Connection connection) throws SQLException {

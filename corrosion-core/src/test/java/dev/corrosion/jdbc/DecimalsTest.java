@@ -1,6 +1,5 @@
 package dev.corrosion.jdbc;
 
-import java.util.ArrayList;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -13,6 +12,7 @@ import java.sql.ResultSet;
 import java.sql.SQLDataException;
 import java.sql.SQLException;
 import java.sql.Types;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -102,12 +102,21 @@ class DecimalsTest {
     void statementsThatDifferOnlyInLiteralsKeepTheirTypes() throws SQLException {
         String select = "SELECT /* it's */ %s FROM account WHERE id = 3 AND 'a' <> '1.5'";
         List<String> results = new ArrayList<>();
-        for (String value : List.of("n * 2", "n * 7", "n * 1.0", "n * 1.1", "n * 1.10", "coalesce(balance, 0.1)", "coalesce(balance, 0.125)")) {
+        for (String value : List.of(
+                "n * 2",
+                "n * 7",
+                "n * 1.0",
+                "n * 1.1",
+                "n * 1.10",
+                "coalesce(balance, 0.1)",
+                "coalesce(balance, 0.125)")) {
             results.addAll(TestNode.query(connection, select.formatted(value)));
         }
         assertThat(results).containsExactly("6", "21", "3.0", "3.3", "3.30", "5.00", "5.000");
-        assertThat(TestNode.query(connection, "SELECT 'account'.'n' / 2 FROM account WHERE id = 3")).containsExactly("1");
-        assertThat(TestNode.query(connection, "SELECT 'account'.'free' / 2 FROM account WHERE id = 3")).containsExactly("2.5000000000000000");
+        assertThat(TestNode.query(connection, "SELECT 'account'.'n' / 2 FROM account WHERE id = 3"))
+                .containsExactly("1");
+        assertThat(TestNode.query(connection, "SELECT 'account'.'free' / 2 FROM account WHERE id = 3"))
+                .containsExactly("2.5000000000000000");
     }
 
     @Test
@@ -177,9 +186,8 @@ class DecimalsTest {
         Statement plan = Statement.of(
                 "EXPLAIN QUERY PLAN SELECT balance / 2 FROM account WHERE balance > ? * 1.5 ORDER BY balance",
                 new BigDecimal("0.10"));
-        assertThat(node.corrosion.query(plan))
-                .singleElement()
-                .satisfies(row -> assertThat(row.getString("detail")).contains("by_balance (balance>?)"));
+        assertThat(node.corrosion.query(plan)).singleElement().satisfies(row -> assertThat(row.getString("detail"))
+                .contains("by_balance (balance>?)"));
     }
 
     @Test

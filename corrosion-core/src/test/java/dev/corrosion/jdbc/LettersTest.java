@@ -34,7 +34,8 @@ class LettersTest {
     @BeforeAll
     static void open(@TempDir Path directory) throws SQLException {
         try (TestNode first = TestNode.withSchema(directory, SCHEMA)) {
-            first.corrosion.write(Statement.of("INSERT INTO person VALUES (1, 'MÜller'), (2, 'Москва'), (3, 'müller'), (4, 'Smith'), (5, NULL)"));
+            first.corrosion.write(Statement.of(
+                    "INSERT INTO person VALUES (1, 'MÜller'), (2, 'Москва'), (3, 'müller'), (4, 'Smith'), (5, NULL)"));
         }
         try (Connection plain = DriverManager.getConnection("jdbc:sqlite:" + directory.resolve("corrosion.db"))) {
             TestNode.execute(plain, "REINDEX");
@@ -47,7 +48,8 @@ class LettersTest {
             for (String guard : guards) {
                 TestNode.execute(plain, guard);
             }
-            assertThat(TestNode.query(plain, "SELECT small FROM person WHERE id = 1")).containsExactly("mÜller");
+            assertThat(TestNode.query(plain, "SELECT small FROM person WHERE id = 1"))
+                    .containsExactly("mÜller");
             TestNode.execute(
                     plain,
                     "UPDATE __corrosion_meta SET value = iif(instr(value, ' Java'), substr(value, 1, instr(value, ' Java') - 1), value)"
@@ -106,12 +108,14 @@ class LettersTest {
             assertThatThrownBy(() -> TestNode.query(connection, sql)).hasMessageContaining(message);
         }
         assertThatThrownBy(() -> node.corrosion.query(Statement.of(sql))).hasMessageContaining(message);
-        assertThatThrownBy(() -> node.corrosion.live(Statement.of(sql)).blockFirst()).hasMessageContaining(message);
+        assertThatThrownBy(() -> node.corrosion.live(Statement.of(sql)).blockFirst())
+                .hasMessageContaining(message);
     }
 
     @Test
     void aSearchThatIgnoresCaseUsesItsIndex() {
-        assertThat(node.corrosion.query(Statement.of("EXPLAIN QUERY PLAN SELECT * FROM person WHERE upper(name) = upper(?)", "x")))
+        assertThat(node.corrosion.query(
+                        Statement.of("EXPLAIN QUERY PLAN SELECT * FROM person WHERE upper(name) = upper(?)", "x")))
                 .singleElement()
                 .satisfies(row -> assertThat(row.getString("detail")).contains("by_upper (<expr>=?)"));
     }

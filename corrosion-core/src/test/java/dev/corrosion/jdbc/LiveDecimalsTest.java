@@ -40,7 +40,9 @@ class LiveDecimalsTest {
         Random random = new Random(1);
         try (TestNode node = TestNode.withSchema(directory, SCHEMA)) {
             Map<Statement, List<Row>> latest = new ConcurrentHashMap<>();
-            QUERIES.forEach(query -> node.corrosion.live(query).subscribe(rows -> latest.put(query, rows), failure -> latest.remove(query)));
+            QUERIES.forEach(query -> node.corrosion
+                    .live(query)
+                    .subscribe(rows -> latest.put(query, rows), failure -> latest.remove(query)));
             for (int i = 0; i < 25; i++) {
                 node.corrosion.write(Statement.of(
                         "INSERT INTO item VALUES (?1, ?2, ?3, ?4) ON CONFLICT DO UPDATE SET name = ?2, price = ?3, qty = ?4",
@@ -52,11 +54,14 @@ class LiveDecimalsTest {
                         .as(query.sql())
                         .isEqualTo(numbers(node.corrosion.query(query)))));
             }
-            assertThat(latest.get(QUERIES.get(0))).allSatisfy(row -> assertThat(row.decimal(1)).hasScaleOf(2));
+            assertThat(latest.get(QUERIES.get(0)))
+                    .allSatisfy(row -> assertThat(row.decimal(1)).hasScaleOf(2));
         }
     }
 
     private static String numbers(List<Row> rows) {
-        return rows == null ? "no result" : rows.stream().map(Row::values).toList().toString();
+        return rows == null
+                ? "no result"
+                : rows.stream().map(Row::values).toList().toString();
     }
 }

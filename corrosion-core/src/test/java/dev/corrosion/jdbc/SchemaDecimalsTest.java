@@ -79,13 +79,20 @@ class SchemaDecimalsTest {
         for (List<Row> rows : List.of(
                 node.corrosion.query(all),
                 node.corrosion.live(all).blockFirst(),
-                node.corrosion.write(Statement.of("UPDATE line SET qty = 4 WHERE id = 2 RETURNING *")).returned().get(0))) {
+                node.corrosion
+                        .write(Statement.of("UPDATE line SET qty = 4 WHERE id = 2 RETURNING *"))
+                        .returned()
+                        .get(0))) {
             assertThat(rows.get(0).columns()).startsWith("id", "price", "qty", "Total", "share");
             assertThat(rows.get(0).decimal(4)).hasToString("2.50");
         }
-        assertThat(node.corrosion.query(Statement.of("SELECT l.total, share FROM line l")).get(0).columns())
+        assertThat(node.corrosion
+                        .query(Statement.of("SELECT l.total, share FROM line l"))
+                        .get(0)
+                        .columns())
                 .containsExactly("Total", "share");
-        assertThat(node.corrosion.query(Statement.of("EXPLAIN QUERY PLAN SELECT total FROM line WHERE total > 5 ORDER BY total")))
+        assertThat(node.corrosion.query(
+                        Statement.of("EXPLAIN QUERY PLAN SELECT total FROM line WHERE total > 5 ORDER BY total")))
                 .singleElement()
                 .satisfies(row -> assertThat(row.getString("detail")).contains("by_total (Total>?)"));
     }
@@ -95,7 +102,8 @@ class SchemaDecimalsTest {
         write("INSERT INTO account (id, balance) VALUES (1, 0.10)");
         write("INSERT INTO payment VALUES (2, 5.00)");
         write("INSERT INTO doubled VALUES (3, 5)");
-        assertThat(query("SELECT balance FROM account WHERE id <= 3 ORDER BY id")).containsExactly("2.60", "1.67", "2.50");
+        assertThat(query("SELECT balance FROM account WHERE id <= 3 ORDER BY id"))
+                .containsExactly("2.60", "1.67", "2.50");
     }
 
     @Test
@@ -110,7 +118,8 @@ class SchemaDecimalsTest {
         Statement insert = Statement.of("INSERT INTO account VALUES (20, ?, ?)", 1.005, 1e12);
         assertThatThrownBy(() -> node.corrosion.write(insert)).hasMessageContaining("too large");
         node.corrosion.write(SkipTriggers.STATEMENT, insert);
-        assertThat(query("SELECT balance || ' ' || fee FROM account WHERE id = 20")).containsExactly("1.005 1000000000000.00");
+        assertThat(query("SELECT balance || ' ' || fee FROM account WHERE id = 20"))
+                .containsExactly("1.005 1000000000000.00");
     }
 
     private static void write(String sql) {

@@ -26,7 +26,10 @@ public final class Row {
     /** Null unless the row has decimals. */
     private final @Nullable BiFunction<Row, Integer, @Nullable BigDecimal> decimals;
 
-    private Row(List<String> columns, @Nullable Object[] values, @Nullable BiFunction<Row, Integer, @Nullable BigDecimal> decimals) {
+    private Row(
+            List<String> columns,
+            @Nullable Object[] values,
+            @Nullable BiFunction<Row, Integer, @Nullable BigDecimal> decimals) {
         this.columns = columns;
         this.values = values;
         this.decimals = decimals;

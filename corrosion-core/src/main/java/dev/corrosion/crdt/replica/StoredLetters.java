@@ -24,7 +24,8 @@ final class StoredLetters {
             if (columns.stream().noneMatch(TableColumn::stored)) {
                 continue;
             }
-            PlainSql.execute(connection, List.of("SAVEPOINT __corrosion_letters", "PRAGMA ignore_check_constraints = ON"));
+            PlainSql.execute(
+                    connection, List.of("SAVEPOINT __corrosion_letters", "PRAGMA ignore_check_constraints = ON"));
             try {
                 refresh(connection, table, columns);
             } catch (SQLException e) {

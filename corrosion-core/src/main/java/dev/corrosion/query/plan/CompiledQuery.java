@@ -18,7 +18,13 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** What SQLite's compiler says about a query, without the grammar. */
-public record CompiledQuery(String sql, List<String> columns, ReadSet readSet, RerunPlan rerun, boolean readsDates, ResultDecimals decimals) {
+public record CompiledQuery(
+        String sql,
+        List<String> columns,
+        ReadSet readSet,
+        RerunPlan rerun,
+        boolean readsDates,
+        ResultDecimals decimals) {
 
     public static CompiledQuery of(Connection connection, DatabaseSchema schema, Statement query) throws SQLException {
         // EXPLAIN uses the schema that the connection has read last. Only reading a table makes SQLite look for a newer
@@ -45,7 +51,8 @@ public record CompiledQuery(String sql, List<String> columns, ReadSet readSet, R
         }
         RerunPlan rerun =
                 new RerunPlan(sql, List.copyOf(columns), keyColumns(schema, readSet, origins), "it always works");
-        return new CompiledQuery(sql, List.copyOf(columns), readSet, rerun, determinism.readsDates(), rewritten.decimals());
+        return new CompiledQuery(
+                sql, List.copyOf(columns), readSet, rerun, determinism.readsDates(), rewritten.decimals());
     }
 
     /** Refuses a text that is not one query that SQLite accepts. */

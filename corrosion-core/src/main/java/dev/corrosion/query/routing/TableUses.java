@@ -1,6 +1,5 @@
 package dev.corrosion.query.routing;
 
-import dev.corrosion.store.sqlite.UserSql;
 import dev.corrosion.query.grammar.SQLiteParser.Column_aliasContext;
 import dev.corrosion.query.grammar.SQLiteParser.Common_tableContext;
 import dev.corrosion.query.grammar.SQLiteParser.Derived_tableContext;
@@ -36,6 +35,7 @@ import dev.corrosion.shaded.antlr.ParserRuleContext;
 import dev.corrosion.sql.SqlNames;
 import dev.corrosion.sql.SqlToken;
 import dev.corrosion.sql.SqlTokenizer;
+import dev.corrosion.store.sqlite.UserSql;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;

@@ -1,7 +1,5 @@
 package dev.corrosion.subscription.journal;
 
-import java.util.function.UnaryOperator;
-import java.util.ArrayList;
 import dev.corrosion.ActorId;
 import dev.corrosion.Row;
 import dev.corrosion.Statement;
@@ -17,10 +15,12 @@ import java.nio.ByteBuffer;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -65,12 +65,21 @@ public final class JournalTables implements ConnectionSetup {
             long number, UUID id, long changeId, long rowId, List<ResultRow> rows, List<RowChange> changes) {
 
         public Stored withRows(UnaryOperator<Row> convert) {
-            List<ResultRow> newRows = rows.stream().map(row -> new ResultRow(row.id(), convert.apply(row.row()))).toList();
+            List<ResultRow> newRows = rows.stream()
+                    .map(row -> new ResultRow(row.id(), convert.apply(row.row())))
+                    .toList();
             List<RowChange> newChanges = new ArrayList<>(changes.size());
             for (RowChange one : changes) {
                 Row old = one.old();
-                newChanges.add(new RowChange(one.type(), one.rowId(), convert.apply(one.row()), old == null ? null : convert.apply(old),
-                        one.changeId(), one.actor(), one.version(), one.last()));
+                newChanges.add(new RowChange(
+                        one.type(),
+                        one.rowId(),
+                        convert.apply(one.row()),
+                        old == null ? null : convert.apply(old),
+                        one.changeId(),
+                        one.actor(),
+                        one.version(),
+                        one.last()));
             }
             return new Stored(number, id, changeId, rowId, newRows, newChanges);
         }

@@ -1,11 +1,11 @@
 package dev.corrosion.spring.data;
 
-import org.springframework.data.relational.core.dialect.Escaper;
 import dev.corrosion.sql.LikeEscape;
 import java.util.Collection;
 import org.springframework.data.jdbc.core.dialect.JdbcArrayColumns;
 import org.springframework.data.jdbc.core.dialect.JdbcDialect;
 import org.springframework.data.relational.core.dialect.AnsiDialect;
+import org.springframework.data.relational.core.dialect.Escaper;
 import org.springframework.data.relational.core.dialect.LimitClause;
 import org.springframework.data.relational.core.dialect.LockClause;
 import org.springframework.data.relational.core.sql.LockOptions;

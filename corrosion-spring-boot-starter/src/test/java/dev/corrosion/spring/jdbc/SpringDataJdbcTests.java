@@ -1,13 +1,5 @@
 package dev.corrosion.spring.jdbc;
 
-import org.springframework.data.jdbc.core.JdbcAggregateTemplate;
-import org.springframework.data.domain.ExampleMatcher.StringMatcher;
-import org.springframework.data.domain.ExampleMatcher;
-import org.springframework.data.domain.Example;
-import org.springframework.data.jdbc.core.mapping.JdbcMappingContext;
-import org.springframework.data.relational.repository.query.RelationalExampleMapper;
-import org.springframework.data.relational.core.query.Query;
-import org.springframework.jdbc.core.JdbcTemplate;
 import static dev.corrosion.spring.jdbc.NodeContext.titles;
 import static dev.corrosion.spring.jdbc.NodeContext.versions;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -27,17 +19,25 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.core.convert.converter.Converter;
 import org.springframework.data.annotation.Id;
 import org.springframework.data.convert.ReadingConverter;
+import org.springframework.data.domain.Example;
+import org.springframework.data.domain.ExampleMatcher;
+import org.springframework.data.domain.ExampleMatcher.StringMatcher;
 import org.springframework.data.domain.PageRequest;
 import org.springframework.data.domain.Sort;
+import org.springframework.data.jdbc.core.JdbcAggregateTemplate;
 import org.springframework.data.jdbc.core.dialect.JdbcArrayColumns;
 import org.springframework.data.jdbc.core.dialect.JdbcDialect;
+import org.springframework.data.jdbc.core.mapping.JdbcMappingContext;
 import org.springframework.data.jdbc.repository.config.EnableJdbcRepositories;
 import org.springframework.data.relational.core.dialect.AnsiDialect;
 import org.springframework.data.relational.core.dialect.LimitClause;
 import org.springframework.data.relational.core.mapping.Table;
 import org.springframework.data.relational.core.mapping.event.BeforeConvertCallback;
+import org.springframework.data.relational.core.query.Query;
+import org.springframework.data.relational.repository.query.RelationalExampleMapper;
 import org.springframework.data.repository.ListCrudRepository;
 import org.springframework.data.repository.PagingAndSortingRepository;
+import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
@@ -139,18 +139,31 @@ class SpringDataJdbcTests {
                 .withUserConfiguration(WithOurDialect.class)
                 .run(context -> {
                     JdbcTemplate jdbc = context.getBean(JdbcTemplate.class);
-                    jdbc.update("INSERT INTO todos (id, title) VALUES ('a', 'änn_lee'), ('b', 'ännxlee'), ('c', 'C:\\x_50%')");
+                    jdbc.update(
+                            "INSERT INTO todos (id, title) VALUES ('a', 'änn_lee'), ('b', 'ännxlee'), ('c', 'C:\\x_50%')");
                     Todos todos = context.getBean(Todos.class);
 
-                    assertThat(todos.findByTitleContaining("nn_l")).extracting(Todo::id).containsExactly("a");
-                    assertThat(todos.findByTitleNotContaining("_")).extracting(Todo::id).containsExactly("b");
-                    assertThat(todos.findByTitleStartingWithIgnoreCase("ÄNN_")).extracting(Todo::id).containsExactly("a");
-                    assertThat(todos.findByTitleContaining("\\x")).extracting(Todo::id).containsExactly("c");
-                    assertThat(todos.findByTitleContaining("\\x_")).extracting(Todo::id).containsExactly("c");
+                    assertThat(todos.findByTitleContaining("nn_l"))
+                            .extracting(Todo::id)
+                            .containsExactly("a");
+                    assertThat(todos.findByTitleNotContaining("_"))
+                            .extracting(Todo::id)
+                            .containsExactly("b");
+                    assertThat(todos.findByTitleStartingWithIgnoreCase("ÄNN_"))
+                            .extracting(Todo::id)
+                            .containsExactly("a");
+                    assertThat(todos.findByTitleContaining("\\x"))
+                            .extracting(Todo::id)
+                            .containsExactly("c");
+                    assertThat(todos.findByTitleContaining("\\x_"))
+                            .extracting(Todo::id)
+                            .containsExactly("c");
                     Query example = new RelationalExampleMapper(context.getBean(JdbcMappingContext.class))
                             .getMappedExample(Example.of(
                                     new Todo(null, "n_l", false),
-                                    ExampleMatcher.matching().withIgnorePaths("done").withStringMatcher(StringMatcher.CONTAINING)));
+                                    ExampleMatcher.matching()
+                                            .withIgnorePaths("done")
+                                            .withStringMatcher(StringMatcher.CONTAINING)));
                     assertThat(context.getBean(JdbcAggregateTemplate.class).findAll(example, Todo.class))
                             .extracting(Todo::id)
                             .containsExactly("a");

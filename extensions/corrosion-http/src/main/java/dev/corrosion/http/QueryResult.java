@@ -1,13 +1,13 @@
 package dev.corrosion.http;
 
-import dev.corrosion.sql.Decimals;
-import java.math.BigDecimal;
 import dev.corrosion.internal.access.BoundQuery;
 import dev.corrosion.memory.HeapFullException;
 import dev.corrosion.memory.HeapMeter;
+import dev.corrosion.sql.Decimals;
 import dev.corrosion.sql.SqlValues;
 import dev.corrosion.sql.SqliteMessages;
 import java.io.ByteArrayOutputStream;
+import java.math.BigDecimal;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;

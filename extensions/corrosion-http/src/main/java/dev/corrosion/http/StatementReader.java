@@ -1,12 +1,12 @@
 package dev.corrosion.http;
 
-import dev.corrosion.sql.Decimals;
-import java.math.BigDecimal;
 import dev.corrosion.Statement;
 import dev.corrosion.memory.HeapMeter;
+import dev.corrosion.sql.Decimals;
 import dev.corrosion.sql.ParameterBinder;
 import java.io.ByteArrayOutputStream;
 import java.io.StringWriter;
+import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

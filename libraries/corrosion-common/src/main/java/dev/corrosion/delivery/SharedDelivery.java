@@ -1,6 +1,5 @@
 package dev.corrosion.delivery;
 
-import java.util.Arrays;
 import dev.corrosion.ActorId;
 import dev.corrosion.Member;
 import dev.corrosion.NodeStatus;
@@ -10,6 +9,7 @@ import dev.corrosion.SubscriptionEvent;
 import dev.corrosion.WriteResult;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -409,7 +409,11 @@ public final class SharedDelivery {
     /** Returns a row with the columns that the result had at the start; the schema of a running node may change. */
     private Row known(Row row) {
         int[] places = columns.stream().mapToInt(row.columns()::indexOf).toArray();
-        return Row.of(columns, Arrays.stream(places).mapToObj(place -> place < 0 ? null : row.get(place)).toArray())
+        return Row.of(
+                        columns,
+                        Arrays.stream(places)
+                                .mapToObj(place -> place < 0 ? null : row.get(place))
+                                .toArray())
                 .withDecimals((same, i) -> places[i] < 0 ? null : row.decimal(places[i]));
     }
 

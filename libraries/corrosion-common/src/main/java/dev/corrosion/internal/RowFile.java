@@ -79,7 +79,8 @@ final class RowFile implements Closeable {
                 values[i] = read(in);
                 digits[i] = values[i] instanceof Number ? read(in) : null;
             }
-            rows.add(Row.of(columns, values).withDecimals((row, i) -> digits[i] instanceof String text ? new BigDecimal(text) : null));
+            rows.add(Row.of(columns, values)
+                    .withDecimals((row, i) -> digits[i] instanceof String text ? new BigDecimal(text) : null));
         }
         return rows;
     }

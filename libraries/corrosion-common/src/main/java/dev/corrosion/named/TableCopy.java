@@ -250,7 +250,9 @@ final class TableCopy {
         if (!unexplained.isEmpty()) {
             Untraced.forEachRow(
                     other,
-                    Statement.of("SELECT pk FROM corrosion_changes WHERE \"table\" = ? COLLATE NOCASE AND cl % 2 = 0", table),
+                    Statement.of(
+                            "SELECT pk FROM corrosion_changes WHERE \"table\" = ? COLLATE NOCASE AND cl % 2 = 0",
+                            table),
                     tombstone -> unexplained.remove(String.valueOf(tombstone.get(0))));
         }
         if (!unexplained.isEmpty()) {

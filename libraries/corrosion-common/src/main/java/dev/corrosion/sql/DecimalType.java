@@ -20,9 +20,8 @@ public record DecimalType(int precision, int scale) {
      */
     static final String OF_PARAMETER = "DECIMAL_REAL";
 
-    private static final Pattern DECLARED = Pattern.compile(
-            "(?i)(?:NUMERIC|DECIMAL|DEC|NUMBER|" + OF_PARAMETER
-                    + ")\\s*(?:\\(\\s*(\\d{1,4})\\s*(?:,\\s*(\\d{1,3})\\s*)?\\))?(?:\\s+UNSIGNED)?");
+    private static final Pattern DECLARED = Pattern.compile("(?i)(?:NUMERIC|DECIMAL|DEC|NUMBER|" + OF_PARAMETER
+            + ")\\s*(?:\\(\\s*(\\d{1,4})\\s*(?:,\\s*(\\d{1,3})\\s*)?\\))?(?:\\s+UNSIGNED)?");
 
     /** Returns null for any other type. */
     public static @Nullable DecimalType of(String declared) {
@@ -43,7 +42,8 @@ public record DecimalType(int precision, int scale) {
     /** Returns whether SQL is a number that needs no rounding. */
     public boolean keeps(String sql) {
         BigDecimal value = Decimals.of(sql);
-        return value != null && (scale == Decimals.ANY_SCALE || value.stripTrailingZeros().scale() <= scale);
+        return value != null
+                && (scale == Decimals.ANY_SCALE || value.stripTrailingZeros().scale() <= scale);
     }
 
     /**

@@ -100,7 +100,8 @@ public final class Decimals {
     /** Returns whether a program may have written these digits for this REAL. */
     public static boolean isPrinted(BigDecimal written, double real) {
         MathContext digits = new MathContext(written.stripTrailingZeros().precision());
-        return BigDecimal.valueOf(real).compareTo(written) == 0 || new BigDecimal(real).round(digits).compareTo(written) == 0;
+        return BigDecimal.valueOf(real).compareTo(written) == 0
+                || new BigDecimal(real).round(digits).compareTo(written) == 0;
     }
 
     private static boolean isLong(BigDecimal value) {

@@ -1,6 +1,5 @@
 package dev.corrosion.store.sqlite.rewrite;
 
-import org.jspecify.annotations.Nullable;
 import static dev.corrosion.store.sqlite.rewrite.EditedSql.words;
 
 import dev.corrosion.sql.Affinity;
@@ -13,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /** Gives types to operators and functions, and replaces those of decimals. Each method is called just after its last token. */
 final class Calculations {
@@ -90,7 +90,8 @@ final class Calculations {
 
     private String withScale(Operand value) {
         return value.type().isDecimal() && value.type().scale() > 0
-                ? DecimalFunctions.TEXT + "(" + value.exact(sql) + ", " + value.type().scale() + ")"
+                ? DecimalFunctions.TEXT + "(" + value.exact(sql) + ", "
+                        + value.type().scale() + ")"
                 : value.exact(sql);
     }
 
@@ -110,7 +111,9 @@ final class Calculations {
             return plain(first, ValueType.declared(declared));
         }
         if (decimal.precision() == 0) {
-            int scale = value.type().kind() == Kind.INTEGER ? Decimals.ANY_SCALE : value.type().scale();
+            int scale = value.type().kind() == Kind.INTEGER
+                    ? Decimals.ANY_SCALE
+                    : value.type().scale();
             return new Operand(first, sql.at - 1, ValueType.decimal(scale), value.exact(sql), value.calculated());
         }
         Operand rounded = call(
@@ -153,9 +156,15 @@ final class Calculations {
             return aggregate(first, name, arguments.get(0), close, window);
         }
         if (name.equals("round") && (count == 1 || count == 2) && (type.isDecimal() || type.kind() == Kind.FRACTION)) {
-            return rounded(first, name, arguments.get(0), count == 1 ? "0" : arguments.get(1).number(sql));
+            return rounded(
+                    first,
+                    name,
+                    arguments.get(0),
+                    count == 1 ? "0" : arguments.get(1).number(sql));
         }
-        if (name.equals("mod") && count == 2 && type.apply("%", arguments.get(1).type()).isDecimal()) {
+        if (name.equals("mod")
+                && count == 2
+                && type.apply("%", arguments.get(1).type()).isDecimal()) {
             return arithmetic(first, arguments.get(0), "%", arguments.get(1));
         }
         if (CHOICES.contains(name)) {
@@ -177,7 +186,12 @@ final class Calculations {
         }
         String digits = type.isDecimal() && !window ? digits(first, name, arguments, close) : null;
         if (digits != null) {
-            return new Operand(first, sql.at - 1, WHOLE.contains(name) ? ValueType.decimal(0) : type, digits, arguments.get(0).calculated());
+            return new Operand(
+                    first,
+                    sql.at - 1,
+                    WHOLE.contains(name) ? ValueType.decimal(0) : type,
+                    digits,
+                    arguments.get(0).calculated());
         }
         if (LIKE_ANY.contains(name)) {
             return plain(first, arguments.stream().map(Operand::type).reduce(type, ValueType::or));
@@ -189,7 +203,8 @@ final class Calculations {
             return plain(first, type);
         }
         return plain(
-                first, INTEGERS.contains(name) ? ValueType.INTEGER : REALS.contains(name) ? ValueType.REAL : ValueType.OTHER);
+                first,
+                INTEGERS.contains(name) ? ValueType.INTEGER : REALS.contains(name) ? ValueType.REAL : ValueType.OTHER);
     }
 
     private Operand rounded(int first, String name, Operand value, String digits) {
@@ -210,7 +225,8 @@ final class Calculations {
             case "trunc" -> DecimalFunctions.call(name, true, value, "0");
             case "nullif" -> own + value + ")";
             // With its own min or max, SQLite takes the other columns from the row that has it.
-            case "min", "max" -> own + DecimalFunctions.name(name, true) + "(" + value + sql.text(close, sql.at - 1) + ")";
+            case "min", "max" ->
+                own + DecimalFunctions.name(name, true) + "(" + value + sql.text(close, sql.at - 1) + ")";
             default -> null;
         };
     }
@@ -219,7 +235,8 @@ final class Calculations {
         ValueType type = name.equals("sum") ? value.type() : ValueType.decimal(Decimals.ANY_SCALE);
         int last = sql.at - 1;
         if (window) {
-            // The driver ends the process if a window function in Java has an empty frame. SQLite adds integers exactly.
+            // The driver ends the process if a window function in Java has an empty frame. SQLite adds integers
+            // exactly.
             String over = sql.text(close, last);
             List<String> sums = new ArrayList<>();
             for (int part = 0; part < DecimalFunctions.PARTS; part++) {
@@ -228,7 +245,12 @@ final class Calculations {
             String[] parts = sums.toArray(String[]::new);
             return name.equals("sum")
                     ? call(first, type, "of_parts", parts)
-                    : call(first, type, "divide", DecimalFunctions.call("of_parts", true, parts), "count(" + value.number(sql) + over);
+                    : call(
+                            first,
+                            type,
+                            "divide",
+                            DecimalFunctions.call("of_parts", true, parts),
+                            "count(" + value.number(sql) + over);
         }
         // Equal decimals may have different texts.
         String argument = sql.word(value.first() - 1).equals("DISTINCT") ? value.number(sql) : value.exact(sql);

@@ -32,7 +32,9 @@ final class CaseFilters {
             Kind kind = sql.token(i).kind();
             depth += sql.word(i).equals("(") ? 1 : sql.word(i).equals(")") ? -1 : 0;
             boolean constant = kind == Kind.WORD
-                    ? sql.word(i).equals("ESCAPE") || (CONSTANT.contains(sql.word(i)) && sql.word(i + 1).equals("("))
+                    ? sql.word(i).equals("ESCAPE")
+                            || (CONSTANT.contains(sql.word(i))
+                                    && sql.word(i + 1).equals("("))
                     : kind == Kind.PARAMETER || kind == Kind.LITERAL || CONSTANT.contains(sql.word(i));
             if (!constant || (depth == 0 && sql.word(i).equals(","))) {
                 return;
@@ -44,13 +46,16 @@ final class CaseFilters {
             sql.replace(
                     first,
                     last,
-                    "((length(" + argument.number(sql) + ") <> octet_length(" + argument.number(sql) + ") OR " + ascii + ") AND " + sql.text(first, last) + ")");
+                    "((length(" + argument.number(sql) + ") <> octet_length(" + argument.number(sql) + ") OR " + ascii
+                            + ") AND " + sql.text(first, last) + ")");
         }
     }
 
     private static boolean isColumn(EditedSql sql, Operand value) {
         Kind kind = sql.token(value.last()).kind();
         return (kind == Kind.WORD || kind == Kind.QUOTED)
-                && (value.first() == value.last() || (value.first() + 2 == value.last() && sql.word(value.first() + 1).equals(".")));
+                && (value.first() == value.last()
+                        || (value.first() + 2 == value.last()
+                                && sql.word(value.first() + 1).equals(".")));
     }
 }

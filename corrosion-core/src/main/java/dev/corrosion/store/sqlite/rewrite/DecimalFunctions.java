@@ -53,9 +53,14 @@ public final class DecimalFunctions {
             binary(connection, "subtract", digits, BigDecimal::subtract);
             binary(connection, "multiply", digits, BigDecimal::multiply);
             division(connection, "divide", digits, Decimals::divide);
-            division(connection, "remainder", digits, (a, b) -> a.remainder(b).setScale(Math.max(a.scale(), b.scale())));
+            division(
+                    connection, "remainder", digits, (a, b) -> a.remainder(b).setScale(Math.max(a.scale(), b.scale())));
             binary(connection, "round", digits, (value, scale) -> Decimals.round(value, scale.longValue()));
-            binary(connection, "trunc", digits, (value, scale) -> Decimals.round(value, scale.longValue(), RoundingMode.DOWN));
+            binary(
+                    connection,
+                    "trunc",
+                    digits,
+                    (value, scale) -> Decimals.round(value, scale.longValue(), RoundingMode.DOWN));
             create(connection, name("cast", digits), 3, new Scalar(digits, (call, value) -> call.type()
                     .fit(value, () -> "the type of its CAST")));
             create(connection, name("of_parts", digits), PARTS, new Scalar(digits, DecimalFunctions::ofParts));
@@ -65,8 +70,16 @@ public final class DecimalFunctions {
         create(connection, name("min", true), 1, new Total(true, BigDecimal::min, false));
         create(connection, name("max", true), 1, new Total(true, BigDecimal::max, false));
         create(connection, name("abs", true), 1, new Scalar(true, (call, value) -> value.abs()));
-        create(connection, name("floor", true), 1, new Scalar(true, (call, value) -> value.setScale(0, RoundingMode.FLOOR)));
-        create(connection, name("ceil", true), 1, new Scalar(true, (call, value) -> value.setScale(0, RoundingMode.CEILING)));
+        create(
+                connection,
+                name("floor", true),
+                1,
+                new Scalar(true, (call, value) -> value.setScale(0, RoundingMode.FLOOR)));
+        create(
+                connection,
+                name("ceil", true),
+                1,
+                new Scalar(true, (call, value) -> value.setScale(0, RoundingMode.CEILING)));
         create(connection, PART, 2, new Scalar(false, (call, value) -> part(value, call.integer(1))));
         create(connection, TEXT, 2, new Conversion(false));
         create(connection, STORE, 4, new Conversion(true));
@@ -86,7 +99,8 @@ public final class DecimalFunctions {
     }
 
     /** A division by zero gives NULL, as for SQLite's other numbers. */
-    private static void division(Connection connection, String name, boolean digits, BinaryOperator<BigDecimal> operator)
+    private static void division(
+            Connection connection, String name, boolean digits, BinaryOperator<BigDecimal> operator)
             throws SQLException {
         create(connection, name(name, digits), 2, new Scalar(digits, (call, left) -> {
             BigDecimal right = required(call.value(1));
@@ -101,7 +115,11 @@ public final class DecimalFunctions {
         if (part == 0 && !(Decimals.nearest(units) instanceof Long)) {
             throw Decimals.refusal(value.toPlainString() + " is too large for a window; write CAST(x AS REAL)");
         }
-        return part == 0 ? units : BigDecimal.valueOf(units.unscaledValue().remainder(BigInteger.TEN.pow(PART_DIGITS)).longValue());
+        return part == 0
+                ? units
+                : BigDecimal.valueOf(units.unscaledValue()
+                        .remainder(BigInteger.TEN.pow(PART_DIGITS))
+                        .longValue());
     }
 
     private static BigDecimal ofParts(Scalar call, BigDecimal whole) throws SQLException {
@@ -115,7 +133,8 @@ public final class DecimalFunctions {
     private static @Nullable BigDecimal required(@Nullable Object value) {
         BigDecimal decimal = Decimals.of(value);
         if (decimal == null && value != null) {
-            String shown = value instanceof byte[] ? "a BLOB" : "'" + Texts.shortened(value.toString(), MAX_SHOWN) + "'";
+            String shown =
+                    value instanceof byte[] ? "a BLOB" : "'" + Texts.shortened(value.toString(), MAX_SHOWN) + "'";
             throw Decimals.refusal("calculation has met " + shown
                     + ", which is no finite number; correct the value, or calculate with CAST(x AS REAL)");
         }

@@ -1,6 +1,5 @@
 package dev.corrosion.store.sqlite.rewrite;
 
-import java.util.Comparator;
 import dev.corrosion.sql.Affinity;
 import dev.corrosion.sql.DecimalType;
 import dev.corrosion.sql.SqlNames;
@@ -8,6 +7,7 @@ import dev.corrosion.sql.SqlToken;
 import dev.corrosion.sql.SqlTokenizer;
 import dev.corrosion.store.sqlite.rewrite.Scope.Column;
 import dev.corrosion.store.sqlite.rewrite.Scope.Source;
+import java.util.Comparator;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
@@ -37,13 +37,15 @@ final class GeneratedColumns {
 
     /** Replaces the name that has just been read. Returns null if SQLite's value is right. */
     @Nullable Operand name(EditedSql sql, int first, Scope scope, @Nullable Column column) {
-        Inlined inlined = column == null || generations.isEmpty() ? null : inlined(scope.sourceOf(column), column, true);
+        Inlined inlined =
+                column == null || generations.isEmpty() ? null : inlined(scope.sourceOf(column), column, true);
         if (column == null || inlined == null) {
             return null;
         }
         sql.replace(first, sql.at - 1, inlined.number());
         String digits = inlined.digits();
-        return new Operand(first, sql.at - 1, column.type(), digits == null ? inlined.number() : digits, digits != null);
+        return new Operand(
+                first, sql.at - 1, column.type(), digits == null ? inlined.number() : digits, digits != null);
     }
 
     /** Replaces the {@code *} or {@code table.*} that has just been read, and has these columns. */
@@ -60,7 +62,8 @@ final class GeneratedColumns {
             list.add(
                     inlined == null
                             ? qualified(source, column.name())
-                            : inlined.number() + " AS " + SqlNames.quote(generation(column).column().name()));
+                            : inlined.number() + " AS "
+                                    + SqlNames.quote(generation(column).column().name()));
         }
         if (changed) {
             sql.replace(first, sql.at - 1, list.toString());
@@ -117,7 +120,9 @@ final class GeneratedColumns {
             return decimal.precision() == 0 ? cast : "CAST(round(" + cast + ", " + decimal.scale() + ") AS NUMERIC)";
         }
         Affinity affinity = Affinity.of(type, true);
-        return affinity == Affinity.REAL || affinity == Affinity.TEXT ? "CAST(" + expression + " AS " + affinity + ")" : expression;
+        return affinity == Affinity.REAL || affinity == Affinity.TEXT
+                ? "CAST(" + expression + " AS " + affinity + ")"
+                : expression;
     }
 
     /** Qualifies the names of an expression, which other tables of the statement may have too. */
@@ -130,7 +135,8 @@ final class GeneratedColumns {
             if ((token.kind() == SqlToken.Kind.WORD || token.kind() == SqlToken.Kind.QUOTED)
                     && !tokens.get(i + 1).is("(")
                     && !tokens.get(i - 1).is("AS")
-                    && source.columns().stream().anyMatch(column -> column.name().equals(name))) {
+                    && source.columns().stream()
+                            .anyMatch(column -> column.name().equals(name))) {
                 text.replace(token.start(), token.end(), qualified(source, name));
             }
         }

@@ -1,8 +1,8 @@
 package dev.corrosion.client.internal;
 
-import java.math.BigDecimal;
 import dev.corrosion.SubscriptionEvent.RowChange;
 import java.io.StringWriter;
+import java.math.BigDecimal;
 import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;

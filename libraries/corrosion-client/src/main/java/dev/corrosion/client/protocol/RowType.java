@@ -83,6 +83,8 @@ final class RowType implements JsonType<Row> {
             }
         }
         Row row = Row.of(columns.names(), values.toArray());
-        return digits.isEmpty() ? row : row.withDecimals((same, i) -> i < digits.size() ? Decimals.of(digits.get(i)) : null);
+        return digits.isEmpty()
+                ? row
+                : row.withDecimals((same, i) -> i < digits.size() ? Decimals.of(digits.get(i)) : null);
     }
 }

@@ -1,9 +1,9 @@
 package dev.corrosion.cli.support;
 
-import java.math.BigDecimal;
 import dev.corrosion.Row;
 import dev.corrosion.cli.support.CsvRecords.Field;
 import java.io.PrintWriter;
+import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

@@ -7,9 +7,8 @@ import dev.corrosion.Statement;
 import dev.corrosion.SubscriptionEvent.RowSnapshot;
 import dev.corrosion.SubscriptionOptions;
 import dev.corrosion.cli.TestAgent;
-import dev.corrosion.client.CorrosionClient;
 import dev.corrosion.client.ClientOptions;
-import java.util.List;
+import dev.corrosion.client.CorrosionClient;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.net.URI;
@@ -19,6 +18,7 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -63,7 +63,8 @@ class DecimalInterfacesTests {
     void aClientGetsScalesAndAllDigits() {
         try (CorrosionClient client = CorrosionClient.connect(ClientOptions.of(List.of(agent.address())))) {
             assertThat(client.live(FIRST).blockFirst().get(0).decimal(0)).hasToString("10.00");
-            Row row = client.query(Statement.of("SELECT 'x', sum(amount) - ? FROM price WHERE id <= 3", new BigDecimal("0.10")))
+            Row row = client.query(Statement.of(
+                            "SELECT 'x', sum(amount) - ? FROM price WHERE id <= 3", new BigDecimal("0.10")))
                     .get(0);
             assertThat(row.decimal(0)).isNull();
             assertThat(row.decimal(1)).hasToString("100000000000000009.91");
@@ -74,15 +75,19 @@ class DecimalInterfacesTests {
     void importRoundsAndQueryShowsTheScale(@TempDir Path directory) throws IOException {
         Path file = Files.writeString(directory.resolve("price.csv"), "id,amount\n11,1.005\n12,19.9\n");
         assertThat(agent.run("import", "price", file.toString()).status()).isZero();
-        assertThat(agent.run("query", "SELECT amount FROM price WHERE id IN (11, 12)").out().lines())
+        assertThat(agent.run("query", "SELECT amount FROM price WHERE id IN (11, 12)")
+                        .out()
+                        .lines())
                 .contains("1.01", "19.90");
     }
 
     @Test
     void httpLosesNoDigits() throws Exception {
         String insert = "[[\"REPLACE INTO price VALUES (20, ?)\", [%s]]]";
-        assertThat(post("transactions", insert.formatted("99999999999999999.99"))).contains("would lose digits");
-        assertThat(post("transactions", insert.formatted("0.10000000000000001"))).contains("\"rows_affected\":1");
+        assertThat(post("transactions", insert.formatted("99999999999999999.99")))
+                .contains("would lose digits");
+        assertThat(post("transactions", insert.formatted("0.10000000000000001")))
+                .contains("\"rows_affected\":1");
         assertThat(post("queries", "\"SELECT sum(amount), max(amount) FROM price WHERE id <= 3\""))
                 .contains("[100000000000000010.01,100000000000000000]");
     }

@@ -1,13 +1,13 @@
 package dev.corrosion.cli.data;
 
-import dev.corrosion.sql.SkipTriggers;
-import dev.corrosion.Statement;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 
+import dev.corrosion.Statement;
 import dev.corrosion.build.Seeds;
 import dev.corrosion.cli.TestAgent;
 import dev.corrosion.cli.TestAgent.Result;
+import dev.corrosion.sql.SkipTriggers;
 import dev.corrosion.sql.SqlNames;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -124,8 +124,12 @@ class RoundTripTests {
                         }
                     }
                     // As a copy, since earlier releases have stored numbers that a decimal column now refuses.
- agent.node.write(SkipTriggers.STATEMENT, Statement.of(                            "INSERT OR IGNORE INTO " + quoted + " VALUES (?" + ", ?".repeat(values.length - 1) + ")",
-                            values));
+                    agent.node.write(
+                            SkipTriggers.STATEMENT,
+                            Statement.of(
+                                    "INSERT OR IGNORE INTO " + quoted + " VALUES (?" + ", ?".repeat(values.length - 1)
+                                            + ")",
+                                    values));
                 }
                 String all = "SELECT * FROM " + quoted;
                 List<Object> before = agent.values(all);

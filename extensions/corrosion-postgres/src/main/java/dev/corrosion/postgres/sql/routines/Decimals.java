@@ -1,8 +1,8 @@
 package dev.corrosion.postgres.sql.routines;
 
+import static dev.corrosion.postgres.type.PgType.FLOAT8;
 import static dev.corrosion.sql.Decimals.group;
 import static dev.corrosion.sql.Decimals.scale;
-import static dev.corrosion.postgres.type.PgType.FLOAT8;
 
 import dev.corrosion.postgres.type.PgException;
 import java.math.BigDecimal;
