@@ -77,7 +77,7 @@ class RepeatableFunctionsTest {
                 execute(connection, sql.replace("%s", "JDBC"));
             }
 
-            assertThat(query(connection, "SELECT id FROM stamped WHERE at <> other"))
+            assertThat(query(connection, "SELECT id FROM stamped WHERE at <> sortable_time(other)"))
                     .isEmpty();
             assertThat(query(connection, "SELECT DISTINCT at FROM stamped WHERE slow"))
                     .hasSize(4);

@@ -3,6 +3,7 @@ package dev.corrosion.spring.jooq;
 import dev.corrosion.jdbc.DataSources;
 import dev.corrosion.values.internal.ValueType;
 import dev.corrosion.values.internal.ValueType.Kind;
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Set;
@@ -11,6 +12,8 @@ import org.jooq.ExecuteListener;
 import org.jooq.Query;
 import org.jooq.SQLDialect;
 import org.jooq.exception.DataAccessException;
+import org.jooq.tools.jdbc.DefaultResultSet;
+import org.jspecify.annotations.Nullable;
 
 /**
  * jOOQ listener that binds numbers and temporal values unchanged to the DataSource of a node. jOOQ would bind them to
@@ -29,16 +32,47 @@ public final class ValueBinding implements ExecuteListener {
     @Override
     public void bindEnd(ExecuteContext context) {
         Query query = context.query();
-        if (query == null || context.family() != SQLDialect.SQLITE) {
-            return;
-        }
         try {
-            if (DataSources.DRIVER_NAME.equals(
-                    context.connection().getMetaData().getDriverName())) {
+            if (query != null && isNode(context)) {
                 bind(context, query.getBindValues());
             }
         } catch (SQLException e) {
             throw new DataAccessException("Failed to bind the parameters: " + e.getMessage(), e);
+        }
+    }
+
+    @Override
+    public void executeEnd(ExecuteContext context) {
+        ResultSet rows = context.resultSet();
+        try {
+            if (rows != null && isNode(context)) {
+                context.resultSet(new WholeSeconds(rows));
+            }
+        } catch (SQLException e) {
+            throw new DataAccessException("Failed to read the result: " + e.getMessage(), e);
+        }
+    }
+
+    private static boolean isNode(ExecuteContext context) throws SQLException {
+        return context.family() == SQLDialect.SQLITE
+                && DataSources.DRIVER_NAME.equals(context.connection().getMetaData().getDriverName());
+    }
+
+    /** jOOQ parses the text of a time of day itself, and fails at a fraction. */
+    private static final class WholeSeconds extends DefaultResultSet {
+
+        private static final String ZEROS = ".000000000";
+        private static final int SECONDS = "00:00:00".length();
+
+        WholeSeconds(ResultSet rows) {
+            super(rows);
+        }
+
+        @Override
+        public @Nullable String getString(int column) throws SQLException {
+            String text = super.getString(column);
+            boolean whole = text != null && text.length() == SECONDS + ZEROS.length() && text.endsWith(ZEROS) && text.charAt(2) == ':';
+            return text != null && whole ? text.substring(0, SECONDS) : text;
         }
     }
 

@@ -1,5 +1,6 @@
 package dev.corrosion.sql;
 
+import dev.corrosion.values.internal.TimeForms;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.math.BigInteger;
@@ -155,7 +156,12 @@ public final class ValueClass {
         return new ValueClass(
                 String.class,
                 value -> Duration.parse((String) text.invoke(null, unbox.invoke(value))),
-                content -> box.invoke(null, parse.apply(content)));
+                content -> box.invoke(null, parse.apply(plainDuration(String.valueOf(content)))));
+    }
+
+    /** Kotlin cannot add the large parts of the sortable form. */
+    private static Object plainDuration(String text) {
+        return TimeForms.parse(text) instanceof Duration length ? length : text;
     }
 
     private static Conversion parser(Class<?> type, String name) {

@@ -75,7 +75,7 @@ class SqlRulesTests {
         assertThat(node.corrosion.query(dev.corrosion.Statement.of("SELECT at, n, begins FROM slot ORDER BY n")))
                 .map(row -> row.values().toString())
                 .containsExactly("[2024-06-01T12:00:00.200000000Z, 0, 09:00:00.000000000]", "[2024-06-01T12:00:00Z, 1, 08:00]");
-        assertThat(TestNode.answer(client, "SELECT length FROM slot ORDER BY length").toString()).contains("-00:01:30", "01:00:00");
+        assertThat(TestNode.answer(client, "SELECT string_agg(length::text, ' ' ORDER BY length) FROM slot")).isEqualTo("-00:01:30 01:00:00");
     }
 
     private static void store(String sql, Object... parameters) throws SQLException {

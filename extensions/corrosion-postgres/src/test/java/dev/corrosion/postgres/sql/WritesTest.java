@@ -68,7 +68,7 @@ class WritesTest {
         assertThat(
                         run(
                                 "INSERT INTO notes VALUES ('a', 1, '2026-03-01 10:00+02', true), ('b', '2', NULL, 'f') RETURNING id, at, active"))
-                .containsExactly("a|2026-03-01T08:00:00Z|1", "b|null|0");
+                .containsExactly("a|2026-03-01T08:00:00.000000000Z|1", "b|null|0");
         run("INSERT INTO public.notes (id, size) VALUES ($1, DEFAULT)", "c");
         run(
                 "INSERT INTO notes AS n (id, size) VALUES ('a', 5) ON CONFLICT (id) DO UPDATE SET size = n.size + excluded.size WHERE n.size < 10");
