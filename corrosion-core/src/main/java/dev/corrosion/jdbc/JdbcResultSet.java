@@ -92,7 +92,8 @@ final class JdbcResultSet extends ProxyHandler {
 
     private @Nullable Object open(Object self, Method method, @Nullable Object[] args) throws Throwable {
         if (JdbcDecimals.mayAnswer(decimals, method.getName(), args)) {
-            Object value = borrowed.use(driver -> JdbcDecimals.get(decimals, rows, column(args), method.getName(), args));
+            Object value =
+                    borrowed.use(driver -> JdbcDecimals.get(decimals, rows, column(args), method.getName(), args));
             if (value != null) {
                 return value;
             }
@@ -117,7 +118,7 @@ final class JdbcResultSet extends ProxyHandler {
                     return rows.getBoolean(column) || "true".equalsIgnoreCase(rows.getString(column));
                 });
             // Reflection would take as long as these getters.
-            case "getLong" -> borrowed.use(driver -> rows.getLong(column(args)));
+            case "getLong" -> borrowed.use(driver -> whole(column(args)));
             case "getDouble" -> borrowed.use(driver -> rows.getDouble(column(args)));
             case "getString" -> borrowed.use(driver -> rows.getString(column(args)));
             case "wasNull" -> borrowed.use(driver -> rows.wasNull());
@@ -137,6 +138,19 @@ final class JdbcResultSet extends ProxyHandler {
 
     private int column(@Nullable Object[] args) throws SQLException {
         return args[0] instanceof Integer column ? column : rows.findColumn(argument(args, 0, String.class));
+    }
+
+    /** SQLite goes on with a REAL when integers overflow, and the driver would return the nearest long for it. */
+    private long whole(int column) throws SQLException {
+        long value = rows.getLong(column);
+        if ((value == Long.MAX_VALUE || value == Long.MIN_VALUE) && Math.abs(rows.getDouble(column)) > 0x1p63) {
+            throw new SQLDataException(
+                    "the value " + rows.getString(column) + " of column "
+                            + rows.getMetaData().getColumnLabel(column)
+                            + " is out of range for a long: read it with getDouble or getBigDecimal",
+                    "22003");
+        }
+        return value;
     }
 
     /** Reads a number and checks its range, since the driver truncates it. */

@@ -27,10 +27,10 @@ public final class SqliteMessages {
                 : message;
     }
 
-    /** Adds the remedy where a plain SQLite would not fail: for a trigger that fires itself. */
+    /** Adds the remedy where a plain SQLite or another database would not fail. */
     public static String withRemedy(String message) {
         return RECURSION
-                .matcher(message)
+                .matcher(MissingSql.withRemedy(message))
                 .replaceFirst(
                         "$1: a trigger that writes its own table fires itself, since recursive_triggers is on."
                                 + " Declare it AFTER UPDATE OF the columns that it does not set, or give it a WHEN that ends the recursion");

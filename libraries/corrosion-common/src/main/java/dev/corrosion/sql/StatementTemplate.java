@@ -125,9 +125,11 @@ final class StatementTemplate {
         List<@Nullable Object> values = new ArrayList<>(names.size());
         names.forEach((name, text) -> {
             if (!statement.named().containsKey(name)) {
-                String remedy = statement.parameters().isEmpty()
-                        ? "values were passed for " + statement.named().keySet()
-                        : "pass named values as one Map or record, or write ?";
+                String remedy = original.contains(":" + text)
+                        ? MissingSql.CAST
+                        : statement.parameters().isEmpty()
+                                ? "values were passed for " + statement.named().keySet()
+                                : "pass named values as one Map or record, or write ?";
                 throw new CorrosionException("parameter " + text + " has no value; " + remedy + ": " + original);
             }
             values.add(statement.named().get(name));

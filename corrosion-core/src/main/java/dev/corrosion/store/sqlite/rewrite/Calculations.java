@@ -10,6 +10,7 @@ import dev.corrosion.store.sqlite.rewrite.ValueType.Kind;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -26,6 +27,13 @@ final class Calculations {
     private static final Set<String> INTEGERS = words("count length instr sign row_number rank dense_rank ntile");
     private static final Set<String> REALS = words("avg total round mod julianday sqrt exp ln log log2 log10 pow power"
             + " pi sin cos tan asin acos atan atan2 degrees radians percent_rank cume_dist");
+
+    private static final String TRUTH =
+            "(lower(trim(@)) IN ('t', 'true', 'y', 'yes', 'on') OR CAST(@ AS NUMERIC) <> 0)";
+
+    /** SQL for casts to types that SQLite lacks, and for which it would read a number from the start of a text. */
+    private static final Map<String, String> CASTS = Map.of(
+            "uuid", "lower(@)", "boolean", TRUTH, "bool", TRUTH, "json", "CAST(@ AS TEXT)", "jsonb", "CAST(@ AS TEXT)");
 
     private final EditedSql sql;
 
@@ -108,6 +116,10 @@ final class Calculations {
             if (Affinity.of(declared, false) == Affinity.TEXT) {
                 asText(value);
             }
+            String instead = CASTS.get(SqlNames.lower(declared));
+            if (instead != null) {
+                sql.replace(first, sql.at - 1, instead.replace("@", value.number(sql)));
+            }
             return plain(first, ValueType.declared(declared));
         }
         if (decimal.precision() == 0) {
@@ -166,6 +178,11 @@ final class Calculations {
                 && count == 2
                 && type.apply("%", arguments.get(1).type()).isDecimal()) {
             return arithmetic(first, arguments.get(0), "%", arguments.get(1));
+        }
+        if (name.equals("mod") && count == 2 && arguments.stream().allMatch(one -> one.type().kind() == Kind.INTEGER)) {
+            // SQLite's function calculates with REALs.
+            sql.replace(first, close, "((" + arguments.get(0).number(sql) + ") % (" + arguments.get(1).number(sql) + "))");
+            return plain(first, ValueType.INTEGER);
         }
         if (CHOICES.contains(name)) {
             return choice(first, arguments);

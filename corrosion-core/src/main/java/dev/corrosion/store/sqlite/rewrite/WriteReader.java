@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.StringJoiner;
+import java.util.stream.IntStream;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -85,6 +86,10 @@ final class WriteReader {
         int rest = sql.at;
         sql.at = set;
         assignments(scope);
+        if (!joins && IntStream.range(set, sql.at).anyMatch(token -> sql.word(token).equals("SELECT"))) {
+            // Only with FROM does SQLite calculate all values first. Without it, a subquery sees the rows changed so far.
+            sql.replace(set, sql.at - 1, sql.text(set, sql.at - 1) + " FROM (SELECT 1)");
+        }
         sql.at = joins ? rest : sql.at;
     }
 
