@@ -87,7 +87,7 @@
       <optional>true</optional>
     </dependency>
     <dependency>
-      <!-- The types of a node's database -->
+      <!-- The dialect and types of a node's database -->
       <groupId>org.hibernate.orm</groupId>
       <artifactId>hibernate-core</artifactId>
       <version>${hibernate.version}</version>
@@ -158,6 +158,11 @@
       <scope>test</scope>
     </dependency>
     <!-- What an application may have beside the node. -->
+    <dependency>
+      <groupId>org.postgresql</groupId>
+      <artifactId>postgresql</artifactId>
+      <scope>test</scope>
+    </dependency>
     <dependency>
       <groupId>com.h2database</groupId>
       <artifactId>h2</artifactId>

@@ -1,6 +1,5 @@
 <dependencies>
   <!-- @block docs/guides/tables.md xml `corrosion-spring-boot-starter` -->
-  <!-- @block docs/guides/jdbc.md xml `hibernate-community-dialects` -->
   <dependency>
     <groupId>org.springframework.boot</groupId>
     <artifactId>spring-boot-starter-data-jpa</artifactId>

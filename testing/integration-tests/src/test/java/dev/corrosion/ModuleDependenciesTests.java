@@ -52,6 +52,7 @@ class ModuleDependenciesTests {
                             "dev.corrosion.client.protocol.SessionCodec",
                             "dev.corrosion.node.NodeProvider",
                             "dev.corrosion.store.sqlite.NativeLibrary",
+                            "dev.corrosion.store.sqlite.routines",
                             "dev.corrosion.jdbc.DataSources")),
             Map.entry(
                     "http",

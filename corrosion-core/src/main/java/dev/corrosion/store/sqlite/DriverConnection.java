@@ -5,6 +5,7 @@ import dev.corrosion.sql.Untraced;
 import dev.corrosion.store.sqlite.NativeStack.Call;
 import dev.corrosion.store.sqlite.SchemaDepths.Need;
 import dev.corrosion.store.sqlite.rewrite.DecimalFunctions;
+import dev.corrosion.store.sqlite.routines.Routine;
 import dev.corrosion.store.sqlite.rewrite.TimeRoutines;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
@@ -62,6 +63,7 @@ final class DriverConnection extends JDBC4Connection implements Untraced.Prepare
         try {
             Letters.install(this);
             DecimalFunctions.install(this);
+            Routine.install(this);
             TimeRoutines.install(this, PREFIX + database);
         } catch (SQLException e) {
             super.close();

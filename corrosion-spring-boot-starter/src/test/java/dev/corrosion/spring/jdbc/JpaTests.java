@@ -54,7 +54,7 @@ import org.springframework.transaction.annotation.Transactional;
 import org.springframework.transaction.support.TransactionTemplate;
 import reactor.core.publisher.Mono;
 
-/** Tests JPA with Hibernate and its community dialect for SQLite. */
+/** Tests JPA with Hibernate. */
 @Tag("medium")
 class JpaTests {
 

@@ -1,0 +1,293 @@
+package dev.corrosion.spring.jpa;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.corrosion.Corrosion;
+import dev.corrosion.spring.CorrosionSchema;
+import dev.corrosion.spring.autoconfigure.CorrosionAutoConfiguration;
+import jakarta.persistence.Entity;
+import jakarta.persistence.EntityManager;
+import jakarta.persistence.EntityManagerFactory;
+import jakarta.persistence.GeneratedValue;
+import jakarta.persistence.GenerationType;
+import jakarta.persistence.Id;
+import jakarta.persistence.Inheritance;
+import jakarta.persistence.InheritanceType;
+import jakarta.persistence.LockModeType;
+import java.math.BigDecimal;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.LocalDateTime;
+import java.time.ZoneId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TimeZone;
+import javax.sql.DataSource;
+import org.hibernate.annotations.CurrentTimestamp;
+import org.hibernate.boot.registry.StandardServiceRegistry;
+import org.hibernate.boot.registry.StandardServiceRegistryBuilder;
+import org.hibernate.community.dialect.SQLiteDialect;
+import org.hibernate.dialect.Dialect;
+import org.hibernate.dialect.H2Dialect;
+import org.hibernate.engine.jdbc.spi.JdbcServices;
+import org.hibernate.resource.jdbc.spi.StatementInspector;
+import org.jspecify.annotations.NullUnmarked;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
+import org.springframework.boot.hibernate.autoconfigure.HibernateJpaAutoConfiguration;
+import org.springframework.boot.hibernate.autoconfigure.HibernatePropertiesCustomizer;
+import org.springframework.boot.persistence.autoconfigure.EntityScan;
+import org.springframework.boot.test.util.TestPropertyValues;
+import org.springframework.boot.transaction.autoconfigure.TransactionAutoConfiguration;
+import org.springframework.context.annotation.AnnotationConfigApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.dao.DataIntegrityViolationException;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import org.springframework.orm.jpa.SharedEntityManagerCreator;
+import org.springframework.transaction.support.TransactionTemplate;
+
+/** Tests what the oracle cannot compare: the choice of the dialect, the present, rows in old forms, and indexes. */
+@Tag("medium")
+@NullUnmarked
+class DialectTests {
+
+    private static final List<String> STATEMENTS = new ArrayList<>();
+
+    private static AnnotationConfigApplicationContext context;
+    private static EntityManager entities;
+    private static JdbcTemplate jdbc;
+
+    @Entity(name = "Ticket")
+    @Inheritance(strategy = InheritanceType.JOINED)
+    static class Ticket {
+        @Id
+        @GeneratedValue(strategy = GenerationType.IDENTITY)
+        Long id;
+
+        Instant expires;
+        LocalDateTime booked;
+        Duration lasts;
+        Long owner;
+        Long payer;
+
+        @jakarta.persistence.Column(columnDefinition = "TEXT")
+        BigDecimal total;
+
+        @CurrentTimestamp
+        Instant changed;
+    }
+
+    @Entity(name = "Pass")
+    static class Pass extends Ticket {
+        int rides;
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @EntityScan(basePackageClasses = DialectTests.class)
+    @ImportAutoConfiguration({
+        CorrosionAutoConfiguration.class,
+        TransactionAutoConfiguration.class,
+        HibernateJpaAutoConfiguration.class
+    })
+    static class Application {
+
+        @Bean
+        DataSource dataSource(Corrosion corrosion) {
+            return corrosion.dataSource();
+        }
+
+        @Bean
+        CorrosionSchema tickets() {
+            return new CorrosionSchema("tickets", """
+                    CREATE TABLE person (id INTEGER PRIMARY KEY);
+                    CREATE TABLE ticket (
+                        id INTEGER PRIMARY KEY, expires TIMESTAMP, booked TIMESTAMP, lasts NUMERIC, total TEXT,
+                        changed TIMESTAMP, owner BIGINT REFERENCES person,
+                        payer BIGINT REFERENCES person DEFERRABLE INITIALLY DEFERRED);
+                    CREATE INDEX ticket_expires ON ticket (expires);
+                    CREATE INDEX ticket_booked ON ticket (booked);
+                    CREATE TABLE pass (id INTEGER PRIMARY KEY, rides INTEGER);""");
+        }
+
+        @Bean
+        HibernatePropertiesCustomizer statements() {
+            return settings ->
+                    settings.put("hibernate.session_factory.statement_inspector", (StatementInspector) sql -> {
+                        STATEMENTS.add(sql);
+                        return sql;
+                    });
+        }
+    }
+
+    /** A dialect of the application. */
+    public static final class Own extends SQLiteDialect {}
+
+    @BeforeAll
+    static void start(@TempDir Path directory) {
+        context = new AnnotationConfigApplicationContext();
+        TestPropertyValues.of(
+                        "corrosion.node.data-directory=" + directory,
+                        "corrosion.cluster.port=0",
+                        "spring.jpa.hibernate.ddl-auto=none",
+                        "spring.jpa.database-platform=" + SQLiteDialect.class.getName())
+                .applyTo(context);
+        context.register(Application.class);
+        context.refresh();
+        entities = SharedEntityManagerCreator.createSharedEntityManager(context.getBean(EntityManagerFactory.class));
+        jdbc = new JdbcTemplate(context.getBean(DataSource.class));
+    }
+
+    @AfterAll
+    static void stop() {
+        context.close();
+    }
+
+    @BeforeEach
+    void clear() {
+        jdbc.update("DELETE FROM pass");
+        jdbc.update("DELETE FROM ticket");
+    }
+
+    private static void inTransaction(Runnable work) {
+        context.getBean(TransactionTemplate.class).executeWithoutResult(status -> work.run());
+    }
+
+    private static List<Long> ids(String condition) {
+        return entities.createQuery("select id from Ticket where " + condition + " order by id", Long.class)
+                .getResultList();
+    }
+
+    private static Dialect dialect(DataSource source, Object setting) {
+        try (StandardServiceRegistry services = new StandardServiceRegistryBuilder()
+                .applySettings(Map.of("hibernate.connection.datasource", source, "hibernate.dialect", setting))
+                .build()) {
+            return services.requireService(JdbcServices.class).getDialect();
+        }
+    }
+
+    @Test
+    void replacesOnlyTheCommunityDialectOfANode() {
+        DataSource node = context.getBean(DataSource.class);
+
+        assertThat(List.of("", "SQLite", SQLiteDialect.class.getName(), SQLiteDialect.class))
+                .allSatisfy(setting -> assertThat(dialect(node, setting)).isInstanceOf(CorrosionDialect.class));
+        assertThat(dialect(node, Own.class.getName())).isInstanceOf(Own.class);
+        assertThat(dialect(new DriverManagerDataSource("jdbc:h2:mem:"), "")).isInstanceOf(H2Dialect.class);
+        assertThat(dialect(new DriverManagerDataSource("jdbc:sqlite::memory:"), ""))
+                .isInstanceOf(SQLiteDialect.class);
+    }
+
+    @Test
+    void comparesWithThePresentInTheZoneOfTheJvm() {
+        TimeZone before = TimeZone.getDefault();
+        TimeZone.setDefault(TimeZone.getTimeZone("Asia/Kathmandu"));
+        try {
+            for (int id : List.of(-1, 1)) {
+                Instant time = Instant.now().plus(Duration.ofMinutes(30L * id));
+                jdbc.update(
+                        "INSERT INTO ticket (id, expires, booked) VALUES (?, ?, ?)",
+                        id,
+                        time,
+                        LocalDateTime.ofInstant(time, ZoneId.systemDefault()));
+            }
+            for (String now : List.of("current_timestamp", "instant", "local datetime", "offset datetime")) {
+                assertThat(ids("expires > " + now)).as(now).containsExactly(1L);
+                assertThat(ids("booked < " + now)).as(now).containsExactly(-1L);
+            }
+            inTransaction(
+                    () -> entities.createQuery("update Ticket set booked = current_timestamp, expires = local datetime")
+                            .executeUpdate());
+            assertThat(ids("abs((expires - instant) by minute) < 9 and abs((booked - local datetime) by minute) < 9"))
+                    .hasSize(2);
+        } finally {
+            TimeZone.setDefault(before);
+        }
+    }
+
+    @Test
+    void calculatesWithRowsInOldForms() {
+        jdbc.update("""
+                INSERT INTO ticket (id, expires, booked, lasts) VALUES
+                    (1, '2026-07-01T10:00+02:00', '2026-07-01T09:30', 'PT1H'),
+                    (2, '2026-07-01T08:30:00Z', '2026-07-01T09:30:00.200', 'PT9S')""");
+
+        assertThat(ids("expires > offset datetime 2026-07-01 08:00:00+00:00 + 1 minute"))
+                .containsExactly(2L);
+        assertThat(ids("expires + 30 minute = offset datetime 2026-07-01 08:30:00+00:00"))
+                .containsExactly(1L);
+        assertThat(ids("booked = datetime 2026-07-01 09:30:00")).containsExactly(1L);
+        assertThat(ids("booked = datetime 2026-06-30 09:30:00 + 1 day")).containsExactly(1L);
+        assertThat(ids("booked = trunc(booked, minute)")).containsExactly(1L);
+        assertThat(ids("booked + 1 day > booked and expires + 1 minute > expires"))
+                .containsExactly(1L, 2L);
+        assertThat(ids("booked between datetime 2026-07-01 09:29:00 + 1 minute and local datetime + 900 year"))
+                .containsExactly(1L, 2L);
+        assertThat(ids("lasts > 5 minute")).containsExactly(1L);
+        assertThat(ids("lasts between 1 second and 1 minute")).containsExactly(2L);
+    }
+
+    @Test
+    void searchesTheIndexOfATime() {
+        for (String column : List.of("expires", "booked")) {
+            for (String test :
+                    List.of("< current_timestamp", ">= local datetime - 1 day", "between current_date and instant")) {
+                entities.createQuery("select owner from Ticket where " + column + " " + test, Long.class)
+                        .getResultList();
+
+                assertThat(jdbc.query(
+                                "EXPLAIN QUERY PLAN " + STATEMENTS.get(STATEMENTS.size() - 1),
+                                (row, n) -> row.getString("detail")))
+                        .as(test)
+                        .anyMatch(step -> step.matches("SEARCH .* ticket_" + column + " .*"));
+            }
+        }
+    }
+
+    @Test
+    void dividesADecimalInATextColumn() {
+        jdbc.update("INSERT INTO ticket (id, total) VALUES (1, '10')");
+
+        assertThat(ids("total / 4 = 2.5")).containsExactly(1L);
+    }
+
+    @Test
+    void generatesKeysAndUpdatesJoinedEntities() {
+        Pass pass = new Pass();
+        inTransaction(() -> entities.persist(pass));
+        inTransaction(() -> {
+            assertThat(entities.createQuery("update Pass set rides = rides + 2, lasts = 1 hour")
+                            .executeUpdate())
+                    .isEqualTo(1);
+            Pass found = entities.find(Pass.class, pass.id, LockModeType.PESSIMISTIC_WRITE);
+            assertThat(List.of(found.rides, found.lasts)).containsExactly(2, Duration.ofHours(1));
+            assertThat(Duration.between(found.changed, Instant.now()).abs()).isLessThan(Duration.ofMinutes(9));
+            entities.createQuery("delete from Ticket where lasts > 1 minute").executeUpdate();
+        });
+
+        assertThat(jdbc.queryForList("SELECT id FROM pass UNION SELECT id FROM ticket"))
+                .isEmpty();
+    }
+
+    @Test
+    void translatesAViolatedForeignKeyAlsoAtTheCommit() {
+        for (boolean deferred : List.of(false, true)) {
+            assertThatThrownBy(() -> inTransaction(() -> {
+                        Ticket ticket = new Ticket();
+                        entities.persist(ticket);
+                        ticket.owner = deferred ? null : 7L;
+                        ticket.payer = deferred ? 7L : null;
+                    }))
+                    .isInstanceOf(DataIntegrityViolationException.class);
+        }
+    }
+}
