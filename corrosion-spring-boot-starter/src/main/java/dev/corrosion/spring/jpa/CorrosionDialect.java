@@ -164,8 +164,14 @@ final class CorrosionDialect extends Dialect {
             }
 
             @Override
+            public boolean hasDataTypeInIdentityColumn() {
+                return false;
+            }
+
+            /** Only a key of exactly this type is generated. */
+            @Override
             public String getIdentityColumnString(int type) {
-                return "";
+                return "integer";
             }
         };
     }

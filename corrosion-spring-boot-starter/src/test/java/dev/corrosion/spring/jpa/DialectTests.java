@@ -57,7 +57,7 @@ import org.springframework.orm.jpa.SharedEntityManagerCreator;
 import org.springframework.transaction.support.TransactionTemplate;
 
 /** Tests what the oracle cannot compare: the choice of the dialect, the present, rows in old forms, and indexes. */
-@Tag("medium")
+@Tag("long")
 @NullUnmarked
 class DialectTests {
 
