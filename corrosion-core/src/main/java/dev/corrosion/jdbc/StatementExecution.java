@@ -230,7 +230,7 @@ final class StatementExecution implements JdbcResultSet.Owner {
         boolean same = entry.sql().equals(sql);
         PreparedStatement prepared = open;
         String text = same && prepared != null ? prepares : rewrite(driver, entry.sql(), keys);
-        boolean ofKeys = same && prepared != null ? openReturnsKeys : returnsKeys;
+        boolean ofKeys = (same && prepared != null) ? openReturnsKeys : returnsKeys;
         if (prepared == null || !same) {
             prepared = current.prepare(driver, forDriver(text));
             if (same) {

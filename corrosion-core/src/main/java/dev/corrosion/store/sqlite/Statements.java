@@ -53,7 +53,7 @@ public final class Statements {
         return execute(statements, statement, maxReturned, false);
     }
 
-    /** @param copy whether the statement copies rows, whose values must stay as an earlier release has stored them */
+    /** With {@code copy}, the values stay as an earlier release has stored them, and are not rounded. */
     public static Executed execute(PreparedStatements statements, Statement statement, int maxReturned, boolean copy)
             throws SQLException {
         ParsedStatement parsed = ParsedStatement.parse(statement);

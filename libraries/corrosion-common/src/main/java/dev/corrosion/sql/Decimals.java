@@ -154,7 +154,7 @@ public final class Decimals {
         return Math.min(1000, Math.max(QUOTIENT_DIGITS - size, Math.max(first.scale(), second.scale())));
     }
 
-    /** @param rest continues "the decimal" */
+    /** Returns a failure whose message is "the decimal" and this rest. */
     public static ArithmeticException refusal(String rest) {
         return new ArithmeticException(REFUSAL + rest);
     }

@@ -204,7 +204,7 @@ final class EditedSql {
         Map.Entry<Integer, Edit> next = edits.ceilingEntry(first);
         for (int i = first; i <= last; i++) {
             if (i > first) {
-                text.append(sql, token(i - 1).end(), token(i).start());
+                text.append(sql, /* start= */ token(i - 1).end(), /* end= */ token(i).start());
             }
             int start = i;
             if (next != null && next.getKey() == i) {

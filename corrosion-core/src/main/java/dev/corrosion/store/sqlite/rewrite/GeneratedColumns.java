@@ -10,7 +10,6 @@ import dev.corrosion.store.sqlite.rewrite.Scope.Source;
 import java.util.Comparator;
 import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
@@ -25,7 +24,7 @@ final class GeneratedColumns {
     private record Inlined(String number, @Nullable String digits) {}
 
     private final Rewrite rewrite;
-    private final Map<Column, Generation> generations = new IdentityHashMap<>(0);
+    private final IdentityHashMap<Column, Generation> generations = new IdentityHashMap<>(0);
 
     GeneratedColumns(Rewrite rewrite) {
         this.rewrite = rewrite;

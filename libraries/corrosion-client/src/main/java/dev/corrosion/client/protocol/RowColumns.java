@@ -16,7 +16,7 @@ public final class RowColumns {
         this(false);
     }
 
-    /** @param decimals whether the other side can read the decimals of a row */
+    /** Sends the decimals of rows only if the other side can read them. */
     public RowColumns(boolean decimals) {
         this.decimals = decimals;
     }
