@@ -126,6 +126,10 @@ public final class Readers {
         if (text.length() <= DATE_LENGTH) {
             return LocalDate.parse(text).atStartOfDay();
         }
+        Object usual = TimeForms.quickly(text);
+        if (usual != null) {
+            return usual;
+        }
         String iso = text.charAt(DATE_LENGTH) == ' '
                 ? text.substring(0, DATE_LENGTH) + 'T' + text.substring(DATE_LENGTH + 1)
                 : text;

@@ -52,12 +52,6 @@ public final class TimeForms {
             if (text.indexOf(':') == 2) {
                 return text.matches("[\\d:.]+") ? LocalTime.parse(text) : OffsetTime.parse(text);
             }
-            String full = text.length() > MINUTES_LENGTH + 1 ? padded(text) : null;
-            if (full != null) {
-                LocalDateTime local = LocalDateTime.of(
-                        number(full, 0, 4), number(full, 5, 2), number(full, 8, 2), number(full, 11, 2), number(full, 14, 2), number(full, 17, 2), number(full, 20, 9));
-                return full.endsWith("Z") ? local.toInstant(ZoneOffset.UTC) : local;
-            }
             Object time = text.length() > DATE_LENGTH ? Readers.dateTime(text) : null;
             if (time instanceof ZonedDateTime zoned && !text.endsWith("]")) {
                 // Only an OffsetDateTime leaves out the seconds.
@@ -91,6 +85,17 @@ public final class TimeForms {
             }
         }
         return text.substring(0, end) + ZEROS.substring(end) + text.substring(end);
+    }
+
+    /** Like {@link Readers#dateTime}, for a text that lacks only its final zeros; null for any other. */
+    static @Nullable Object quickly(String text) {
+        String full = padded(text);
+        if (full == null) {
+            return null;
+        }
+        LocalDateTime local = LocalDateTime.of(
+                number(full, 0, 4), number(full, 5, 2), number(full, 8, 2), number(full, 11, 2), number(full, 14, 2), number(full, 17, 2), number(full, 20, 9));
+        return full.endsWith("Z") ? local.atZone(ZoneOffset.UTC) : local;
     }
 
     private static int number(String text, int start, int length) {
