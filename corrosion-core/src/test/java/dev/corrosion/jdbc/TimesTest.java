@@ -120,7 +120,7 @@ class TimesTest {
 
     /** Inserts times that lie close together, each twice. */
     private List<Object> fill(Type type, IntPredicate old) throws SQLException {
-        Random random = new Random(type.ordinal());
+        Random random = new Random(1);
         List<Object> values = new ArrayList<>();
         for (String distance : "PT0S PT0.2S PT0.200001S PT0.999999999S PT9S PT1M PT1H -PT0.5S -PT9S -PT3H PT5H7M0.25S".split(" ", -1)) {
             values.add(type.at(Duration.parse(distance), random));

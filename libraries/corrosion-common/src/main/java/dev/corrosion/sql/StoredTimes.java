@@ -56,7 +56,7 @@ public final class StoredTimes {
     public static List<String> all(Object time) {
         List<String> forms = near(time);
         Instant instant = TimeForms.instant(time);
-        if (time instanceof LocalTime local && local.getNano() == 0) {
+        if (time instanceof LocalTime local && local.equals(local.withNano(0))) {
             add(forms, forms.get(0).substring(0, "00:00:00".length()));
         } else if (time instanceof OffsetTime withOffset) {
             OFFSETS.forEach(offset -> add(forms, withOffset.withOffsetSameInstant(offset).toString()));

@@ -81,7 +81,7 @@ public final class TimeSql {
         }
         if (time instanceof Duration length) {
             // The old texts of a second or more sort after the new ones. An expression may give nanoseconds, which sort first.
-            String range = operator.startsWith("<") ? " < 'Q'" : " >= " + (alone && length.getSeconds() > 0 ? bound : "''");
+            String range = operator.startsWith("<") ? " < 'Q'" : " >= " + (alone && length.toSeconds() > 0 ? bound : "''");
             return (left.contains("(") ? "" : left + range + " AND ") + duration(left) + is + (alone ? bound : duration(bound));
         }
         if (time instanceof LocalDateTime) {

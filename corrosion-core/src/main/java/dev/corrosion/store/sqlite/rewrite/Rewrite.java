@@ -59,7 +59,7 @@ public final class Rewrite {
     /** The table or view whose trigger has the statement, or null. */
     private final @Nullable String fired;
 
-    private final Map<List<Column>, String> tables = new IdentityHashMap<>(4);
+    private final IdentityHashMap<List<Column>, String> tables = new IdentityHashMap<>(4);
     private boolean subscribed;
     private int depth;
     private int viewTokens;

@@ -18,7 +18,7 @@ import java.util.Map;
  */
 public record TableKeys(List<Index> indexes, List<Key> keys) {
 
-    /** @param columns an expression has no name */
+    /** An index with its columns, among which an expression has the empty name. */
     public record Index(List<String> columns, boolean partial) {}
 
     /** Columns that name a row of a table, and the columns of that table in the same order. */

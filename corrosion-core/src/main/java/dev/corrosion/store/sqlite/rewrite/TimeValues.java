@@ -31,7 +31,7 @@ final class TimeValues {
         WRITTEN
     }
 
-    /** @param value SQL for the time with all its digits, and with a zone if it is an instant */
+    /** The value is SQL for the time with all its digits, and with a zone if it is an instant. */
     record Time(int first, int last, Kind kind, String value) {}
 
     private record Span(int first, int last) {}

@@ -4,7 +4,6 @@ import dev.corrosion.sql.DecimalType;
 import dev.corrosion.sql.SqlNames;
 import dev.corrosion.sql.SqlTokenizer;
 import dev.corrosion.sql.TableColumn;
-import dev.corrosion.store.sqlite.rewrite.TableKeys.Key;
 import dev.corrosion.store.sqlite.rewrite.TimeValues.Kind;
 import dev.corrosion.store.sqlite.rewrite.TimeValues.Time;
 import java.util.ArrayList;
@@ -107,7 +106,7 @@ final class TimeWrites {
                 .orElse("NULL");
     }
 
-    /** @param absent gives the value of a column that is not among the names */
+    /** The function gives the value of a column that is not among the names. */
     private void store(List<String> names, List<Operand> values, Function<String, String> absent) {
         if (names.size() != values.size() || values.stream().allMatch(value -> times.of(value).isEmpty())) {
             return;
@@ -176,10 +175,10 @@ final class TimeWrites {
         return list.toString();
     }
 
-    /** @param test gives the rest of the condition by which a column of a key is found */
+    /** The test gives the rest of the condition by which a column of a key is found */
     private String asInKey(String column, String value, Function<String, String> test) {
         StringJoiner choices = new StringJoiner(", ", "coalesce(", ", " + value + ")").setEmptyValue(value);
-        for (Key key : rewrite.schema().keys(table).keys()) {
+        for (TableKeys.Key key : rewrite.schema().keys(table).keys()) {
             if (key.columns().contains(column)) {
                 // The columns get other names, so that they hide none that the values use.
                 StringJoiner renamed = new StringJoiner(", ");
