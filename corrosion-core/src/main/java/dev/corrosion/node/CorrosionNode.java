@@ -132,7 +132,12 @@ final class CorrosionNode implements Corrosion, StoppableNode, SpooledRows.Sourc
         Bandwidth bandwidth = new Bandwidth(options.maxBytesPerSecond());
         WriteGuard guard = new WriteGuard(context);
         this.membership = new Membership(
-                context, seeds, state.runs(), state.joining(), state.times(), () -> subscriptions.changed(Set.of(MemberStore.TABLE)));
+                context,
+                seeds,
+                state.runs(),
+                state.joining(),
+                state.times(),
+                () -> subscriptions.changed(Set.of(MemberStore.TABLE)));
         HorizonAlignment horizons = new HorizonAlignment(context, membership, state.tombstones());
         this.replication = new Replication(
                 context,

@@ -53,15 +53,33 @@ class TimesTest {
     private static final Instant NOON = Instant.parse("2026-03-01T12:00:00Z");
     private static final String FORM = "\\d{4}-\\d\\d-\\d\\dT\\d\\d:\\d\\d:\\d\\d\\.\\d{9}Z";
     private static final Map<String, IntPredicate> OPERATORS = Map.of(
-            "<", c -> c < 0, "<=", c -> c <= 0, ">", c -> c > 0, ">=", c -> c >= 0, "=", c -> c == 0, "<>", c -> c != 0);
+            "<",
+            c -> c < 0,
+            "<=",
+            c -> c <= 0,
+            ">",
+            c -> c > 0,
+            ">=",
+            c -> c >= 0,
+            "=",
+            c -> c == 0,
+            "<>",
+            c -> c != 0);
 
     /** Makes a value from a distance to noon. */
     enum Type {
-        INSTANT, LOCAL, OFFSET, ZONED, TIME, OFFSET_TIME, DURATION;
+        INSTANT,
+        LOCAL,
+        OFFSET,
+        ZONED,
+        TIME,
+        OFFSET_TIME,
+        DURATION;
 
         Object at(Duration distance, Random random) {
             Instant instant = NOON.plus(distance);
-            OffsetDateTime offset = instant.atOffset(ZoneOffset.ofTotalSeconds(List.of(0, 7200, -18_000, 20_700).get(random.nextInt(4))));
+            OffsetDateTime offset = instant.atOffset(
+                    ZoneOffset.ofTotalSeconds(List.of(0, 7200, -18_000, 20_700).get(random.nextInt(4))));
             return switch (this) {
                 case INSTANT -> instant;
                 case LOCAL -> LocalDateTime.ofInstant(instant, ZoneOffset.UTC);
@@ -122,13 +140,17 @@ class TimesTest {
     private List<Object> fill(Type type, IntPredicate old) throws SQLException {
         Random random = new Random(1);
         List<Object> values = new ArrayList<>();
-        for (String distance : "PT0S PT0.2S PT0.200001S PT0.999999999S PT9S PT1M PT1H -PT0.5S -PT9S -PT3H PT5H7M0.25S".split(" ", -1)) {
+        for (String distance : "PT0S PT0.2S PT0.200001S PT0.999999999S PT9S PT1M PT1H -PT0.5S -PT9S -PT3H PT5H7M0.25S"
+                .split(" ", -1)) {
             values.add(type.at(Duration.parse(distance), random));
             values.add(random.nextInt(values.size()), type.at(Duration.parse(distance), random));
         }
         connection.setAutoCommit(false);
         for (int id = 0; id < values.size(); id++) {
-            run("INSERT INTO t (id, at, plain) VALUES (?1, ?2, ?2)", id, old.test(id) ? values.get(id).toString() : values.get(id));
+            run(
+                    "INSERT INTO t (id, at, plain) VALUES (?1, ?2, ?2)",
+                    id,
+                    old.test(id) ? values.get(id).toString() : values.get(id));
         }
         connection.setAutoCommit(true);
         return values;
@@ -143,11 +165,16 @@ class TimesTest {
         if (time instanceof OffsetTime offset) {
             return offset.withOffsetSameInstant(ZoneOffset.UTC);
         }
-        return time instanceof OffsetDateTime offset ? offset.toInstant() : time instanceof ZonedDateTime zoned ? zoned.toInstant() : time;
+        return time instanceof OffsetDateTime offset
+                ? offset.toInstant()
+                : time instanceof ZonedDateTime zoned ? zoned.toInstant() : time;
     }
 
     private static List<String> ids(List<Object> values, IntPredicate wanted) {
-        return IntStream.range(0, values.size()).filter(wanted).mapToObj(String::valueOf).toList();
+        return IntStream.range(0, values.size())
+                .filter(wanted)
+                .mapToObj(String::valueOf)
+                .toList();
     }
 
     @ParameterizedTest
@@ -159,7 +186,11 @@ class TimesTest {
         List<Object> read = run("SELECT at FROM t ORDER BY at").stream()
                 .map(text -> value(JavaValues.read(text, values.get(0).getClass())))
                 .toList();
-        assertThat(read).isEqualTo(values.stream().sorted(TimesTest::compare).map(TimesTest::value).toList());
+        assertThat(read)
+                .isEqualTo(values.stream()
+                        .sorted(TimesTest::compare)
+                        .map(TimesTest::value)
+                        .toList());
     }
 
     @ParameterizedTest
@@ -171,7 +202,9 @@ class TimesTest {
                 List<String> expected = ids(values, id -> operator.getValue().test(compare(values.get(id), bound)));
                 for (String condition : List.of("at # ?", "plain # coalesce(?, plain)", "(g, at) # (1, ?)")) {
                     String sql = "SELECT id FROM t WHERE " + condition.replace("#", operator.getKey());
-                    assertThat(run(sql, bound)).as("%s with %s", sql, bound).containsExactlyInAnyOrderElementsOf(expected);
+                    assertThat(run(sql, bound))
+                            .as("%s with %s", sql, bound)
+                            .containsExactlyInAnyOrderElementsOf(expected);
                 }
             }
         }
@@ -183,8 +216,15 @@ class TimesTest {
         List<Object> values = fill(type, id -> id % 2 == 0);
         for (Object time : values) {
             List<String> expected = ids(values, id -> compare(values.get(id), time) == 0);
-            for (String condition : List.of("at IN (?)", "(g, at) IN ((1, ?), (2, NULL))", "at IS ?", "NOT at IS DISTINCT FROM ?", "at BETWEEN ?1 AND ?1")) {
-                assertThat(run("SELECT id FROM t WHERE " + condition, time)).as("%s with %s", condition, time).containsExactlyInAnyOrderElementsOf(expected);
+            for (String condition : List.of(
+                    "at IN (?)",
+                    "(g, at) IN ((1, ?), (2, NULL))",
+                    "at IS ?",
+                    "NOT at IS DISTINCT FROM ?",
+                    "at BETWEEN ?1 AND ?1")) {
+                assertThat(run("SELECT id FROM t WHERE " + condition, time))
+                        .as("%s with %s", condition, time)
+                        .containsExactlyInAnyOrderElementsOf(expected);
             }
         }
     }
@@ -193,11 +233,16 @@ class TimesTest {
     @EnumSource
     void pagesOverOldAndNewRowsHaveEachOnce(Type type) throws SQLException {
         Class<?> read = fill(type, id -> id % 3 != 0).get(0).getClass();
-        for (String next : List.of("(at, id) > (?1, ?2) ORDER BY at, id", "g = 1 AND (at < ?1 OR at = ?1 AND id < ?2) ORDER BY at DESC, id DESC")) {
+        for (String next : List.of(
+                "(at, id) > (?1, ?2) ORDER BY at, id",
+                "g = 1 AND (at < ?1 OR at = ?1 AND id < ?2) ORDER BY at DESC, id DESC")) {
             List<String> whole = run("SELECT id || ' ' || at FROM t " + next.substring(next.indexOf("ORDER")));
             for (int i = 0; i < whole.size(); i++) {
                 String[] last = whole.get(i).split(" ", -1);
-                assertThat(run("SELECT id || ' ' || at FROM t WHERE " + next, JavaValues.read(last[1], read), Integer.valueOf(last[0])))
+                assertThat(run(
+                                "SELECT id || ' ' || at FROM t WHERE " + next,
+                                JavaValues.read(last[1], read),
+                                Integer.valueOf(last[0])))
                         .as("%s after %s", next, whole.get(i))
                         .isEqualTo(whole.subList(i + 1, whole.size()));
             }
@@ -216,9 +261,12 @@ class TimesTest {
         run("UPDATE reading SET at = ?1, n = n + 1 WHERE sensor = 'a' AND at = ?1", time);
         run("INSERT INTO remark VALUES (1, 'a', ?1), (2, 'b', ?1)", time);
 
-        assertThat(run("SELECT sensor || n || (at = ?) FROM reading ORDER BY sensor", time.toString())).containsExactly("a31", "b00");
-        assertThat(run("SELECT id FROM remark JOIN reading USING (sensor, at) ORDER BY id")).containsExactly("1", "2");
-        assertThatThrownBy(() -> run("INSERT INTO reading VALUES ('a', ?, 0)", time)).hasMessageContaining("UNIQUE");
+        assertThat(run("SELECT sensor || n || (at = ?) FROM reading ORDER BY sensor", time.toString()))
+                .containsExactly("a31", "b00");
+        assertThat(run("SELECT id FROM remark JOIN reading USING (sensor, at) ORDER BY id"))
+                .containsExactly("1", "2");
+        assertThatThrownBy(() -> run("INSERT INTO reading VALUES ('a', ?, 0)", time))
+                .hasMessageContaining("UNIQUE");
 
         run("DELETE FROM remark");
         run("UPDATE reading SET at = sortable_time(at) WHERE at <> sortable_time(at)");
@@ -232,19 +280,21 @@ class TimesTest {
         run("INSERT INTO t (id, at) VALUES (1, ?)", NOON);
 
         assertThat(run("SELECT n FROM reading WHERE sensor = 'a'")).containsExactly("1");
-        assertThat(run("SELECT sensor FROM t JOIN reading r ON r.at = t.at AND sensor = 'b'")).containsExactly("b");
+        assertThat(run("SELECT sensor FROM t JOIN reading r ON r.at = t.at AND sensor = 'b'"))
+                .containsExactly("b");
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {
-        "SELECT id FROM t WHERE at > CURRENT_TIMESTAMP",
-        "SELECT id FROM t WHERE NOT current_timestamp >= plain",
-        "SELECT id FROM t WHERE at BETWEEN datetime('now') AND datetime('now', '+1 day')",
-        "SELECT id FROM t WHERE g = 1 AND at >= coalesce(NULL, (SELECT datetime()))",
-        "SELECT id FROM t WHERE datetime(plain, '-1 second') > strftime('%Y-%m-%dT%H:%M:%fZ') AND id NOT IN (2, 12) OR id = 12",
-        "SELECT id FROM t WHERE at > corrosion_time(time_as_instant(CURRENT_TIMESTAMP))",
-        "SELECT id FROM valid"
-    })
+    @ValueSource(
+            strings = {
+                "SELECT id FROM t WHERE at > CURRENT_TIMESTAMP",
+                "SELECT id FROM t WHERE NOT current_timestamp >= plain",
+                "SELECT id FROM t WHERE at BETWEEN datetime('now') AND datetime('now', '+1 day')",
+                "SELECT id FROM t WHERE g = 1 AND at >= coalesce(NULL, (SELECT datetime()))",
+                "SELECT id FROM t WHERE datetime(plain, '-1 second') > strftime('%Y-%m-%dT%H:%M:%fZ') AND id NOT IN (2, 12) OR id = 12",
+                "SELECT id FROM t WHERE at > corrosion_time(time_as_instant(CURRENT_TIMESTAMP))",
+                "SELECT id FROM valid"
+            })
     void thePresentComparesByValueWithEachForm(String query) throws SQLException {
         TimeZone.setDefault(TimeZone.getTimeZone("Asia/Tokyo"));
         for (int future = 0; future < 2; future++) {
@@ -264,27 +314,35 @@ class TimesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {
-        "INSERT INTO ev (id) VALUES (1), (2)",
-        "INSERT INTO ev (id) SELECT 1 UNION SELECT 2",
-        "INSERT INTO ev DEFAULT VALUES",
-        "INSERT INTO ev SELECT 1, CURRENT_TIMESTAMP, datetime('now', '+1 hour'), datetime()",
-        "INSERT INTO ev VALUES (1, coalesce(NULL, current_timestamp), datetime(CURRENT_TIMESTAMP, '+1 hour'), (datetime()))"
-    })
+    @ValueSource(
+            strings = {
+                "INSERT INTO ev (id) VALUES (1), (2)",
+                "INSERT INTO ev (id) SELECT 1 UNION SELECT 2",
+                "INSERT INTO ev DEFAULT VALUES",
+                "INSERT INTO ev SELECT 1, CURRENT_TIMESTAMP, datetime('now', '+1 hour'), datetime()",
+                "INSERT INTO ev VALUES (1, coalesce(NULL, current_timestamp), datetime(CURRENT_TIMESTAMP, '+1 hour'), (datetime()))"
+            })
     void thePresentIsStoredAsAnInstant(String insert) throws SQLException {
         TimeZone.setDefault(TimeZone.getTimeZone("Asia/Tokyo"));
         Instant before = Instant.ofEpochMilli(System.currentTimeMillis());
         run(insert);
-        run("DELETE FROM ev WHERE created < ? OR created < ?", before, LocalDateTime.ofInstant(before, ZoneId.systemDefault()));
+        run(
+                "DELETE FROM ev WHERE created < ? OR created < ?",
+                before,
+                LocalDateTime.ofInstant(before, ZoneId.systemDefault()));
 
-        assertThat(run("SELECT created || ends || advised FROM ev WHERE created <= datetime('now') AND ends > CURRENT_TIMESTAMP"))
+        assertThat(
+                        run(
+                                "SELECT created || ends || advised FROM ev WHERE created <= datetime('now') AND ends > CURRENT_TIMESTAMP"))
                 .isNotEmpty()
                 .allMatch(text -> text.matches(FORM.repeat(3)));
     }
 
     @Test
     void rowsThatSqliteHasWrittenAreFoundThroughAnIndex() throws SQLException {
-        run("INSERT INTO reading VALUES ('a', '2026-03-01 11:00:00', 1), ('a', '2026-03-01 13:00:00', 2), ('a', ?, 3)", NOON);
+        run(
+                "INSERT INTO reading VALUES ('a', '2026-03-01 11:00:00', 1), ('a', '2026-03-01 13:00:00', 2), ('a', ?, 3)",
+                NOON);
         String query = "SELECT n FROM reading WHERE sensor = ? AND at ";
 
         assertThat(run(query + ">= ?", "a", NOON)).containsExactly("2", "3");
@@ -335,12 +393,23 @@ class TimesTest {
     @EnumSource(names = {"INSTANT", "LOCAL", "OFFSET", "TIME", "DURATION"})
     void comparisonsUseTheIndex(Type type) throws SQLException {
         Object time = type.at(Duration.ofMinutes(5), new Random(1));
-        for (String condition : List.of("at = ?", "at > ? ORDER BY at", "at <= ? ORDER BY at DESC", "(at, id) > (?, 0) ORDER BY at, id", "at > ?1 OR at = ?1 AND id > 0 ORDER BY at, id", "at < CURRENT_TIMESTAMP AND ? NOTNULL")) {
+        for (String condition : List.of(
+                "at = ?",
+                "at > ? ORDER BY at",
+                "at <= ? ORDER BY at DESC",
+                "(at, id) > (?, 0) ORDER BY at, id",
+                "at > ?1 OR at = ?1 AND id > 0 ORDER BY at, id",
+                "at < CURRENT_TIMESTAMP AND ? NOTNULL")) {
             List<String> plan = run("EXPLAIN QUERY PLAN SELECT plain FROM t WHERE " + condition, time);
-            assertThat(plan.stream().sorted(Comparator.comparing(step -> !step.startsWith("SEARCH t"))).findFirst().orElseThrow())
+            assertThat(plan.stream()
+                            .sorted(Comparator.comparing(step -> !step.startsWith("SEARCH t")))
+                            .findFirst()
+                            .orElseThrow())
                     .as(condition)
                     .startsWith("SEARCH t USING INDEX by_at");
-            assertThat(plan).as(condition).noneMatch(step -> step.startsWith("SCAN t") || step.contains("B-TREE FOR ORDER"));
+            assertThat(plan)
+                    .as(condition)
+                    .noneMatch(step -> step.startsWith("SCAN t") || step.contains("B-TREE FOR ORDER"));
         }
     }
 }

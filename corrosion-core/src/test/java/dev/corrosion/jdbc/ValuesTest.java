@@ -223,7 +223,9 @@ class ValuesTest {
         TimeZone.setDefault(TimeZone.getTimeZone("America/New_York"));
         try (java.sql.Statement statement = connection.createStatement();
                 ResultSet row = statement.executeQuery("SELECT free, text FROM v")) {
-            assertThat(row.getString(1)).isEqualTo("2026-03-01T00:30:00.000000000Z").isEqualTo(row.getString(2));
+            assertThat(row.getString(1))
+                    .isEqualTo("2026-03-01T00:30:00.000000000Z")
+                    .isEqualTo(row.getString(2));
             assertThat(row.getTimestamp(1)).isEqualTo(now).isEqualTo(row.getTimestamp(2));
             assertThat(row.getObject(1, java.util.Date.class)).isEqualTo(java.util.Date.from(now.toInstant()));
         }

@@ -99,7 +99,12 @@ public final class Membership implements MemberView {
      * @param stored called on the writer thread after changes of the membership have been written to {@link MemberStore}
      */
     public Membership(
-            NodeContext context, SeedResolver seeds, List<MemberRecord> remembered, boolean isNew, TimeFormGate times, Runnable stored) {
+            NodeContext context,
+            SeedResolver seeds,
+            List<MemberRecord> remembered,
+            boolean isNew,
+            TimeFormGate times,
+            Runnable stored) {
         this.times = times;
         this.loop = context.loop();
         this.transport = context.transport();

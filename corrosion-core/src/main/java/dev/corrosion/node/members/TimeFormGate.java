@@ -12,8 +12,8 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.Map;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 /**
@@ -42,9 +42,16 @@ public final class TimeFormGate {
 
     /** Begins with the members that the last run has stored. */
     public static TimeFormGate load(Connection connection, ActorId self) throws SQLException {
-        String others = "SELECT count(*) FROM " + ProvidedViews.MEMBERS + " WHERE id <> ? AND state <> 'LEFT' AND software IS NOT ?";
+        String others = "SELECT count(*) FROM " + ProvidedViews.MEMBERS
+                + " WHERE id <> ? AND state <> 'LEFT' AND software IS NOT ?";
         return new TimeFormGate(
-                connection.getMetaData().getURL(), PlainSql.number(connection, others, self.toString(), String.valueOf(Software.current().version())) == 0);
+                connection.getMetaData().getURL(),
+                PlainSql.number(
+                                connection,
+                                others,
+                                self.toString(),
+                                String.valueOf(Software.current().version()))
+                        == 0);
     }
 
     /** Returns whether the peer has told something new. */

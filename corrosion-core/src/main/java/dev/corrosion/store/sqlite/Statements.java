@@ -58,7 +58,8 @@ public final class Statements {
             throws SQLException {
         ParsedStatement parsed = ParsedStatement.parse(statement);
         parsed.requireWrite();
-        Rewritten rewritten = copy ? Rewritten.unchanged(parsed.sql()) : UserSql.of(statements.connection(), parsed.sql());
+        Rewritten rewritten =
+                copy ? Rewritten.unchanged(parsed.sql()) : UserSql.of(statements.connection(), parsed.sql());
         String sql = rewritten.sql();
         if (sql.length() > PreparedStatements.MAX_KEPT_LENGTH) {
             try (PreparedStatement once = statements.prepareOnce(sql)) {
@@ -204,7 +205,8 @@ public final class Statements {
     }
 
     /** Returns whether more rows may follow. */
-    private static boolean fill(List<Row> batch, int limit, ResultSet rows, List<String> columns, ResultDecimals decimals)
+    private static boolean fill(
+            List<Row> batch, int limit, ResultSet rows, List<String> columns, ResultDecimals decimals)
             throws SQLException {
         for (long bytes = 0; batch.size() < limit && bytes < BATCH_BYTES; ) {
             if (!rows.next()) {

@@ -1,8 +1,5 @@
 package dev.corrosion.store.sqlite;
 
-import dev.corrosion.store.sqlite.rewrite.ResultDecimals;
-import dev.corrosion.store.sqlite.rewrite.Shapes;
-import dev.corrosion.store.sqlite.rewrite.Generation;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.internal.BoundedMap;
 import dev.corrosion.memory.HeapFullException;
@@ -10,8 +7,11 @@ import dev.corrosion.sql.PlainSql;
 import dev.corrosion.sql.SqlNames;
 import dev.corrosion.sql.TableColumn;
 import dev.corrosion.store.sqlite.SchemaDepths.Changed;
+import dev.corrosion.store.sqlite.rewrite.Generation;
+import dev.corrosion.store.sqlite.rewrite.ResultDecimals;
 import dev.corrosion.store.sqlite.rewrite.Rewrite;
 import dev.corrosion.store.sqlite.rewrite.Rewrite.Rewritten;
+import dev.corrosion.store.sqlite.rewrite.Shapes;
 import dev.corrosion.store.sqlite.rewrite.TableKeys;
 import java.sql.Connection;
 import java.sql.SQLException;

@@ -23,7 +23,8 @@ import org.junit.jupiter.api.io.TempDir;
 @ExtendWith(LogsDisabled.class)
 class TimeFormsClusterTest {
 
-    private static final String SCHEMA = "CREATE TABLE t (at TEXT PRIMARY KEY, n INTEGER, created TEXT DEFAULT CURRENT_TIMESTAMP)";
+    private static final String SCHEMA =
+            "CREATE TABLE t (at TEXT PRIMARY KEY, n INTEGER, created TEXT DEFAULT CURRENT_TIMESTAMP)";
 
     @Test
     void writesSortableFormsOnceNoMemberIsOfAnEarlierRelease(@TempDir Path directory) {
@@ -62,7 +63,8 @@ class TimeFormsClusterTest {
 
     private static void upsert(ScriptedCluster cluster, Machine machine, int second) {
         Statement upsert = Statement.of(
-                "INSERT INTO t (at, n) VALUES (?, 1) ON CONFLICT DO UPDATE SET n = n + 1", Instant.ofEpochSecond(second));
+                "INSERT INTO t (at, n) VALUES (?, 1) ON CONFLICT DO UPDATE SET n = n + 1",
+                Instant.ofEpochSecond(second));
         var written = machine.process().node().write(List.of(upsert));
         cluster.world.run(Duration.ofSeconds(2));
         assertThat(written).isCompleted();

@@ -55,7 +55,8 @@ public final class ValueBinding implements ExecuteListener {
 
     private static boolean isNode(ExecuteContext context) throws SQLException {
         return context.family() == SQLDialect.SQLITE
-                && DataSources.DRIVER_NAME.equals(context.connection().getMetaData().getDriverName());
+                && DataSources.DRIVER_NAME.equals(
+                        context.connection().getMetaData().getDriverName());
     }
 
     /** jOOQ parses the text of a time of day itself, and fails at a fraction. */
@@ -71,7 +72,10 @@ public final class ValueBinding implements ExecuteListener {
         @Override
         public @Nullable String getString(int column) throws SQLException {
             String text = super.getString(column);
-            boolean whole = text != null && text.length() == SECONDS + ZEROS.length() && text.endsWith(ZEROS) && text.charAt(2) == ':';
+            boolean whole = text != null
+                    && text.length() == SECONDS + ZEROS.length()
+                    && text.endsWith(ZEROS)
+                    && text.charAt(2) == ':';
             return text != null && whole ? text.substring(0, SECONDS) : text;
         }
     }

@@ -239,7 +239,10 @@ final class Binding {
             Place place = uses.place(parameter);
             Object value = value(uses.number(parameter));
             if (place.operand().equals(operand)
-                    && (!place.calculated() || value instanceof BigDecimal || TimeForms.isTime(value) || ParameterValues.isSimple(value))
+                    && (!place.calculated()
+                            || value instanceof BigDecimal
+                            || TimeForms.isTime(value)
+                            || ParameterValues.isSimple(value))
                     && (found == null || second(value) != null || TimeForms.isTime(value))) {
                 found = value;
             }
@@ -351,7 +354,8 @@ final class Binding {
             String operator = rows.isRange() ? direction + "=" : rows.operator();
             String first = comparison(new Comparison(left.get(i), operator, right.get(i)));
             text = rows.isRange()
-                    ? first + " AND (" + comparison(new Comparison(left.get(i), direction, right.get(i))) + " OR " + text + ")"
+                    ? first + " AND (" + comparison(new Comparison(left.get(i), direction, right.get(i))) + " OR "
+                            + text + ")"
                     : "(" + first + (direction.equals("=") ? " AND " : " OR ") + text + ")";
         }
         return text;
@@ -408,7 +412,9 @@ final class Binding {
             }
             List<Span> columns = tokens.columns(item);
             if (columns.stream().map(this::value).anyMatch(TimeForms::isTime)) {
-                List<List<String>> forms = columns.stream().map(column -> forms(column, list.items().size() * list.width() > SHORT_LIST)).toList();
+                List<List<String>> forms = columns.stream()
+                        .map(column -> forms(column, list.items().size() * list.width() > SHORT_LIST))
+                        .toList();
                 combinations(forms).forEach(row -> text.add("(" + String.join(",", row) + ")"));
                 continue;
             }

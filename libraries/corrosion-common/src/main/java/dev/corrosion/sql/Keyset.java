@@ -73,7 +73,9 @@ final class Keyset {
         List<Span> columns = tokens.columns(comparison.left());
         Map<Integer, Span> row = new TreeMap<>(columns.size() > 1 ? Map.of() : place);
         for (int i = 0; i < columns.size(); i++) {
-            row.put(query.term(columns.get(i)), tokens.columns(comparison.right()).get(i));
+            row.put(
+                    query.term(columns.get(i)),
+                    tokens.columns(comparison.right()).get(i));
         }
         return row;
     }
@@ -86,9 +88,14 @@ final class Keyset {
             return List.of(condition);
         }
         List<Span> parts = tokens.split(span.first(), span.last() + 1, Set.of("AND"));
-        return parts.size() < 2 || tokens.split(span.first(), span.last() + 1, ALTERNATIVES).size() > 1
+        return parts.size() < 2
+                        || tokens.split(span.first(), span.last() + 1, ALTERNATIVES)
+                                        .size()
+                                > 1
                 ? List.of()
-                : parts.stream().flatMap(part -> others(part, comparison).stream()).toList();
+                : parts.stream()
+                        .flatMap(part -> others(part, comparison).stream())
+                        .toList();
     }
 
     /** Reads a condition, and adds the keysets within it to the members, the inner ones first. */

@@ -133,11 +133,15 @@ final class Pages {
         }
         String stored = binding.copy(column, Form.FIRST);
         int term = query.term(column);
-        String old = in(item, outermost(forms.subList(1, forms.size()), query.forward(term).equals(">")));
+        String old = in(
+                item,
+                outermost(forms.subList(1, forms.size()), query.forward(term).equals(">")));
         String list = list(item, forms);
         String lastForm = in(item, forms.get(forms.size() - 1));
-        return "iif(" + stored + " BETWEEN " + in(item, Collections.min(forms)) + " AND " + in(item, Collections.max(forms))
-                + ", coalesce(" + seek(comparison, query, term) + ", CASE WHEN " + stored + " IN " + list + " THEN " + stored
+        return "iif(" + stored + " BETWEEN " + in(item, Collections.min(forms)) + " AND "
+                + in(item, Collections.max(forms))
+                + ", coalesce(" + seek(comparison, query, term) + ", CASE WHEN " + stored + " IN " + list + " THEN "
+                + stored
                 + " WHEN length(" + stored + ") = length(" + sortable + ") THEN " + sortable + " WHEN substr(" + stored
                 + ", 30) = 'Z' THEN " + lastForm + " ELSE " + old + " END), " + sortable + ")";
     }
@@ -171,7 +175,8 @@ final class Pages {
         String text = "(SELECT corrosion_place FROM (" + binding.copy(new Span(select.first(), from - 1)) + ", "
                 + binding.copy(query.expression(term)) + " AS corrosion_place "
                 + binding.copy(new Span(from, filter.first() - 1)) + " " + conditions
-                + (filter.last() < select.last() ? " " + binding.copy(new Span(filter.last() + 1, select.last())) : "") + "))";
+                + (filter.last() < select.last() ? " " + binding.copy(new Span(filter.last() + 1, select.last())) : "")
+                + "))";
         seeking = false;
         return text;
     }

@@ -59,7 +59,8 @@ public final class StoredTimes {
         if (time instanceof LocalTime local && local.equals(local.withNano(0))) {
             add(forms, forms.get(0).substring(0, "00:00:00".length()));
         } else if (time instanceof OffsetTime withOffset) {
-            OFFSETS.forEach(offset -> add(forms, withOffset.withOffsetSameInstant(offset).toString()));
+            OFFSETS.forEach(offset ->
+                    add(forms, withOffset.withOffsetSameInstant(offset).toString()));
         } else if (time instanceof LocalDateTime) {
             addShort(forms, SECONDS, ' ', "");
             addShort(forms, MILLIS, ' ', "");

@@ -50,7 +50,8 @@ public final class TimeSql {
 
     /** @param old SQL for the old form of the time */
     static String written(String old, Object time) {
-        boolean likeInstant = time instanceof OffsetDateTime offset && offset.toString().equals(offset.toInstant().toString());
+        boolean likeInstant = time instanceof OffsetDateTime offset
+                && offset.toString().equals(offset.toInstant().toString());
         return "coalesce(" + old + ", " + (likeInstant ? WRITTEN_IN_UTC : WRITTEN) + ")";
     }
 
@@ -80,15 +81,27 @@ public final class TimeSql {
             return left + " >= '' AND " + offsetTime(left) + is + (alone ? bound : offsetTime(bound));
         }
         if (time instanceof Duration length) {
-            // The old texts of a second or more sort after the new ones. An expression may give nanoseconds, which sort first.
-            String range = operator.startsWith("<") ? " < 'Q'" : " >= " + (alone && length.toSeconds() > 0 ? bound : "''");
-            return (left.contains("(") ? "" : left + range + " AND ") + duration(left) + is + (alone ? bound : duration(bound));
+            // The old texts of a second or more sort after the new ones. An expression may give nanoseconds, which sort
+            // first.
+            String range =
+                    operator.startsWith("<") ? " < 'Q'" : " >= " + (alone && length.toSeconds() > 0 ? bound : "''");
+            return (left.contains("(") ? "" : left + range + " AND ")
+                    + duration(left)
+                    + is
+                    + (alone ? bound : duration(bound));
         }
         if (time instanceof LocalDateTime) {
-            String zoned = right.as(
-                    other -> StoredTimes.bound(other instanceof LocalDateTime local ? StoredTimes.zoned(local) : other));
-            String exact = "iif(" + isLocal(left) + ", " + local(left) + is + (alone ? bound : local(bound)) + ", " + instant(left) + is + zoned + ")";
-            return within(left, operator, "min(" + bound + ", " + zoned + ")", "max(" + bound + ", " + zoned + ")", true, exact);
+            String zoned = right.as(other ->
+                    StoredTimes.bound(other instanceof LocalDateTime local ? StoredTimes.zoned(local) : other));
+            String exact = "iif(" + isLocal(left) + ", " + local(left) + is + (alone ? bound : local(bound)) + ", "
+                    + instant(left) + is + zoned + ")";
+            return within(
+                    left,
+                    operator,
+                    "min(" + bound + ", " + zoned + ")",
+                    "max(" + bound + ", " + zoned + ")",
+                    true,
+                    exact);
         }
         String exact = instant(left) + is + (alone ? bound : instant(bound));
         return within(left, operator, bound, bound, !StoredTimes.hasOffset(time), exact);

@@ -80,9 +80,11 @@ final class EditedSql {
             }
             char first = token.text().charAt(0);
             boolean mayJoin = token.kind() == Kind.NUMBER || ".|-<>=!".indexOf(first) >= 0;
-            boolean joins = mayJoin && match.region(token.start(), sql.length()).lookingAt() && match.end() > token.end();
-            SqlToken whole =
-                    joins ? new SqlToken(first == '.' ? Kind.NUMBER : token.kind(), match.group(), token.start()) : token;
+            boolean joins =
+                    mayJoin && match.region(token.start(), sql.length()).lookingAt() && match.end() > token.end();
+            SqlToken whole = joins
+                    ? new SqlToken(first == '.' ? Kind.NUMBER : token.kind(), match.group(), token.start())
+                    : token;
             tokens.add(whole);
             end = whole.end();
         }

@@ -96,12 +96,17 @@ final class ExpressionReader {
         sql.expect("BY");
         do {
             int first = sql.at;
-            Column alias = aliasesFirst && sql.hasName() ? scope.alias(SqlNames.lower(sql.token(first).name())) : null;
+            Column alias = aliasesFirst && sql.hasName()
+                    ? scope.alias(SqlNames.lower(sql.token(first).name()))
+                    : null;
             Operand term = read(scope);
-            if (term.last() == first || (term.last() == first + 2 && sql.word(first + 1).equals("COLLATE"))) {
+            if (term.last() == first
+                    || (term.last() == first + 2 && sql.word(first + 1).equals("COLLATE"))) {
                 String text = sql.token(first).text();
                 int position = positions && text.matches("\\d{1,5}") ? Integer.parseInt(text) : 0;
-                asNumber(first, position > 0 && position <= scope.result.size() ? scope.result.get(position - 1) : alias);
+                asNumber(
+                        first,
+                        position > 0 && position <= scope.result.size() ? scope.result.get(position - 1) : alias);
             }
             while (sql.take(DIRECTIONS)) {
                 // They change no value.

@@ -83,7 +83,8 @@ final class QueryReader {
         while (sql.take(COMPOUNDS)) {
             sql.take("ALL");
             compound = true;
-            result = new Result(either(result.columns(), select(new Scope(outer)).columns()), false);
+            result =
+                    new Result(either(result.columns(), select(new Scope(outer)).columns()), false);
         }
         if (compound) {
             scope.result = result.columns();
@@ -163,7 +164,8 @@ final class QueryReader {
             List<Column> row = new ArrayList<>();
             sql.expect("(");
             do {
-                row.add(new Column("column" + (row.size() + 1), expressions.read(scope).type(), true));
+                row.add(new Column(
+                        "column" + (row.size() + 1), expressions.read(scope).type(), true));
             } while (sql.take(","));
             sql.expect(")");
             columns = either(row, columns);
@@ -176,7 +178,8 @@ final class QueryReader {
         List<Column> columns = new ArrayList<>();
         do {
             int first = sql.at;
-            if (sql.is("*") || (sql.word(first + 1).equals(".") && sql.word(first + 2).equals("*"))) {
+            if (sql.is("*")
+                    || (sql.word(first + 1).equals(".") && sql.word(first + 2).equals("*"))) {
                 List<Column> all = scope.star(sql.is("*") ? null : sql.name());
                 sql.at += sql.is("*") ? 1 : 2;
                 rewrite.generated.star(sql, first, scope, all);
@@ -224,11 +227,13 @@ final class QueryReader {
         boolean natural = false;
         boolean more;
         do {
-            List<String> earlier = natural ? scope.star(null).stream().map(Column::name).toList() : List.of();
+            List<String> earlier =
+                    natural ? scope.star(null).stream().map(Column::name).toList() : List.of();
             int first = scope.sources.size();
             table(scope);
             List<String> shared = sql.take("USING") ? sql.names() : earlier;
-            scope.sources.subList(first, scope.sources.size()).forEach(source -> source.shared().addAll(shared));
+            scope.sources.subList(first, scope.sources.size()).forEach(source -> source.shared()
+                    .addAll(shared));
             if (sql.is("ON") && !isUpsert()) {
                 sql.at++;
                 expressions.read(scope);
@@ -335,7 +340,7 @@ final class QueryReader {
 
     /** Returns a query that selects from another one, whose columns get these names. */
     static String renamed(String query, List<String> names, String selected) {
-        return "WITH corrosion_rows (" + names.stream().map(SqlNames::quote).collect(Collectors.joining(", ")) + ") AS ("
-                + query + ") SELECT " + selected + " FROM corrosion_rows";
+        return "WITH corrosion_rows (" + names.stream().map(SqlNames::quote).collect(Collectors.joining(", "))
+                + ") AS (" + query + ") SELECT " + selected + " FROM corrosion_rows";
     }
 }

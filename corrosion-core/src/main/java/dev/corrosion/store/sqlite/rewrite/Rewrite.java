@@ -10,7 +10,6 @@ import dev.corrosion.store.sqlite.rewrite.Scope.Column;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -97,8 +96,9 @@ public final class Rewrite {
         try {
             return rewrite.finish(text, rewrite.statement(digits));
         } catch (EditedSql.Unreadable | StackOverflowError e) {
-            boolean tooLarge =
-                    e instanceof StackOverflowError || rewrite.depth > MAX_DEPTH || rewrite.viewTokens > MAX_VIEW_TOKENS;
+            boolean tooLarge = e instanceof StackOverflowError
+                    || rewrite.depth > MAX_DEPTH
+                    || rewrite.viewTokens > MAX_VIEW_TOKENS;
             if (tooLarge && rewrite.hasDecimals) {
                 throw new CorrosionException(
                         "the statement, with its views, is nested too deeply to calculate its decimals exactly; split it");
@@ -118,7 +118,8 @@ public final class Rewrite {
             outer.sources.add(new Scope.Source("old", columns(fired), List.of()));
         }
         Scope scope = queries.with(outer);
-        Result result = WRITES.contains(sql.word()) ? new WriteReader(sql, this, queries).read(scope) : queries.read(scope);
+        Result result =
+                WRITES.contains(sql.word()) ? new WriteReader(sql, this, queries).read(scope) : queries.read(scope);
         if (sql.at != sql.size()) {
             throw new EditedSql.Unreadable();
         }
@@ -134,7 +135,11 @@ public final class Rewrite {
 
     private Rewritten finish(String text, ResultDecimals decimals) {
         boolean edited = sql.isEdited(0, sql.size());
-        return new Rewritten(edited ? sql.text(0, sql.size() - 1) : text, decimals, List.copyOf(unknown), !edited && !sql.dependsOnTexts);
+        return new Rewritten(
+                edited ? sql.text(0, sql.size() - 1) : text,
+                decimals,
+                List.copyOf(unknown),
+                !edited && !sql.dependsOnTexts);
     }
 
     Schema schema() {

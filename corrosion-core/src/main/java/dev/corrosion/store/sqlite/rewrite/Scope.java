@@ -16,7 +16,12 @@ final class Scope {
      * @param value its expression in a result; null if it comes from {@code *} or a table
      * @param named whether the result has an alias for it
      */
-    record Column(String name, ValueType type, boolean listed, @Nullable Operand value, boolean named) {
+    record Column(
+            String name,
+            ValueType type,
+            boolean listed,
+            @Nullable Operand value,
+            boolean named) {
 
         Column(String name, ValueType type, boolean listed) {
             this(name, type, listed, null, false);
@@ -94,7 +99,8 @@ final class Scope {
         List<Column> all = new ArrayList<>();
         for (Source source : sources) {
             for (Column column : source.columns) {
-                if (column.listed && (table == null ? !source.shared.contains(column.name) : table.equals(source.name))) {
+                if (column.listed
+                        && (table == null ? !source.shared.contains(column.name) : table.equals(source.name))) {
                     all.add(column);
                 }
             }

@@ -21,10 +21,12 @@ record TableColumnName(Source source, @Nullable String table, Column column) {
     static @Nullable TableColumnName at(EditedSql sql, Rewrite rewrite, Scope scope, int first, int last) {
         SqlToken name = sql.token(last);
         boolean qualified = last == first + 2 && sql.word(first + 1).equals(".");
-        if ((first != last && !qualified) || (name.kind() != SqlToken.Kind.WORD && name.kind() != SqlToken.Kind.QUOTED)) {
+        if ((first != last && !qualified)
+                || (name.kind() != SqlToken.Kind.WORD && name.kind() != SqlToken.Kind.QUOTED)) {
             return null;
         }
-        Column column = scope.find(qualified ? SqlNames.lower(sql.token(first).name()) : null, SqlNames.lower(name.name()));
+        Column column =
+                scope.find(qualified ? SqlNames.lower(sql.token(first).name()) : null, SqlNames.lower(name.name()));
         Source source = column == null ? null : scope.sourceOf(column);
         return column == null || source == null ? null : new TableColumnName(source, rewrite.tableOf(source), column);
     }

@@ -49,8 +49,11 @@ final class TimeComparisons {
         Side left = side(leftOperand);
         Side right = side(rightOperand);
         String operator = sql.word(left.last() + 1);
-        boolean between = before != null && operator.equals("AND") && sql.word(left.first() - 1).equals("BETWEEN");
-        if (!(between || RANGES.contains(operator) || EQUALITIES.contains(operator)) || OPERATORS.contains(sql.word())) {
+        boolean between = before != null
+                && operator.equals("AND")
+                && sql.word(left.first() - 1).equals("BETWEEN");
+        if (!(between || RANGES.contains(operator) || EQUALITIES.contains(operator))
+                || OPERATORS.contains(sql.word())) {
             return;
         }
         Side subject = before != null && between ? side(before) : left;
@@ -68,7 +71,8 @@ final class TimeComparisons {
                         + (high == null ? text(subject) + " <= " + text(right) : high) + ")";
             }
         } else if (operator.equals("IS")) {
-            boolean negated = sql.word(left.last() + 2).equals("NOT") != sql.word(right.first() - 1).equals("FROM");
+            boolean negated = sql.word(left.last() + 2).equals("NOT")
+                    != sql.word(right.first() - 1).equals("FROM");
             String equal = sql.word(right.first()).equals("NULL") ? null : compare(scope, left, "=", right);
             text = equal == null ? null : (negated ? "NOT " : "") + "(" + isSame(left, right, equal) + ")";
         } else if (right.first() == left.last() + 2) {
@@ -80,8 +84,8 @@ final class TimeComparisons {
     }
 
     private String isSame(Side left, Side right, String equal) {
-        return "(" + equal + ") AND " + text(left) + " NOTNULL AND " + text(right) + " NOTNULL OR " + text(left) + " ISNULL AND "
-                + text(right) + " ISNULL";
+        return "(" + equal + ") AND " + text(left) + " NOTNULL AND " + text(right) + " NOTNULL OR " + text(left)
+                + " ISNULL AND " + text(right) + " ISNULL";
     }
 
     /** The reader takes a NOT for a part of the operand that follows it. */
@@ -97,7 +101,8 @@ final class TimeComparisons {
     private @Nullable String compare(Scope scope, Side left, String operator, Side right) {
         String mark = sql.token(Math.max(right.first(), right.last() - 1)).text();
         if (mark.equals(TimeSql.BOUND)) {
-            String bound = new TimeRanges(sql, rewrite, scope).narrowed(left.first(), left.last(), operator, right.first(), right.last());
+            String bound = new TimeRanges(sql, rewrite, scope)
+                    .narrowed(left.first(), left.last(), operator, right.first(), right.last());
             return bound == null ? null : text(left) + " " + operator + " " + bound;
         }
         int leftRank = rank(left);
@@ -136,15 +141,22 @@ final class TimeComparisons {
         String compared = times.text(other.first(), other.last(), Time::value);
         String is = " " + operator + " ";
         TableColumnName column = TableColumnName.at(sql, rewrite, scope, other.first(), other.last());
-        boolean ranged = column != null && column.mayHaveIndex(rewrite) && !column.column().type().equals(ValueType.INTEGER);
+        boolean ranged = column != null
+                && column.mayHaveIndex(rewrite)
+                && !column.column().type().equals(ValueType.INTEGER);
         if (rank(side) == 1) {
             return ofAnyKind(compared, operator, value, only != null, ranged);
         }
         String written = text(side);
-        if (only != null && only.kind() == Kind.SQLITE && !value.contains("'subsec") && single != null && (literal || single.kind() == SqlToken.Kind.PARAMETER)) {
+        if (only != null
+                && only.kind() == Kind.SQLITE
+                && !value.contains("'subsec")
+                && single != null
+                && (literal || single.kind() == SqlToken.Kind.PARAMETER)) {
             // The call may have an index, so the constant takes its form.
             String instant = TimeRoutines.INSTANT + "(" + compared + ")";
-            return "coalesce(datetime(substr(" + instant + ", 1, 19)) || rtrim(substr(" + instant + ", 20, 10), '.0'), " + compared + ")" + is + written;
+            return "coalesce(datetime(substr(" + instant + ", 1, 19)) || rtrim(substr(" + instant + ", 20, 10), '.0'), "
+                    + compared + ")" + is + written;
         }
         String both = "(" + TimeRoutines.INSTANT + "(" + value + "), " + TimeRoutines.LOCAL + "(" + value + "))";
         String exact = ofDateTimes(compared, is, value);
@@ -153,8 +165,9 @@ final class TimeComparisons {
 
     /** A row without a zone is a local time, unless it has the space with which SQLite writes UTC. */
     private static String ofDateTimes(String other, String is, String value) {
-        return "iif(" + TimeSql.isLocal(other) + " AND substr(" + other + ", 11, 1) <> ' ', " + TimeSql.local(other) + is + TimeRoutines.LOCAL + "(" + value + "), "
-                + TimeSql.instant(other) + is + TimeRoutines.INSTANT + "(" + value + "))";
+        return "iif(" + TimeSql.isLocal(other) + " AND substr(" + other + ", 11, 1) <> ' ', " + TimeSql.local(other)
+                + is + TimeRoutines.LOCAL + "(" + value + "), " + TimeSql.instant(other) + is + TimeRoutines.INSTANT
+                + "(" + value + "))";
     }
 
     private static String ofAnyKind(String other, String operator, String value, boolean alone, boolean ranged) {
@@ -170,14 +183,16 @@ final class TimeComparisons {
         String day = "coalesce(date(iif(" + hasDate + ", substr(" + value + ", 1, 10), NULL), ";
         String from = ranged && operator.matches("[>=]=?") ? other + " >= " + day + "'-2 days'), '') AND " : "";
         String to = ranged && operator.matches("[<=]=?") ? other + " < " + day + "'+3 days'), 'z') AND " : "";
-        return from + to + "iif(" + hasDate + ", " + ofDateTimes(other, is, value) + ", " + TimeRoutines.SORTABLE + "(" + other + ")" + is
-                + TimeRoutines.SORTABLE + "(" + value + "))";
+        return from + to + "iif(" + hasDate + ", " + ofDateTimes(other, is, value) + ", " + TimeRoutines.SORTABLE + "("
+                + other + ")" + is + TimeRoutines.SORTABLE + "(" + value + "))";
     }
 
     /** Between two tables, only a key is looked for in both forms, since other comparisons would lose their indexes. */
     private @Nullable String ofColumns(Scope scope, Side left, String operator, Side right) {
         TableColumnName second = TableColumnName.at(sql, rewrite, scope, right.first(), right.last());
-        TableColumnName first = second == null || !second.isTime(rewrite) ? null : TableColumnName.at(sql, rewrite, scope, left.first(), left.last());
+        TableColumnName first = second == null || !second.isTime(rewrite)
+                ? null
+                : TableColumnName.at(sql, rewrite, scope, left.first(), left.last());
         if (first == null || second == null || !first.isTime(rewrite) || rewrite.isSubscribed()) {
             return null;
         }
@@ -186,8 +201,9 @@ final class TimeComparisons {
         if (first.source().name().equals(second.source().name())) {
             String is = " " + operator + " ";
             // Most rows have the same form in both, and without an offset.
-            return "iif(length(" + one + ") = length(" + other + ") AND substr(" + one + ", -1) = substr(" + other + ", -1) AND substr(" + one
-                    + ", -1) = 'Z' OR " + one + " < '', " + one + is + other + ", " + TimeRoutines.INSTANT + "(" + one + ")" + is + TimeRoutines.INSTANT + "(" + other + "))";
+            return "iif(length(" + one + ") = length(" + other + ") AND substr(" + one + ", -1) = substr(" + other
+                    + ", -1) AND substr(" + one + ", -1) = 'Z' OR " + one + " < '', " + one + is + other + ", "
+                    + TimeRoutines.INSTANT + "(" + one + ")" + is + TimeRoutines.INSTANT + "(" + other + "))";
         }
         return operator.startsWith("=") && (first.isKey(rewrite) || second.isKey(rewrite))
                 ? one + " IN " + TimeWrites.bothForms(other) + " AND " + other + " IN " + TimeWrites.bothForms(one)
@@ -197,7 +213,8 @@ final class TimeComparisons {
     /** Refuses a sum or difference with the text of a time, for which SQLite would take its year. Milliseconds stay numbers. */
     void added(Scope scope, Operand value) {
         TableColumnName column = TableColumnName.at(sql, rewrite, scope, value.first(), value.last());
-        boolean clock = value.first() == value.last() && sql.word(value.first()).matches("CURRENT_(DATE|TIME|TIMESTAMP)");
+        boolean clock =
+                value.first() == value.last() && sql.word(value.first()).matches("CURRENT_(DATE|TIME|TIMESTAMP)");
         if (clock || (column != null && column.isTime(rewrite)) || times.only(value.first(), value.last()) != null) {
             sql.replace(value.first(), value.last(), TimeRoutines.NUMBER + "(" + value.number(sql) + ")");
         }

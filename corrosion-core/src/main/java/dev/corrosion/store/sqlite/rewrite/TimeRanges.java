@@ -20,7 +20,8 @@ final class TimeRanges {
     private static final Set<String> END = words("GROUP HAVING WINDOW ORDER LIMIT UNION INTERSECT EXCEPT ON RETURNING");
     private static final Set<String> EQUALS = words("= == IN");
     private static final Set<String> IN_CONSTANTS = words("( ) , TRUE FALSE");
-    private static final Set<SqlToken.Kind> CONSTANTS = Set.of(SqlToken.Kind.PARAMETER, SqlToken.Kind.LITERAL, SqlToken.Kind.NUMBER);
+    private static final Set<SqlToken.Kind> CONSTANTS =
+            Set.of(SqlToken.Kind.PARAMETER, SqlToken.Kind.LITERAL, SqlToken.Kind.NUMBER);
 
     private final EditedSql sql;
     private final Rewrite rewrite;
@@ -56,8 +57,8 @@ final class TimeRanges {
         String name = SqlNames.quote(column.column().name());
         conditions.add(name + " >= " + day + " AND " + name + " < " + day + " || 'T'");
         // Without its final zeros, the time is a start of each of its forms.
-        return "iif(EXISTS (SELECT 1 FROM main." + SqlNames.quote(table) + " WHERE " + String.join(" AND ", conditions) + "), " + day
-                + ", rtrim(" + time + ", '0.:Z'))";
+        return "iif(EXISTS (SELECT 1 FROM main." + SqlNames.quote(table) + " WHERE " + String.join(" AND ", conditions)
+                + "), " + day + ", rtrim(" + time + ", '0.:Z'))";
     }
 
     private boolean canProbe(TableColumnName column, String table) {
@@ -66,7 +67,9 @@ final class TimeRanges {
         }
         return rewrite.schema().keys(table).indexes().stream().anyMatch(index -> {
             int position = index.columns().indexOf(column.column().name());
-            return !index.partial() && position >= 0 && fixed.containsAll(index.columns().subList(0, position));
+            return !index.partial()
+                    && position >= 0
+                    && fixed.containsAll(index.columns().subList(0, position));
         });
     }
 
@@ -75,7 +78,9 @@ final class TimeRanges {
         List<Integer> ends = new ArrayList<>();
         int at = first;
         for (; at < limit && !END.contains(sql.word(at)) && !sql.word(at).equals(")"); at = closing(at) + 1) {
-            if (sql.word(at).equals("OR") || sql.word(at).equals("CASE") || sql.word(at).equals("SELECT")) {
+            if (sql.word(at).equals("OR")
+                    || sql.word(at).equals("CASE")
+                    || sql.word(at).equals("SELECT")) {
                 return;
             }
             if (sql.word(at).equals("AND")) {

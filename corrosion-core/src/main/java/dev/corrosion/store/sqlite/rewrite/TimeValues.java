@@ -37,7 +37,8 @@ final class TimeValues {
     private record Span(int first, int last) {}
 
     private static final Set<String> CHOICES = words("coalesce ifnull nullif min max iif if");
-    private static final Set<String> ISO_FORMATS = Set.of("'%Y-%m-%dT%H:%M:%fZ'", "'%Y-%m-%dT%H:%M:%SZ'", TimeSql.INSTANT_FORMAT);
+    private static final Set<String> ISO_FORMATS =
+            Set.of("'%Y-%m-%dT%H:%M:%fZ'", "'%Y-%m-%dT%H:%M:%SZ'", TimeSql.INSTANT_FORMAT);
 
     private final EditedSql sql;
     private final Rewrite rewrite;
@@ -83,7 +84,10 @@ final class TimeValues {
         StringBuilder text = new StringBuilder();
         int next = first;
         for (Time time : of(first, last)) {
-            text.append(sql.text(next, time.first() - 1)).append(' ').append(replacement.apply(time)).append(' ');
+            text.append(sql.text(next, time.first() - 1))
+                    .append(' ')
+                    .append(replacement.apply(time))
+                    .append(' ');
             next = time.last() + 1;
         }
         return text.append(sql.text(next, last)).toString().strip();
@@ -136,7 +140,9 @@ final class TimeValues {
             add(first, Kind.OF_DAY, sql.text(first, sql.at - 1));
         } else if (name.equals(TimeRoutines.INSTANT)
                 || name.equals(TimeRoutines.LOCAL)
-                || (name.equals("strftime") && count > 0 && ISO_FORMATS.contains(arguments.get(0).number(sql)))) {
+                || (name.equals("strftime")
+                        && count > 0
+                        && ISO_FORMATS.contains(arguments.get(0).number(sql)))) {
             add(first, Kind.CALCULATED, sql.text(first, sql.at - 1));
         } else if (CHOICES.contains(name) && count > 0) {
             choice(first, name.endsWith("if") && !name.equals("nullif") ? arguments.subList(1, count) : arguments);
@@ -151,7 +157,8 @@ final class TimeValues {
 
     /** SQLite returns UTC without saying so. The result has a zone if the time that it begins with has one. */
     private String dateTime(List<Operand> arguments) {
-        List<String> texts = arguments.stream().map(argument -> argument.number(sql)).toList();
+        List<String> texts =
+                arguments.stream().map(argument -> argument.number(sql)).toList();
         String all = String.join(", ", texts);
         String words = all.toLowerCase(Locale.ROOT);
         String start = texts.isEmpty() ? "'now'" : texts.get(0).toLowerCase(Locale.ROOT);
@@ -164,7 +171,8 @@ final class TimeValues {
         if (now || words.contains("'utc'")) {
             return "(" + call + " || 'Z')";
         }
-        return "iif(substr(" + texts.get(0) + ", 11, 1) = ' ', " + call + ", " + local + " || iif(" + TimeSql.isLocal(texts.get(0)) + ", '', 'Z'))";
+        return "iif(substr(" + texts.get(0) + ", 11, 1) = ' ', " + call + ", " + local + " || iif("
+                + TimeSql.isLocal(texts.get(0)) + ", '', 'Z'))";
     }
 
     /** Replaces a CAST to a type of times, of which SQLite would make the year. */

@@ -66,7 +66,9 @@ final class TimeWrites {
                 EditedSql text = new EditedSql(value, SqlTokenizer.tokenizeStored(value));
                 Operand read = new QueryReader(text, rewrite, List.of()).expressions.read(new Scope(null));
                 String stored = decimal.precision() == 0 ? read.number(text) : read.exact(text);
-                defaults.put(SqlNames.quote(column.name()), Calculations.stored(stored, decimal, table + "." + column.name()));
+                defaults.put(
+                        SqlNames.quote(column.name()),
+                        Calculations.stored(stored, decimal, table + "." + column.name()));
             } else if (SqlNames.lower(value).contains("time")) {
                 EditedSql text = new EditedSql(value, SqlTokenizer.tokenizeStored(value));
                 ExpressionReader reader = new QueryReader(text, rewrite, List.of()).expressions;
@@ -79,7 +81,8 @@ final class TimeWrites {
         if (!defaults.isEmpty()) {
             String columns = String.join(", ", defaults.keySet());
             if (none) {
-                sql.replace(sql.at, sql.at + 1, "(" + columns + ") VALUES (" + String.join(", ", defaults.values()) + ")");
+                sql.replace(
+                        sql.at, sql.at + 1, "(" + columns + ") VALUES (" + String.join(", ", defaults.values()) + ")");
             } else {
                 sql.replace(sql.at - 1, sql.at - 1, ", " + columns + ")");
             }
@@ -108,7 +111,8 @@ final class TimeWrites {
 
     /** The function gives the value of a column that is not among the names. */
     private void store(List<String> names, List<Operand> values, Function<String, String> absent) {
-        if (names.size() != values.size() || values.stream().allMatch(value -> times.of(value).isEmpty())) {
+        if (names.size() != values.size()
+                || values.stream().allMatch(value -> times.of(value).isEmpty())) {
             return;
         }
         List<String> lower = names.stream().map(SqlNames::lower).toList();
@@ -126,7 +130,9 @@ final class TimeWrites {
         for (int i = 0; i < names.size(); i++) {
             Operand value = values.get(i);
             if (!times.of(value).isEmpty()) {
-                stored.put(value, isWritten(value) ? asInKey(lower.get(i), times.stored(value), test) : times.stored(value));
+                stored.put(
+                        value,
+                        isWritten(value) ? asInKey(lower.get(i), times.stored(value), test) : times.stored(value));
             }
         }
         stored.forEach((value, text) -> sql.replace(value.first(), value.last(), text));
@@ -151,16 +157,21 @@ final class TimeWrites {
             return;
         }
         List<String> lower = names.stream().map(SqlNames::lower).toList();
-        List<String> given = IntStream.range(0, names.size()).mapToObj(i -> "c" + i).toList();
-        Function<String, String> test = column ->
-                lower.contains(column) ? " IN " + candidates(given.get(lower.indexOf(column)), all) : " = " + defaultOf(column);
+        List<String> given =
+                IntStream.range(0, names.size()).mapToObj(i -> "c" + i).toList();
+        Function<String, String> test = column -> lower.contains(column)
+                ? " IN " + candidates(given.get(lower.indexOf(column)), all)
+                : " = " + defaultOf(column);
         List<String> selected = new ArrayList<>();
         for (int i = 0; i < names.size(); i++) {
             selected.add(written ? asInKey(lower.get(i), given.get(i), test) : given.get(i));
         }
         selected.addAll(defaults.values());
         // Without a WHERE, SQLite would take the ON of an upsert for that of a join.
-        sql.replace(first, sql.at - 1, QueryReader.renamed(sql.text(first, sql.at - 1), given, String.join(", ", selected)) + " WHERE 1");
+        sql.replace(
+                first,
+                sql.at - 1,
+                QueryReader.renamed(sql.text(first, sql.at - 1), given, String.join(", ", selected)) + " WHERE 1");
     }
 
     /** The sortable form does not tell the offset of an old one, but the parameter from which it comes does. */
@@ -171,7 +182,8 @@ final class TimeWrites {
                 .filter(time -> time.matches("\\?\\d+"))
                 .distinct()
                 .limit(MAX_CANDIDATES)
-                .forEach(time -> list.add("iif(" + TimeRoutines.WRITTEN + "(" + time + ") = " + value + ", " + time + ", NULL)"));
+                .forEach(time -> list.add(
+                        "iif(" + TimeRoutines.WRITTEN + "(" + time + ") = " + value + ", " + time + ", NULL)"));
         return list.toString();
     }
 
@@ -187,8 +199,8 @@ final class TimeWrites {
                     renamed.add(SqlNames.quote(key.referred().get(i)) + " AS corrosion_" + i);
                     conditions.add("corrosion_" + i + test.apply(key.columns().get(i)));
                 }
-                choices.add("(SELECT corrosion_" + key.columns().indexOf(column) + " FROM (SELECT " + renamed + " FROM main."
-                        + SqlNames.quote(key.table()) + ") WHERE " + conditions + ")");
+                choices.add("(SELECT corrosion_" + key.columns().indexOf(column) + " FROM (SELECT " + renamed
+                        + " FROM main." + SqlNames.quote(key.table()) + ") WHERE " + conditions + ")");
             }
         }
         return choices.toString();

@@ -12,8 +12,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.StringJoiner;
-import java.util.stream.IntStream;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** Reads one INSERT, UPDATE or DELETE, and rounds what it writes to decimal columns. */
@@ -86,8 +86,11 @@ final class WriteReader {
         int rest = sql.at;
         sql.at = set;
         assignments(scope);
-        if (!joins && IntStream.range(set, sql.at).anyMatch(token -> sql.word(token).equals("SELECT"))) {
-            // Only with FROM does SQLite calculate all values first. Without it, a subquery sees the rows changed so far.
+        if (!joins
+                && IntStream.range(set, sql.at)
+                        .anyMatch(token -> sql.word(token).equals("SELECT"))) {
+            // Only with FROM does SQLite calculate all values first. Without it, a subquery sees the rows changed so
+            // far.
             sql.replace(set, sql.at - 1, sql.text(set, sql.at - 1) + " FROM (SELECT 1)");
         }
         sql.at = joins ? rest : sql.at;
@@ -161,7 +164,9 @@ final class WriteReader {
                 type = SqlNames.same(column.name(), name) ? column.type() : type;
             }
             targets.add(new Target(
-                    table + "." + name, DecimalType.of(type), ValueType.declared(type).equals(ValueType.INTEGER)));
+                    table + "." + name,
+                    DecimalType.of(type),
+                    ValueType.declared(type).equals(ValueType.INTEGER)));
         }
         return targets;
     }
@@ -188,7 +193,8 @@ final class WriteReader {
 
     /** A REAL that the user has asked for, as with {@code 1 / 3.0}, is stored as one where no scale is declared. */
     private String source(DecimalType type, Operand value) {
-        boolean real = value.type().isLiteral() && type.scale() < 0 && !value.type().hasScale();
+        boolean real =
+                value.type().isLiteral() && type.scale() < 0 && !value.type().hasScale();
         return real ? value.number(sql) : value.exact(sql);
     }
 
@@ -208,7 +214,10 @@ final class WriteReader {
             Column column = known ? columns.get(i) : Scope.UNKNOWN;
             DecimalType type = typeFor(targets.get(i), column.type());
             names.add("c" + i);
-            selected.add(type == null ? "c" + i : Calculations.stored("c" + i, type, targets.get(i).name()));
+            selected.add(
+                    type == null
+                            ? "c" + i
+                            : Calculations.stored("c" + i, type, targets.get(i).name()));
             rounds |= type != null;
             Operand value = column.value();
             if (type != null && value != null && value.digits() != null && result.mayHaveDigits()) {

@@ -174,8 +174,8 @@ public record Interval(int months, int days, long micros) {
         appendIso(out, months % 12, 'M');
         appendIso(out, days, 'D');
         if (micros != 0 || out.length() == 1) {
-            String time = Duration.of(micros, java.time.temporal.ChronoUnit.MICROS)
-                    .toString();
+            String time =
+                    Duration.of(micros, java.time.temporal.ChronoUnit.MICROS).toString();
             out.append(time, 1, time.length());
         }
         return out.toString();

@@ -7,8 +7,8 @@ import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.time.Duration;
 import java.sql.Statement;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
@@ -74,8 +74,10 @@ class SqlRulesTests {
 
         assertThat(node.corrosion.query(dev.corrosion.Statement.of("SELECT at, n, begins FROM slot ORDER BY n")))
                 .map(row -> row.values().toString())
-                .containsExactly("[2024-06-01T12:00:00.200000000Z, 0, 09:00:00.000000000]", "[2024-06-01T12:00:00Z, 1, 08:00]");
-        assertThat(TestNode.answer(client, "SELECT string_agg(length::text, ' ' ORDER BY length) FROM slot")).isEqualTo("-00:01:30 01:00:00");
+                .containsExactly(
+                        "[2024-06-01T12:00:00.200000000Z, 0, 09:00:00.000000000]", "[2024-06-01T12:00:00Z, 1, 08:00]");
+        assertThat(TestNode.answer(client, "SELECT string_agg(length::text, ' ' ORDER BY length) FROM slot"))
+                .isEqualTo("-00:01:30 01:00:00");
     }
 
     private static void store(String sql, Object... parameters) throws SQLException {

@@ -102,7 +102,8 @@ class WritesTest {
         run(
                 "INSERT INTO notes (id, at) SELECT size, date '2026-03-02' FROM notes WHERE id = 'a' ON CONFLICT DO NOTHING");
         assertThat(run("SELECT id, size, at FROM notes ORDER BY id"))
-                .containsExactly("3|7|2026-03-02T00:00:00.000000000Z", "a|3|2026-03-01T08:00:00.000000000Z", "b|3|null");
+                .containsExactly(
+                        "3|7|2026-03-02T00:00:00.000000000Z", "a|3|2026-03-01T08:00:00.000000000Z", "b|3|null");
         assertThat(translator
                         .translate("INSERT INTO notes (size, at) SELECT $1, $2")
                         .parameters())

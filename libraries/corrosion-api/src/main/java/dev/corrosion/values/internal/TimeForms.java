@@ -30,7 +30,13 @@ public final class TimeForms {
 
     /** The types whose sortable form differs from their old one. */
     public static final Set<Class<?>> TYPES = Set.of(
-            Instant.class, LocalDateTime.class, OffsetDateTime.class, ZonedDateTime.class, LocalTime.class, OffsetTime.class, Duration.class);
+            Instant.class,
+            LocalDateTime.class,
+            OffsetDateTime.class,
+            ZonedDateTime.class,
+            LocalTime.class,
+            OffsetTime.class,
+            Duration.class);
 
     /** What a shorter text of a date and time lacks. */
     public static final String ZEROS = "0000-00-00T00:00:00.000000000";
@@ -55,7 +61,9 @@ public final class TimeForms {
             Object time = text.length() > DATE_LENGTH ? Readers.dateTime(text) : null;
             if (time instanceof ZonedDateTime zoned && !text.endsWith("]")) {
                 // Only an OffsetDateTime leaves out the seconds.
-                return text.endsWith("Z") && !text.startsWith("Z", MINUTES_LENGTH) ? zoned.toInstant() : zoned.toOffsetDateTime();
+                return text.endsWith("Z") && !text.startsWith("Z", MINUTES_LENGTH)
+                        ? zoned.toInstant()
+                        : zoned.toOffsetDateTime();
             }
             return time instanceof LocalDateTime local && text.charAt(DATE_LENGTH) == ' '
                     ? local.toInstant(ZoneOffset.UTC)
@@ -94,7 +102,13 @@ public final class TimeForms {
             return null;
         }
         LocalDateTime local = LocalDateTime.of(
-                number(full, 0, 4), number(full, 5, 2), number(full, 8, 2), number(full, 11, 2), number(full, 14, 2), number(full, 17, 2), number(full, 20, 9));
+                number(full, 0, 4),
+                number(full, 5, 2),
+                number(full, 8, 2),
+                number(full, 11, 2),
+                number(full, 14, 2),
+                number(full, 17, 2),
+                number(full, 20, 9));
         return full.endsWith("Z") ? local.atZone(ZoneOffset.UTC) : local;
     }
 

@@ -144,8 +144,8 @@ record OracleType(
                 of(OffsetDateTime.class, "text", INSTANT, OracleType::offset),
                 of(ZonedDateTime.class, "text", INSTANT, r -> instant(r).atZone(zone(r))),
                 of(OffsetTime.class, "text", "TIME(9) WITH TIME ZONE", r -> offset(r)
-                                .plusHours(12) // H2 tells a time in UTC from the same one on the next day
-                                .toOffsetTime()),
+                        .plusHours(12) // H2 tells a time in UTC from the same one on the next day
+                        .toOffsetTime()),
                 of(Duration.class, "text", "INTERVAL SECOND(9, 9)", r -> Duration.ofMillis(1L << r.nextInt(26))),
                 of(Period.class, "text", "INTERVAL MONTH", r -> Period.ofMonths(1 + r.nextInt(20)))
                         .warning(),

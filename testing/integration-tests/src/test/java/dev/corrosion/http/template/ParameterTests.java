@@ -19,10 +19,10 @@ import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.sql.Timestamp;
-import java.time.Period;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.OffsetDateTime;
+import java.time.Period;
 import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
@@ -254,7 +254,8 @@ class ParameterTests {
         execute(sql, new BigDecimal("19.90"));
         assertThat(ofA(String.class, "text")).isEqualTo("19.90");
         assertThat(ofA(String.class, "typeof(amount)")).isEqualTo("real");
-        assertThat(ids("text = ?1 AND text IN (?1) AND amount = ?1", new BigDecimal("19.9"))).startsWith("a");
+        assertThat(ids("text = ?1 AND text IN (?1) AND amount = ?1", new BigDecimal("19.9")))
+                .startsWith("a");
 
         BigDecimal large = new BigDecimal("12345678901234567.89");
         assertThatThrownBy(() -> execute(sql, large)).hasMessageContaining("would lose digits in the column t.amount");

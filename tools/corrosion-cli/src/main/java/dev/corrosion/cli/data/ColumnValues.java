@@ -74,7 +74,9 @@ final class ColumnValues {
         try {
             Object read = AS_EXPORTED.read(field, kind);
             // Times come back as the same values, in the form that the cluster writes.
-            boolean sameTime = value instanceof String text && (read instanceof WrittenDate || TimeForms.isTime(read)) && TimeForms.parse(text) != null;
+            boolean sameTime = value instanceof String text
+                    && (read instanceof WrittenDate || TimeForms.isTime(read))
+                    && TimeForms.parse(text) != null;
             return sameTime || Objects.deepEquals(value, read instanceof WrittenDate date ? date.dayFirst() : read);
         } catch (IllegalArgumentException e) {
             return false;

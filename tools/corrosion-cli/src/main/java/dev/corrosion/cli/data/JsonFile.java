@@ -69,9 +69,7 @@ final class JsonFile {
         return switch (json.currentToken()) {
             case VALUE_NULL -> null;
             case VALUE_TRUE, VALUE_FALSE ->
-                kind == ColumnKind.TEXT || kind.isOther()
-                        ? json.getString()
-                        : json.getBooleanValue() ? 1L : 0L;
+                kind == ColumnKind.TEXT || kind.isOther() ? json.getString() : json.getBooleanValue() ? 1L : 0L;
             case VALUE_NUMBER_INT, VALUE_NUMBER_FLOAT ->
                 kind == ColumnKind.TEXT ? json.getString() : Numbers.exact(json.getString(), kind);
             case START_OBJECT, START_ARRAY -> text(copy(json), kind);

@@ -103,7 +103,8 @@ class ImportValuesTests {
                 arguments("id,z\n1,2026-03-14 14:30:00", "z", "2026-03-14T14:30:00.000000000Z"),
                 arguments("id,h\n1,8:30", "h", "08:30:00.000000000"),
                 arguments("id,a\n1,2026-03-14 14:30:00", "a", "2026-03-14 14:30:00"),
-                arguments("id,u\n1,{5D2F9C1E-7AB4-4C3D-9E8F-0A1B2C3D4E5F}", "u", "5d2f9c1e-7ab4-4c3d-9e8f-0a1b2c3d4e5f"),
+                arguments(
+                        "id,u\n1,{5D2F9C1E-7AB4-4C3D-9E8F-0A1B2C3D4E5F}", "u", "5d2f9c1e-7ab4-4c3d-9e8f-0a1b2c3d4e5f"),
                 arguments("id,u\n1,5d2f9c1e7ab44c3d9e8f0a1b2c3d4e5f", "u", "5d2f9c1e-7ab4-4c3d-9e8f-0a1b2c3d4e5f"),
                 arguments("id,b\n1,N", "b", 0L),
                 arguments("{\"id\":1,\"d\":\"14.03.2026\"}", "d", "2026-03-14"),
@@ -246,7 +247,8 @@ class ImportValuesTests {
     void lastDateDecidesTheOrderOfItsColumn() throws IOException {
         load("dates", "id,d,e\n" + "1,01/02/2026,01/02/2026\n".repeat(600) + "2,14/03/2026,03/14/2026");
 
-        assertThat(agent.values("SELECT d, e FROM dates WHERE id = 1")).containsExactly("2026-02-01", "2026-01-02T00:00:00.000000000");
+        assertThat(agent.values("SELECT d, e FROM dates WHERE id = 1"))
+                .containsExactly("2026-02-01", "2026-01-02T00:00:00.000000000");
     }
 
     @Test
