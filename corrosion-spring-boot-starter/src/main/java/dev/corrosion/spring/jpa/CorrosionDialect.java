@@ -209,6 +209,7 @@ final class CorrosionDialect extends Dialect {
     }
 
     @Override
+    @SuppressWarnings("deprecation") // Hibernate still calls it for an entity that has only a generated key
     public String getNoColumnsInsertString() {
         return "default values";
     }

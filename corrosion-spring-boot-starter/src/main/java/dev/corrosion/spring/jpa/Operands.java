@@ -38,6 +38,7 @@ import org.hibernate.type.spi.TypeConfiguration;
 import org.jspecify.annotations.Nullable;
 
 /** Tells the types of expressions, and converts between the forms that they have in SQLite. */
+@SuppressWarnings("deprecation") // only TemporalType tells what a java.util.Date stands for
 final class Operands {
 
     private static final Map<String, TimeKind> CLOCKS = Map.of(
@@ -114,7 +115,6 @@ final class Operands {
         return precision == null ? null : kind(javaClass(node), precision);
     }
 
-    @SuppressWarnings("deprecation") // Hibernate has nothing else for a java.util.Date
     private static TimeKind kind(Class<?> type, TemporalType precision) {
         if (type == Instant.class || type == OffsetDateTime.class || type == ZonedDateTime.class) {
             return TimeKind.INSTANT;

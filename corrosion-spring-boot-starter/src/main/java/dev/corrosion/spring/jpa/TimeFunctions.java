@@ -31,6 +31,7 @@ final class TimeFunctions {
         return Routine.TIME_AS.of(NOW, Sql.quoted(TimeKind.INSTANT), Sql.quoted(kind));
     }
 
+    @SuppressWarnings("unchecked") // ExtractFunction overrides a method with a raw type
     static void register(Dialect dialect, FunctionContributions contributions) {
         SqmFunctionRegistry functions = contributions.getFunctionRegistry();
         TypeConfiguration types = contributions.getTypeConfiguration();

@@ -48,7 +48,7 @@ final class ValueTranslator<T extends JdbcOperation> extends QueryTranslator<T> 
     @Override
     protected void renderLiteral(Literal literal, boolean cast) {
         Object value = literal.getLiteralValue();
-        if (TimeForms.isTime(value) && (Operands.kind(literal) != null || Operands.isDuration(literal))
+        if ((TimeForms.isTime(value) && (Operands.kind(literal) != null || Operands.isDuration(literal)))
                 || value instanceof LocalDate) {
             getParameterBinders().add((statement, position, bindings, context) -> statement.setObject(position, value));
             appendSql('?');

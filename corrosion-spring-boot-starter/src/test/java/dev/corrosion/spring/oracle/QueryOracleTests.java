@@ -39,12 +39,9 @@ class QueryOracleTests {
 
     @Test
     void givesWhatH2GivesInTheQuickCases(@TempDir Path directory) {
-        compare(
-                directory,
-                ZONES.get(0),
-                1,
-                "jdbc:h2:mem:",
-                tables -> tables.replace("amount NUMERIC", "amount NUMERIC(30,6)").replace("stamp TIMESTAMP(6) WITH TIME ZONE", "stamp TIMESTAMP(6)"));
+        compare(directory, ZONES.get(0), 1, "jdbc:h2:mem:", tables -> tables.replace(
+                        "amount NUMERIC", "amount NUMERIC(30,6)")
+                .replace("stamp TIMESTAMP(6) WITH TIME ZONE", "stamp TIMESTAMP(6)"));
         report();
     }
 

@@ -98,8 +98,10 @@ final class Things {
                 () -> new UUID(random.nextLong(), random.nextLong()));
         add("bytes", "BYTEA", text -> text.getBytes(StandardCharsets.ISO_8859_1), "a  \0 \u00ff\0", () ->
                 new byte[] {(byte) random.nextInt(), 1});
-        add("colour", "VARCHAR(9)", Thing.Colour::valueOf, "RED GREEN", () -> Thing.Colour.values()[random.nextInt(3)]);
-        add("shade", "SMALLINT", Thing.Colour::valueOf, "RED GREEN", () -> Thing.Colour.values()[random.nextInt(3)]);
+        add("colour", "VARCHAR(9)", Thing.Colour::valueOf, "RED GREEN", () -> List.of(Thing.Colour.values())
+                .get(random.nextInt(3)));
+        add("shade", "SMALLINT", Thing.Colour::valueOf, "RED GREEN", () -> List.of(Thing.Colour.values())
+                .get(random.nextInt(3)));
         String days =
                 "2026-07-01 2024-02-29 2026-01-31 2027-01-01 2024-12-30 1969-12-31 1970-01-01 2026-03-01 2999-12-31";
         add("sold", "DATE", LocalDate::parse, days, () -> local().toLocalDate());

@@ -99,7 +99,7 @@ final class Verdicts {
             return near.value() == other
                     || Math.abs(near.value() - other) <= near.tolerance() * Math.max(1e-3, Math.abs(other));
         }
-        return expected instanceof BigDecimal exact && actual instanceof Near near
+        return (expected instanceof BigDecimal exact && actual instanceof Near near)
                 ? exact.doubleValue() == near.value()
                 : expected.equals(actual);
     }
