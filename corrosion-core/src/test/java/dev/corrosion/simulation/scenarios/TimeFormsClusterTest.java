@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-@Tag("medium")
+@Tag("long")
 @ExtendWith(LogsDisabled.class)
 class TimeFormsClusterTest {
 
