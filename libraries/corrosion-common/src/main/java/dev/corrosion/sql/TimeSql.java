@@ -78,7 +78,8 @@ public final class TimeSql {
         boolean alone = ALONE.matcher(bound).matches();
         if (time instanceof OffsetTime) {
             // With their offsets, old rows may lie anywhere in an index.
-            return left + " >= '' AND " + offsetTime(left) + is + (alone ? bound : offsetTime(bound));
+            String range = operator.startsWith("<") ? " < 'A' AND " : " >= '' AND ";
+            return left + range + offsetTime(left) + is + (alone ? bound : offsetTime(bound));
         }
         if (time instanceof Duration length) {
             // The old texts of a second or more sort after the new ones. An expression may give nanoseconds, which sort
