@@ -13,7 +13,11 @@ import dev.corrosion.CorrosionOptions.SchemaSource;
 import dev.corrosion.SchemaException;
 import dev.corrosion.Statement;
 import dev.corrosion.SyncState;
+import dev.corrosion.sql.PlainSql;
 import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -114,6 +118,21 @@ class SchemaAdmissionTest {
         assertThatThrownBy(() -> billing.migrate(List.of(new SchemaSource("next", bills.formatted("missing"))), false))
                 .isInstanceOf(SchemaException.class)
                 .hasMessageContaining("has no table missing");
+    }
+
+    @Test
+    void foreignKeyThatAnEarlierReleaseAcceptedKeepsStarting() throws SQLException {
+        String plain = "CREATE TABLE bills (id TEXT PRIMARY KEY, orders TEXT)";
+        String referring = plain.replace("orders TEXT", "orders TEXT REFERENCES missing");
+        cluster.stop(start("billing1", plain));
+        try (Connection file = DriverManager.getConnection("jdbc:sqlite:" + cluster.database("billing1"))) {
+            PlainSql.execute(file, "PRAGMA writable_schema = ON");
+            PlainSql.update(file, "UPDATE sqlite_schema SET sql = ? WHERE name = 'bills'", referring);
+        }
+
+        start("billing1", referring).write(Statement.of("INSERT INTO bills VALUES ('b', 'none')"));
+
+        awaitRows(start("billing2", referring), "SELECT * FROM bills", "[b, none]");
     }
 
     @Test

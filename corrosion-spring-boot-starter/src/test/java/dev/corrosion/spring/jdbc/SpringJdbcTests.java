@@ -5,6 +5,9 @@ import static dev.corrosion.spring.jdbc.NodeContext.versions;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.corrosion.spring.ConstraintViolationException;
+import dev.corrosion.spring.CorrosionSchema;
+import dev.corrosion.spring.CorrosionTemplate;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -133,6 +136,31 @@ class SpringJdbcTests {
                     .isInstanceOf(InvalidDataAccessApiUsageException.class)
                     .hasStackTraceContaining("schema files");
         });
+    }
+
+    @Test
+    void translatesViolationsOfForeignKeys(@TempDir Path directory) {
+        CorrosionSchema notes = new CorrosionSchema("notes", """
+                CREATE TABLE notes (id TEXT PRIMARY KEY, now TEXT REFERENCES todos,
+                  later TEXT REFERENCES todos DEFERRABLE INITIALLY DEFERRED);""");
+        NodeContext.in(directory)
+                .withBean("notes", CorrosionSchema.class, () -> notes)
+                .run(context -> {
+                    JdbcTemplate jdbc = context.getBean(JdbcTemplate.class);
+                    CorrosionTemplate template = context.getBean(CorrosionTemplate.class);
+                    TransactionTemplate transaction =
+                            new TransactionTemplate(context.getBean(PlatformTransactionManager.class));
+                    for (String column : List.of("now", "later")) {
+                        String orphan = "INSERT INTO notes (id, " + column + ") VALUES ('n', 'none')";
+                        assertThatThrownBy(() -> jdbc.update(orphan))
+                                .isInstanceOf(DataIntegrityViolationException.class);
+                        assertThatThrownBy(() -> transaction.executeWithoutResult(status -> jdbc.update(orphan)))
+                                .isInstanceOf(DataIntegrityViolationException.class);
+                        assertThatThrownBy(() -> template.execute(orphan).block())
+                                .isInstanceOf(ConstraintViolationException.class);
+                    }
+                    assertThat(jdbc.queryForList("SELECT * FROM notes")).isEmpty();
+                });
     }
 
     @Test

@@ -8,12 +8,14 @@ import static dev.corrosion.spring.autoconfigure.databases.DatabaseApplications.
 import static dev.corrosion.spring.autoconfigure.databases.DatabaseApplications.values;
 import static dev.corrosion.spring.autoconfigure.databases.DatabaseApplications.write;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.corrosion.spring.Change;
 import dev.corrosion.spring.listener.CorrosionListener;
 import dev.corrosion.spring.listener.CorrosionListeners;
 import dev.corrosion.spring.listener.Delivery;
+import dev.corrosion.sql.UncheckedWrites;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -122,6 +124,20 @@ class TableMoveTests {
         assertThat(values(own(second), "SELECT * FROM lines"))
                 .as("rows are copied once")
                 .isEmpty();
+    }
+
+    @Test
+    void movesChildrenBeforeTheirParentsAndOrphans() {
+        String schema = "CREATE TABLE bills (id TEXT PRIMARY KEY, orders INTEGER REFERENCES orders);" + ORDERS;
+        ConfigurableApplicationContext former = cluster.start("shop-1", schema);
+        write(former, "INSERT INTO orders VALUES (1, 'tea', NULL)");
+        write(former, UncheckedWrites.mark("INSERT INTO bills VALUES ('b', 1), ('orphan', 2)"));
+        cluster.stop(former);
+
+        ConfigurableApplicationContext moved = cluster.start("shop-2", schema, SHOP, MOVE);
+
+        assertThat(values(own(moved), "SELECT id FROM bills ORDER BY id")).containsExactly("b", "orphan");
+        assertThatThrownBy(() -> write(moved, "DELETE FROM orders")).hasMessageContaining("FOREIGN KEY");
     }
 
     @Test

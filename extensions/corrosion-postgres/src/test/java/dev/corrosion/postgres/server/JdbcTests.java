@@ -3,6 +3,7 @@ package dev.corrosion.postgres.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.corrosion.CorrosionOptions.SchemaSource;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -323,6 +324,24 @@ class JdbcTests {
             assertThat(stateOf(() -> execute(connection, "INSERT INTO todo (id, title) VALUES (9, NULL)")))
                     .isEqualTo("23502");
             assertThat(connection.isValid(5)).isTrue();
+        }
+    }
+
+    @Test
+    void enforcesForeignKeys(@TempDir Path own) throws SQLException {
+        String schema = TestNode.SCHEMA + """
+                CREATE TABLE note (id INTEGER PRIMARY KEY, todo INTEGER REFERENCES todo DEFERRABLE INITIALLY DEFERRED);""";
+        try (TestNode other = TestNode.start(own)) {
+            other.corrosion.migrate(List.of(new SchemaSource("notes", schema)), false);
+            try (Connection connection = other.connect()) {
+                assertThat(stateOf(() -> execute(connection, "INSERT INTO note VALUES (1, 7)")))
+                        .isEqualTo("23503");
+                connection.setAutoCommit(false);
+                execute(connection, "INSERT INTO note VALUES (1, 7)");
+                assertThat(stateOf(connection::commit)).isEqualTo("23503");
+                assertThat(TestNode.answer(connection, "SELECT count(*) FROM note"))
+                        .isEqualTo("0");
+            }
         }
     }
 
