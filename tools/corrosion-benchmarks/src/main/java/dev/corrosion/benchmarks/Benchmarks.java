@@ -24,6 +24,7 @@ import dev.corrosion.benchmarks.embedded.EmbeddedBenchmark;
 import dev.corrosion.benchmarks.embedded.EmbeddedMember;
 import dev.corrosion.benchmarks.figures.FiguresBenchmark;
 import dev.corrosion.benchmarks.growth.GrowthBenchmark;
+import dev.corrosion.benchmarks.growth.TablesBenchmark;
 import dev.corrosion.benchmarks.interfaces.InterfacesBenchmark;
 import dev.corrosion.benchmarks.postgres.PostgresBenchmark;
 import dev.corrosion.benchmarks.propagation.PropagationBenchmark;
@@ -61,7 +62,7 @@ import org.springframework.boot.WebApplicationType;
 public final class Benchmarks {
 
     private static final String HELP = """
-            usage: java -jar benchmarks.jar figures|store|simulate|regional|propagation|embedded|subscriptions|users|webflux|stream-heap|discovery|consul-api|rolling|clients|backup|cost|http-write|postgres|interfaces|crowd|loads|calls|healthy-calls|beside-consul|start|growth [options]
+            usage: java -jar benchmarks.jar figures|store|simulate|regional|propagation|embedded|subscriptions|users|webflux|stream-heap|discovery|consul-api|rolling|clients|backup|cost|http-write|postgres|interfaces|crowd|loads|calls|healthy-calls|beside-consul|start|growth|tables [options]
 
             Prints the results as lines of the form "name: value", followed by a line for each target.
 
@@ -77,7 +78,8 @@ public final class Benchmarks {
             + PostgresBenchmark.HELP + "\n" + InterfacesBenchmark.HELP + "\n" + CrowdBenchmark.HELP + "\n"
             + LoadsBenchmark.HELP + "\n"
             + CallsBenchmark.HELP + "\n" + HealthyCallsBenchmark.HELP + "\n"
-            + BesideConsulBenchmark.HELP + "\n" + StartBenchmark.HELP + "\n" + GrowthBenchmark.HELP;
+            + BesideConsulBenchmark.HELP + "\n" + StartBenchmark.HELP + "\n" + GrowthBenchmark.HELP + "\n"
+            + TablesBenchmark.HELP;
 
     private Benchmarks() {}
 
@@ -174,6 +176,9 @@ public final class Benchmarks {
                             .run();
                 case "growth" ->
                     Arguments.parse(options, given -> new GrowthBenchmark(given, report))
+                            .run();
+                case "tables" ->
+                    Arguments.parse(options, given -> new TablesBenchmark(given, report))
                             .run();
                 default -> throw new UsageException("unknown benchmark " + arguments.get(0));
             }
