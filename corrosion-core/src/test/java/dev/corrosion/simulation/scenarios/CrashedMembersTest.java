@@ -30,7 +30,7 @@ class CrashedMembersTest {
     private static final String SCHEMA = "CREATE TABLE item (id INTEGER PRIMARY KEY NOT NULL, n INTEGER);";
     private static final String TOMBSTONES = "SELECT 1 FROM corrosion_changes WHERE cl % 2 = 0";
 
-    @Tag("nightly")
+    @Tag("long")
     @Test
     void collectsWithTheDefaultRetentions(@TempDir Path directory) {
         replaceNodes(directory, Duration.ofHours(1));
