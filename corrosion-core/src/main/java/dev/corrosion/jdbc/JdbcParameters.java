@@ -2,6 +2,7 @@ package dev.corrosion.jdbc;
 
 import dev.corrosion.CorrosionException;
 import dev.corrosion.Statement;
+import dev.corrosion.sql.LikeEscape;
 import dev.corrosion.sql.ParameterBinder;
 import dev.corrosion.sql.SqlValues;
 import dev.corrosion.store.sqlite.SizeLimits;
@@ -102,7 +103,7 @@ final class JdbcParameters {
             ZonedDateTime zoned =
                     millis((Date) value).atZone(calendar.getTimeZone().toZoneId());
             return value instanceof Time
-                    ? zoned.toLocalTime().toString()
+                    ? zoned.toLocalTime()
                     : zoned.toLocalDate().toString();
         }
         try {
@@ -128,6 +129,15 @@ final class JdbcParameters {
 
     /** Returns the statement with the current values. */
     StatementExecution.BoundStatement bind(JdbcSql sql) throws SQLException {
+        if (!LikeEscape.isIn(values)) {
+            return bind(sql, values);
+        }
+        Statement escaped = LikeEscape.declare(sql.text(), values);
+        return bind(sql.withText(escaped.sql()), escaped.parameters());
+    }
+
+    private static StatementExecution.BoundStatement bind(JdbcSql sql, List<@Nullable Object> values)
+            throws SQLException {
         if (ParameterBinder.areSimple(values)) {
             return new StatementExecution.BoundStatement(sql, new ArrayList<>(values));
         }

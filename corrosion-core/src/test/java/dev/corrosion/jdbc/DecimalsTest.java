@@ -12,6 +12,7 @@ import java.sql.ResultSet;
 import java.sql.SQLDataException;
 import java.sql.SQLException;
 import java.sql.Types;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -84,11 +85,38 @@ class DecimalsTest {
             SELECT round(balance * 10.05, 2) FROM account WHERE id = 1            | 1.01
             SELECT CAST(n AS DECIMAL(9,2)) / 2 FROM account WHERE id = 3          | 1.5000000000000000
             SELECT concat(balance, ' EUR') FROM account WHERE id = 3              | 5.00 EUR
+            SELECT abs(-balance * 12345678901234567.89) FROM account WHERE id = 1 | 1234567890123456.7890
+            SELECT floor(balance * 123456789012345678.9) FROM account WHERE id = 1 | 12345678901234567
+            SELECT nullif(balance / 3, 0) FROM account WHERE id = 1               | 0.03333333333333333333
+            SELECT min(balance / 3) FILTER (WHERE id > 1) FROM account            | 0.06666666666666666667
+            SELECT id, max(balance / 3) FROM account                              | 3
+            SELECT trunc(balance / 3, 2) FROM account WHERE id = 3                | 1.66
             SELECT n / 2 FROM account WHERE id = 3                                | 1
             SELECT balance + ratio FROM account WHERE id = 3                      | 10.0
             """)
     void calculatesExactly(String sql, String expected) throws SQLException {
         assertThat(String.join(" ", TestNode.query(connection, sql))).isEqualTo(expected);
+    }
+
+    @Test
+    void statementsThatDifferOnlyInLiteralsKeepTheirTypes() throws SQLException {
+        String select = "SELECT /* it's */ %s FROM account WHERE id = 3 AND 'a' <> '1.5'";
+        List<String> results = new ArrayList<>();
+        for (String value : List.of(
+                "n * 2",
+                "n * 7",
+                "n * 1.0",
+                "n * 1.1",
+                "n * 1.10",
+                "coalesce(balance, 0.1)",
+                "coalesce(balance, 0.125)")) {
+            results.addAll(TestNode.query(connection, select.formatted(value)));
+        }
+        assertThat(results).containsExactly("6", "21", "3.0", "3.3", "3.30", "5.00", "5.000");
+        assertThat(TestNode.query(connection, "SELECT 'account'.'n' / 2 FROM account WHERE id = 3"))
+                .containsExactly("1");
+        assertThat(TestNode.query(connection, "SELECT 'account'.'free' / 2 FROM account WHERE id = 3"))
+                .containsExactly("2.5000000000000000");
     }
 
     @Test
@@ -158,9 +186,8 @@ class DecimalsTest {
         Statement plan = Statement.of(
                 "EXPLAIN QUERY PLAN SELECT balance / 2 FROM account WHERE balance > ? * 1.5 ORDER BY balance",
                 new BigDecimal("0.10"));
-        assertThat(node.corrosion.query(plan))
-                .singleElement()
-                .satisfies(row -> assertThat(row.getString("detail")).contains("by_balance (balance>?)"));
+        assertThat(node.corrosion.query(plan)).singleElement().satisfies(row -> assertThat(row.getString("detail"))
+                .contains("by_balance (balance>?)"));
     }
 
     @Test

@@ -35,6 +35,7 @@ import dev.corrosion.shaded.antlr.ParserRuleContext;
 import dev.corrosion.sql.SqlNames;
 import dev.corrosion.sql.SqlToken;
 import dev.corrosion.sql.SqlTokenizer;
+import dev.corrosion.store.sqlite.UserSql;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -366,9 +367,11 @@ final class TableUses {
         List<Relation.Output> columns = new ArrayList<>();
         for (Column column : table.columns()) {
             requireNoTruth(column.name());
+            boolean isStored = !column.generated() || !UserSql.computes(connection, table.name(), column.name());
             columns.add(new Relation.Output(
                     column.name(),
                     catalog.collation(connection, table, column)
+                            .filter(collation -> isStored)
                             .<Operand>map(collation -> new Operand.Stored(
                                     List.of(new Operand.Origin(use, column, collation)), Facts.NONE, false))
                             .orElse(Operand.unknown())));

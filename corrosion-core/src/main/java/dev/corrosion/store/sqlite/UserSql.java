@@ -1,5 +1,8 @@
 package dev.corrosion.store.sqlite;
 
+import dev.corrosion.store.sqlite.rewrite.ResultDecimals;
+import dev.corrosion.store.sqlite.rewrite.Shapes;
+import dev.corrosion.store.sqlite.rewrite.Generation;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.internal.BoundedMap;
 import dev.corrosion.memory.HeapFullException;
@@ -9,11 +12,13 @@ import dev.corrosion.sql.TableColumn;
 import dev.corrosion.store.sqlite.SchemaDepths.Changed;
 import dev.corrosion.store.sqlite.rewrite.Rewrite;
 import dev.corrosion.store.sqlite.rewrite.Rewrite.Rewritten;
+import dev.corrosion.store.sqlite.rewrite.TableKeys;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.sqlite.SQLiteErrorCode;
 import org.sqlite.SQLiteException;
@@ -45,7 +50,13 @@ public final class UserSql implements Rewrite.Schema {
 
     private final DriverConnection connection;
     private final Map<Key, Rewritten> texts = new HashMap<>();
+
+    /** The results of the statements that need no rewriting, by their {@link Shapes}. */
+    private final Map<Key, ResultDecimals> unchanged = new HashMap<>();
+
     private final Map<String, List<TableColumn>> tables = BoundedMap.lru(MAX_TABLES);
+    private final Map<List<String>, Generation> generations = BoundedMap.lru(MAX_TABLES);
+    private final Map<String, TableKeys> keys = BoundedMap.lru(MAX_TABLES);
     private final Map<String, String> views = new HashMap<>();
     private int characters;
     private @Nullable Changed seen;
@@ -65,22 +76,47 @@ public final class UserSql implements Rewrite.Schema {
         return connection instanceof DriverConnection own ? own.userSql().get(sql, false) : Rewritten.unchanged(sql);
     }
 
-    /** For a known text, SQLite is asked for the version of the schema only until this connection sees the last change. */
+    /** Returns whether statements get another value for a generated column than the one that SQLite has. */
+    public static boolean computes(Connection connection, String table, String column) throws SQLException {
+        String select = "SELECT " + SqlNames.quote(column) + " FROM " + SqlNames.quote(table);
+        return !ofSubscribed(connection, select).sql().equals(select);
+    }
+
+    /** Returns a statement of a trigger as the file gets it. */
+    public static String inTrigger(Connection connection, String sql, String table) throws SQLException {
+        UserSql known = ((DriverConnection) connection).userSql();
+        known.follow(known.connection.lastChange());
+        return reading(() -> Rewrite.inTrigger(sql, known, table));
+    }
+
+    /** SQLite is asked for the version of the schema only until this connection sees the last change. */
     private Rewritten get(String sql, boolean digits) throws SQLException {
-        Key key = new Key(sql, digits);
-        Changed last = connection.lastChange();
-        Rewritten rewritten = texts.get(key);
-        if (rewritten != null && last.equals(seen) && version >= last.version()) {
-            return rewritten;
-        }
         if (!Rewrite.mayChange(sql)) {
             return Rewritten.unchanged(sql);
         }
-        follow(last);
-        rewritten = texts.get(key);
-        if (rewritten == null) {
-            rewritten = rewrite(sql, digits);
-            keep(key, rewritten);
+        Changed last = connection.lastChange();
+        if (!last.equals(seen) || version < last.version()) {
+            follow(last);
+        }
+        Key key = new Key(sql, digits);
+        Rewritten known = texts.get(key);
+        return known == null ? unknown(key) : known;
+    }
+
+    private Rewritten unknown(Key key) throws SQLException {
+        String sql = key.sql();
+        Key shape = new Key(Shapes.of(sql), key.digits());
+        ResultDecimals decimals = unchanged.get(shape);
+        if (decimals != null) {
+            return new Rewritten(sql, decimals, List.of(), true);
+        }
+        Rewritten rewritten = rewrite(sql, key.digits());
+        boolean same = rewritten.forAnyValues();
+        if (makeRoom(sql.length() + (same ? shape.sql() : rewritten.sql()).length())) {
+            texts.put(key, rewritten);
+            if (same) {
+                unchanged.put(shape, rewritten.decimals());
+            }
         }
         return rewritten;
     }
@@ -92,6 +128,8 @@ public final class UserSql implements Rewrite.Schema {
             seen = null;
             forgetTexts();
             tables.clear();
+            generations.clear();
+            keys.clear();
             views.clear();
             // Those of the node have no decimals, and are large.
             PlainSql.forEach(
@@ -103,27 +141,35 @@ public final class UserSql implements Rewrite.Schema {
         }
     }
 
-    private void keep(Key key, Rewritten rewritten) {
-        String sql = key.sql();
-        int length = sql.length() + (rewritten.sql().equals(sql) ? 0 : rewritten.sql().length());
-        if (length <= MAX_CHARACTERS / 4) {
-            if (texts.size() == MAX_TEXTS || characters + length > MAX_CHARACTERS) {
-                forgetTexts();
-            }
-            texts.put(key, rewritten);
-            characters += length;
+    /** Returns whether texts of this length may be kept. */
+    private boolean makeRoom(int length) {
+        if (length > MAX_CHARACTERS / 2) {
+            return false;
         }
+        if (texts.size() == MAX_TEXTS || characters + length > MAX_CHARACTERS) {
+            forgetTexts();
+        }
+        characters += length;
+        return true;
     }
 
     private void forgetTexts() {
         texts.clear();
+        unchanged.clear();
         characters = 0;
     }
 
     private Rewritten rewrite(String sql, boolean digits) throws SQLException {
-        Rewritten rewritten;
+        Rewritten rewritten = reading(() -> Rewrite.of(sql, this, digits));
+        if (!rewritten.unknown().isEmpty()) {
+            requireColumns(rewritten);
+        }
+        return rewritten;
+    }
+
+    private static <T> T reading(Supplier<T> rewriting) throws SQLException {
         try {
-            rewritten = Rewrite.of(sql, this, digits);
+            return rewriting.get();
         } catch (Unread e) {
             throw e.failure;
         } catch (HeapFullException e) {
@@ -131,10 +177,6 @@ public final class UserSql implements Rewrite.Schema {
         } catch (CorrosionException e) {
             throw new SQLiteException(e.getMessage(), SQLiteErrorCode.SQLITE_ERROR);
         }
-        if (!rewritten.unknown().isEmpty()) {
-            requireColumns(rewritten);
-        }
-        return rewritten;
     }
 
     private void requireColumns(Rewritten rewritten) throws SQLException {
@@ -157,6 +199,28 @@ public final class UserSql implements Rewrite.Schema {
         return tables.computeIfAbsent(table, name -> {
             try {
                 return TableColumn.read(connection, name);
+            } catch (SQLException e) {
+                throw new Unread(e);
+            }
+        });
+    }
+
+    @Override
+    public Generation generation(String table, TableColumn column) {
+        return generations.computeIfAbsent(List.of(table, column.name()), key -> {
+            try {
+                return Generation.read(connection, table, column);
+            } catch (SQLException e) {
+                throw new Unread(e);
+            }
+        });
+    }
+
+    @Override
+    public TableKeys keys(String table) {
+        return keys.computeIfAbsent(table, name -> {
+            try {
+                return TableKeys.read(connection, name);
             } catch (SQLException e) {
                 throw new Unread(e);
             }

@@ -1,9 +1,11 @@
 package dev.corrosion.spring.data;
 
+import dev.corrosion.sql.LikeEscape;
 import java.util.Collection;
 import org.springframework.data.jdbc.core.dialect.JdbcArrayColumns;
 import org.springframework.data.jdbc.core.dialect.JdbcDialect;
 import org.springframework.data.relational.core.dialect.AnsiDialect;
+import org.springframework.data.relational.core.dialect.Escaper;
 import org.springframework.data.relational.core.dialect.LimitClause;
 import org.springframework.data.relational.core.dialect.LockClause;
 import org.springframework.data.relational.core.sql.LockOptions;
@@ -56,6 +58,11 @@ class DialectWithoutUpsert extends AnsiDialect implements JdbcDialect {
     @Override
     public Collection<Object> getConverters() {
         return ValueConverters.all();
+    }
+
+    @Override
+    public Escaper getLikeEscaper() {
+        return Escaper.of(LikeEscape.MARK);
     }
 
     @Override

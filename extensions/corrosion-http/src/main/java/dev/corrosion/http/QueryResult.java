@@ -3,9 +3,11 @@ package dev.corrosion.http;
 import dev.corrosion.internal.access.BoundQuery;
 import dev.corrosion.memory.HeapFullException;
 import dev.corrosion.memory.HeapMeter;
+import dev.corrosion.sql.Decimals;
 import dev.corrosion.sql.SqlValues;
 import dev.corrosion.sql.SqliteMessages;
 import java.io.ByteArrayOutputStream;
+import java.math.BigDecimal;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -175,7 +177,9 @@ final class QueryResult implements AutoCloseable {
         List<@Nullable Object> cells = new ArrayList<>(columns);
         HeapMeter meter = new HeapMeter();
         for (int i = 1; i <= columns; i++) {
-            cells.add(SqlValues.withoutDecimal(meter.read(from, i)));
+            Object value = meter.read(from, i);
+            boolean hasMoreDigits = value instanceof BigDecimal decimal && !Decimals.isKept(decimal);
+            cells.add(hasMoreDigits ? value : SqlValues.withoutDecimal(value));
         }
         return cells;
     }

@@ -20,12 +20,14 @@ public record DecimalType(int precision, int scale) {
      */
     static final String OF_PARAMETER = "DECIMAL_REAL";
 
-    private static final Pattern DECLARED = Pattern.compile(
-            "(?i)(?:NUMERIC|DECIMAL|DEC|NUMBER|" + OF_PARAMETER
-                    + ")\\s*(?:\\(\\s*(\\d{1,4})\\s*(?:,\\s*(\\d{1,3})\\s*)?\\))?(?:\\s+UNSIGNED)?");
+    private static final Pattern DECLARED = Pattern.compile("(?i)(?:NUMERIC|DECIMAL|DEC|NUMBER|" + OF_PARAMETER
+            + ")\\s*(?:\\(\\s*(\\d{1,4})\\s*(?:,\\s*(\\d{1,3})\\s*)?\\))?(?:\\s+UNSIGNED)?");
 
     /** Returns null for any other type. */
     public static @Nullable DecimalType of(String declared) {
+        if (declared.isEmpty() || "NnDd".indexOf(declared.charAt(0)) < 0) {
+            return null; // it is asked for each column of each new statement
+        }
         Matcher match = DECLARED.matcher(declared);
         if (!match.matches()) {
             return null;
@@ -35,6 +37,13 @@ public record DecimalType(int precision, int scale) {
                 : new DecimalType(
                         Integer.parseInt(match.group(1)),
                         match.group(2) == null ? 0 : Integer.parseInt(match.group(2)));
+    }
+
+    /** Returns whether SQL is a number that needs no rounding. */
+    public boolean keeps(String sql) {
+        BigDecimal value = Decimals.of(sql);
+        return value != null
+                && (scale == Decimals.ANY_SCALE || value.stripTrailingZeros().scale() <= scale);
     }
 
     /**

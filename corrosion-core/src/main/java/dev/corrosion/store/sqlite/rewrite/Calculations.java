@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /** Gives types to operators and functions, and replaces those of decimals. Each method is called just after its last token. */
 final class Calculations {
@@ -89,7 +90,8 @@ final class Calculations {
 
     private String withScale(Operand value) {
         return value.type().isDecimal() && value.type().scale() > 0
-                ? DecimalFunctions.TEXT + "(" + value.exact(sql) + ", " + value.type().scale() + ")"
+                ? DecimalFunctions.TEXT + "(" + value.exact(sql) + ", "
+                        + value.type().scale() + ")"
                 : value.exact(sql);
     }
 
@@ -109,7 +111,9 @@ final class Calculations {
             return plain(first, ValueType.declared(declared));
         }
         if (decimal.precision() == 0) {
-            int scale = value.type().kind() == Kind.INTEGER ? Decimals.ANY_SCALE : value.type().scale();
+            int scale = value.type().kind() == Kind.INTEGER
+                    ? Decimals.ANY_SCALE
+                    : value.type().scale();
             return new Operand(first, sql.at - 1, ValueType.decimal(scale), value.exact(sql), value.calculated());
         }
         Operand rounded = call(
@@ -152,11 +156,15 @@ final class Calculations {
             return aggregate(first, name, arguments.get(0), close, window);
         }
         if (name.equals("round") && (count == 1 || count == 2) && (type.isDecimal() || type.kind() == Kind.FRACTION)) {
-            String digits = count == 1 ? "0" : arguments.get(1).number(sql);
-            int scale = digits.matches("\\d{1,3}") ? Integer.parseInt(digits) : Decimals.ANY_SCALE;
-            return call(first, ValueType.decimal(scale), "round", arguments.get(0).exact(sql), digits);
+            return rounded(
+                    first,
+                    name,
+                    arguments.get(0),
+                    count == 1 ? "0" : arguments.get(1).number(sql));
         }
-        if (name.equals("mod") && count == 2 && type.apply("%", arguments.get(1).type()).isDecimal()) {
+        if (name.equals("mod")
+                && count == 2
+                && type.apply("%", arguments.get(1).type()).isDecimal()) {
             return arithmetic(first, arguments.get(0), "%", arguments.get(1));
         }
         if (CHOICES.contains(name)) {
@@ -173,6 +181,18 @@ final class Calculations {
         if (TEXTS.contains(name)) {
             arguments.forEach(this::asText);
         }
+        if (type.isDecimal() && name.equals("trunc") && count == 2) {
+            return rounded(first, "trunc", arguments.get(0), arguments.get(1).number(sql));
+        }
+        String digits = type.isDecimal() && !window ? digits(first, name, arguments, close) : null;
+        if (digits != null) {
+            return new Operand(
+                    first,
+                    sql.at - 1,
+                    WHOLE.contains(name) ? ValueType.decimal(0) : type,
+                    digits,
+                    arguments.get(0).calculated());
+        }
         if (LIKE_ANY.contains(name)) {
             return plain(first, arguments.stream().map(Operand::type).reduce(type, ValueType::or));
         }
@@ -183,14 +203,40 @@ final class Calculations {
             return plain(first, type);
         }
         return plain(
-                first, INTEGERS.contains(name) ? ValueType.INTEGER : REALS.contains(name) ? ValueType.REAL : ValueType.OTHER);
+                first,
+                INTEGERS.contains(name) ? ValueType.INTEGER : REALS.contains(name) ? ValueType.REAL : ValueType.OTHER);
+    }
+
+    private Operand rounded(int first, String name, Operand value, String digits) {
+        int scale = digits.matches("\\d{1,3}") ? Integer.parseInt(digits) : Decimals.ANY_SCALE;
+        return call(first, ValueType.decimal(scale), name, value.exact(sql), digits);
+    }
+
+    /** Returns SQL with all digits for a function whose nearest number SQLite finds by itself; null if there is none. */
+    private @Nullable String digits(int first, String name, List<Operand> arguments, int close) {
+        String value = arguments.get(0).digits();
+        if (value == null || arguments.size() != (name.equals("nullif") ? 2 : 1)) {
+            return null;
+        }
+        String own = "iif(" + sql.text(first, sql.at - 1) + " IS NULL, NULL, ";
+        return switch (name) {
+            case "abs", "floor", "ceil" -> DecimalFunctions.call(name, true, value);
+            case "ceiling" -> DecimalFunctions.call("ceil", true, value);
+            case "trunc" -> DecimalFunctions.call(name, true, value, "0");
+            case "nullif" -> own + value + ")";
+            // With its own min or max, SQLite takes the other columns from the row that has it.
+            case "min", "max" ->
+                own + DecimalFunctions.name(name, true) + "(" + value + sql.text(close, sql.at - 1) + ")";
+            default -> null;
+        };
     }
 
     private Operand aggregate(int first, String name, Operand value, int close, boolean window) {
         ValueType type = name.equals("sum") ? value.type() : ValueType.decimal(Decimals.ANY_SCALE);
         int last = sql.at - 1;
         if (window) {
-            // The driver ends the process if a window function in Java has an empty frame. SQLite adds integers exactly.
+            // The driver ends the process if a window function in Java has an empty frame. SQLite adds integers
+            // exactly.
             String over = sql.text(close, last);
             List<String> sums = new ArrayList<>();
             for (int part = 0; part < DecimalFunctions.PARTS; part++) {
@@ -199,7 +245,12 @@ final class Calculations {
             String[] parts = sums.toArray(String[]::new);
             return name.equals("sum")
                     ? call(first, type, "of_parts", parts)
-                    : call(first, type, "divide", DecimalFunctions.call("of_parts", true, parts), "count(" + value.number(sql) + over);
+                    : call(
+                            first,
+                            type,
+                            "divide",
+                            DecimalFunctions.call("of_parts", true, parts),
+                            "count(" + value.number(sql) + over);
         }
         // Equal decimals may have different texts.
         String argument = sql.word(value.first() - 1).equals("DISTINCT") ? value.number(sql) : value.exact(sql);

@@ -51,6 +51,9 @@ final class EditedSql {
     /** Index of the next token. */
     int at;
 
+    /** Whether what a literal says may decide about a replacement, as it does if it is a name, a mark or a time. */
+    boolean dependsOnTexts;
+
     EditedSql(String sql, List<SqlToken> split) {
         this.sql = sql;
         this.tokens = joined(sql, split);
@@ -143,6 +146,7 @@ final class EditedSql {
             throw new Unreadable();
         }
         SqlToken token = token(at++);
+        dependsOnTexts |= token.kind() == Kind.LITERAL;
         return token.kind() == Kind.LITERAL ? SqlNames.textOf(token.text()) : token.name();
     }
 

@@ -8,7 +8,9 @@ import dev.corrosion.sql.TableColumn;
 import dev.corrosion.store.sqlite.rewrite.QueryReader.Result;
 import dev.corrosion.store.sqlite.rewrite.Scope.Column;
 import java.util.ArrayList;
+import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -23,17 +25,22 @@ public final class Rewrite {
 
         /** Returns the statement that has created a view, or null. */
         @Nullable String view(String name);
+
+        TableKeys keys(String table);
+
+        Generation generation(String table, TableColumn column);
     }
 
     /**
      * A statement as SQLite gets it.
      *
      * @param unknown names in double quotes that may be no columns
+     * @param forAnyValues whether all statements with its {@link Shapes shape} stay unchanged, and have these decimals
      */
-    public record Rewritten(String sql, ResultDecimals decimals, List<String> unknown) {
+    public record Rewritten(String sql, ResultDecimals decimals, List<String> unknown, boolean forAnyValues) {
 
         public static Rewritten unchanged(String sql) {
-            return new Rewritten(sql, ResultDecimals.NONE, List.of());
+            return new Rewritten(sql, ResultDecimals.NONE, List.of(), false);
         }
     }
 
@@ -44,14 +51,22 @@ public final class Rewrite {
 
     private static final Set<String> WRITES = EditedSql.words("INSERT REPLACE UPDATE DELETE");
 
+    final GeneratedColumns generated = new GeneratedColumns(this);
     private final Schema schema;
     private final EditedSql sql;
     private final List<String> unknown = new ArrayList<>();
+
+    /** The table or view whose trigger has the statement, or null. */
+    private final @Nullable String fired;
+
+    private final Map<List<Column>, String> tables = new IdentityHashMap<>(4);
+    private boolean subscribed;
     private int depth;
     private int viewTokens;
     private boolean hasDecimals;
 
-    private Rewrite(Schema schema, EditedSql sql) {
+    private Rewrite(Schema schema, EditedSql sql, @Nullable String fired) {
+        this.fired = fired;
         this.schema = schema;
         this.sql = sql;
     }
@@ -68,8 +83,17 @@ public final class Rewrite {
      * @throws CorrosionException if it has decimals, and is too large to find their calculations
      */
     public static Rewritten of(String text, Schema schema, boolean digits) {
+        return of(text, schema, digits, null);
+    }
+
+    /** Rewrites a statement of a trigger on this table or view. */
+    public static String inTrigger(String text, Schema schema, String table) {
+        return of(text, schema, false, SqlNames.lower(table)).sql();
+    }
+
+    private static Rewritten of(String text, Schema schema, boolean digits, @Nullable String fired) {
         List<SqlToken> tokens = SqlTokenizer.tokenize(text);
-        Rewrite rewrite = new Rewrite(schema, new EditedSql(text, tokens));
+        Rewrite rewrite = new Rewrite(schema, new EditedSql(text, tokens), fired);
         try {
             return rewrite.finish(text, rewrite.statement(digits));
         } catch (EditedSql.Unreadable | StackOverflowError e) {
@@ -84,10 +108,16 @@ public final class Rewrite {
     }
 
     private ResultDecimals statement(boolean digits) {
+        subscribed = !digits && fired == null;
         boolean explains = sql.take("EXPLAIN");
         sql.at += explains && sql.is("QUERY") ? 2 : 0;
         QueryReader queries = new QueryReader(sql, this, List.of());
-        Scope scope = queries.with(new Scope(null));
+        Scope outer = new Scope(null);
+        if (fired != null) {
+            outer.sources.add(new Scope.Source("new", columns(fired), List.of()));
+            outer.sources.add(new Scope.Source("old", columns(fired), List.of()));
+        }
+        Scope scope = queries.with(outer);
         Result result = WRITES.contains(sql.word()) ? new WriteReader(sql, this, queries).read(scope) : queries.read(scope);
         if (sql.at != sql.size()) {
             throw new EditedSql.Unreadable();
@@ -103,7 +133,8 @@ public final class Rewrite {
     }
 
     private Rewritten finish(String text, ResultDecimals decimals) {
-        return new Rewritten(sql.isEdited(0, sql.size()) ? sql.text(0, sql.size() - 1) : text, decimals, List.copyOf(unknown));
+        boolean edited = sql.isEdited(0, sql.size());
+        return new Rewritten(edited ? sql.text(0, sql.size() - 1) : text, decimals, List.copyOf(unknown), !edited && !sql.dependsOnTexts);
     }
 
     Schema schema() {
@@ -111,19 +142,36 @@ public final class Rewrite {
     }
 
     List<Column> columns(String table) {
+        String view = schema.view(table);
+        if (view != null) {
+            return QueryReader.columnsOfView(this, view);
+        }
         List<Column> columns = new ArrayList<>();
         for (TableColumn column : schema.columns(table)) {
             ValueType type = ValueType.declared(column.type());
             hasDecimals |= type.isDecimal();
             columns.add(new Column(SqlNames.lower(column.name()), type, column.kind() != TableColumn.Kind.HIDDEN));
+            if (column.generated()) {
+                generated.add(columns.get(columns.size() - 1), schema.generation(table, column));
+            }
         }
+        tables.put(columns, table);
         return columns.isEmpty() ? List.of(Scope.UNKNOWN) : columns;
     }
 
-    /** Keeps SQLite from taking a name for a text, unless the name is in a view. */
+    /** Returns null for a view or a subquery. */
+    @Nullable String tableOf(Scope.Source source) {
+        return tables.get(source.columns());
+    }
+
+    boolean isSubscribed() {
+        return subscribed;
+    }
+
+    /** Keeps SQLite from taking a name for a text, unless the name is in a view or a trigger. */
     void requireName(EditedSql text, int index) {
         SqlToken token = text.token(index);
-        if (text.equals(sql) && token.text().startsWith("\"")) {
+        if (fired == null && text.equals(sql) && token.text().startsWith("\"")) {
             sql.replace(index, index, SqlNames.backQuote(token.name()));
             unknown.add(token.name());
         }

@@ -35,6 +35,9 @@ final class Scope {
     /** The result, once it has been read. Later clauses can use its aliases. */
     List<Column> result = List.of();
 
+    /** The first token of the condition of the WHERE, once that is reached. */
+    int where = -1;
+
     private final @Nullable Scope outer;
 
     Scope(@Nullable Scope outer) {
@@ -64,6 +67,17 @@ final class Scope {
         }
         Column alias = table == null ? alias(name) : null;
         return alias != null || outer == null ? alias : outer.find(table, name);
+    }
+
+    /** Returns the table in which this very column was found. */
+    @SuppressWarnings("ReferenceEquality") // a table that is joined with itself has equal ones
+    @Nullable Source sourceOf(Column found) {
+        for (Source source : sources) {
+            if (source.columns.stream().anyMatch(column -> column == found)) {
+                return source;
+            }
+        }
+        return outer == null ? null : outer.sourceOf(found);
     }
 
     @Nullable Column alias(String name) {

@@ -2,6 +2,7 @@ package dev.corrosion.client.internal;
 
 import dev.corrosion.SubscriptionEvent.RowChange;
 import java.io.StringWriter;
+import java.math.BigDecimal;
 import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
@@ -51,6 +52,8 @@ public final class ChangeJson {
             json.writeNull();
         } else if (cell instanceof Double real) {
             json.writeNumber(real);
+        } else if (cell instanceof BigDecimal decimal) {
+            json.writeNumber(decimal.toPlainString());
         } else if (cell instanceof Number integer) {
             json.writeNumber(integer.longValue());
         } else if (cell instanceof byte[] bytes) {
