@@ -57,7 +57,11 @@ public record ForeignKey(
         return all;
     }
 
-    /** @param tokens those of its CREATE TABLE, since no pragma tells which keys are deferred */
+    /**
+     * Reads the foreign keys of a table.
+     *
+     * @param tokens those of its CREATE TABLE, since no pragma tells which keys are deferred
+     */
     public static List<ForeignKey> read(Connection connection, String table, List<SqlToken> tokens)
             throws SQLException {
         List<ForeignKey> keys = new ArrayList<>();

@@ -229,8 +229,9 @@ final class StatementExecution implements JdbcResultSet.Owner {
         // The entries of a prepared statement mostly have the same text, which is prepared once.
         boolean same = entry.sql().equals(sql);
         PreparedStatement prepared = open;
-        String text = same && prepared != null ? prepares : rewrite(driver, entry.sql(), keys);
-        boolean ofKeys = same && prepared != null ? openReturnsKeys : returnsKeys;
+        boolean isPrepared = same && prepared != null;
+        String text = isPrepared ? prepares : rewrite(driver, entry.sql(), keys);
+        boolean ofKeys = isPrepared ? openReturnsKeys : returnsKeys;
         if (prepared == null || !same) {
             prepared = current.prepare(driver, forDriver(text));
             if (same) {
