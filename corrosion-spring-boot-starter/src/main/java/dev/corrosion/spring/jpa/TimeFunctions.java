@@ -39,7 +39,10 @@ final class TimeFunctions {
             @Override
             public void render(
                     SqlAppender sql, List<? extends SqlAstNode> all, ReturnableType<?> type, SqlAstTranslator<?> to) {
-                Sql.of(Routine.TIME_PART.of(Operands.time(1, all.get(1)), unit(all.get(0))), all.get(1))
+                String part = Routine.TIME_PART.of(Operands.time(1, all.get(1)), unit(all.get(0)));
+                // Hibernate multiplies the seconds to get the nanoseconds, which must be exact.
+                boolean seconds = ((ExtractUnit) all.get(0)).getUnit() == TemporalUnit.SECOND;
+                Sql.of(seconds ? "cast(" + part + " as numeric)" : part, all.get(1))
                         .accept(to);
             }
         });
