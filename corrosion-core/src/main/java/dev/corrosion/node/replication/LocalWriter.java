@@ -372,7 +372,10 @@ public final class LocalWriter implements RunningTransaction {
             functions.beginStatement(connection, complete);
             keys.beginStatement(scopeOf(statement));
             Executed executed = Statements.execute(
-                    traced ? replica.statements().traced() : replica.statements(), complete, mayReturn, replica.recorder().skipsTriggers());
+                    traced ? replica.statements().traced() : replica.statements(),
+                    complete,
+                    mayReturn,
+                    replica.recorder().skipsTriggers());
             keys.finishStatement();
             return executed;
         } finally {

@@ -179,9 +179,15 @@ final class Calculations {
                 && type.apply("%", arguments.get(1).type()).isDecimal()) {
             return arithmetic(first, arguments.get(0), "%", arguments.get(1));
         }
-        if (name.equals("mod") && count == 2 && arguments.stream().allMatch(one -> one.type().kind() == Kind.INTEGER)) {
+        if (name.equals("mod")
+                && count == 2
+                && arguments.stream().allMatch(one -> one.type().kind() == Kind.INTEGER)) {
             // SQLite's function calculates with REALs.
-            sql.replace(first, close, "((" + arguments.get(0).number(sql) + ") % (" + arguments.get(1).number(sql) + "))");
+            sql.replace(
+                    first,
+                    close,
+                    "((" + arguments.get(0).number(sql) + ") % ("
+                            + arguments.get(1).number(sql) + "))");
             return plain(first, ValueType.INTEGER);
         }
         if (CHOICES.contains(name)) {

@@ -8,7 +8,8 @@ import org.jspecify.annotations.Nullable;
  * @param digits SQL that may return the value as a text with all its digits; null if the expression itself has them
  * @param calculated whether a result should have {@code digits} too
  */
-record Operand(int first, int last, ValueType type, @Nullable String digits, boolean calculated) {
+record Operand(
+        int first, int last, ValueType type, @Nullable String digits, boolean calculated) {
 
     Operand(int first, int last, ValueType type) {
         this(first, last, type, null, false);

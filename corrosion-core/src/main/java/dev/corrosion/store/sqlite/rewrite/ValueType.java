@@ -76,7 +76,9 @@ record ValueType(Kind kind, int scale) {
         }
         return new ValueType(
                 both,
-                Math.min(Decimals.MAX_DIGITS, operator.equals("*") ? scale + right.scale : Math.max(scale, right.scale)));
+                Math.min(
+                        Decimals.MAX_DIGITS,
+                        operator.equals("*") ? scale + right.scale : Math.max(scale, right.scale)));
     }
 
     boolean isLiteral() {
