@@ -356,7 +356,7 @@ class DivergenceRulesTest {
             strings = {
                 "INSERT INTO t VALUES ('new', CAST(x'ff' AS TEXT), 1)",
                 "INSERT INTO t VALUES ('new', x'c3' || '', 1)",
-                "INSERT INTO t VALUES ('new', 'a' || char(0) || upper(x'80'), 1)",
+                "INSERT INTO t VALUES ('new', 'a' || char(0) || trim(x'80'), 1)",
                 "INSERT INTO t VALUES ('new', '{\"t\":\"cut \\ud83d\"}' ->> '$.t', 1)",
                 "INSERT INTO t VALUES ('new', char(0xd83d), x'a9' || '')",
                 "REPLACE INTO t VALUES ('old', CAST(x'ff' AS TEXT), 1)",

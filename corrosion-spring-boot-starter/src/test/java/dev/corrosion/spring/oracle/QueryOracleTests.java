@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.TimeZone;
 import java.util.function.UnaryOperator;
+import org.h2.util.DateTimeUtils;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
@@ -47,7 +48,7 @@ class QueryOracleTests {
 
     private void compare(Path directory, String zone, long seed, String url, UnaryOperator<String> tables) {
         TimeZone before = TimeZone.getDefault();
-        TimeZone.setDefault(TimeZone.getTimeZone(zone));
+        setZone(TimeZone.getTimeZone(zone));
         try {
             Things things = new Things(seed);
             Database.reference(url, tables.apply(things.schema(false)))
@@ -59,8 +60,13 @@ class QueryOracleTests {
                                     url.contains(":h2:"))
                             .run()));
         } finally {
-            TimeZone.setDefault(before);
+            setZone(before);
         }
+    }
+
+    private static void setZone(TimeZone zone) {
+        TimeZone.setDefault(zone);
+        DateTimeUtils.resetCalendar(); // H2 remembers the zone of the test that has used it first
     }
 
     private void report() {
