@@ -339,6 +339,33 @@ class TimesTest {
     }
 
     @Test
+    void aTimeCalculatedFromAnOldCurrentTimestampStaysInUtc() throws SQLException {
+        TimeZone.setDefault(TimeZone.getTimeZone("Asia/Tokyo"));
+        run(
+                "INSERT INTO t (id, at) VALUES (1, ?)",
+                run("SELECT CURRENT_TIMESTAMP").get(0));
+        run("UPDATE t SET at = datetime(at, '+1 hour')");
+
+        assertThat(run("SELECT id FROM t WHERE at > CURRENT_TIMESTAMP")).containsExactly("1");
+    }
+
+    /** The first condition fails for the rows an hour outside the range. */
+    @Test
+    void anInstantOfStrftimeNarrowsTheIndex() throws SQLException {
+        run("INSERT INTO t (id, at) VALUES (0, ?), (1, ?), (2, ?)", NOON.minusSeconds(3600), NOON, NOON.toString());
+        run("INSERT INTO t (id, at) VALUES (3, ?)", NOON.plusSeconds(3600));
+        TimeZone.setDefault(TimeZone.getTimeZone("UTC"));
+        String noon = "strftime('%Y-%m-%dT%H:%M:%fZ', '2026-03-01 11:00', '+1 hour')";
+
+        assertThat(run("SELECT id FROM t WHERE json(iif(id % 3, 1, 'x')) AND at BETWEEN " + noon + " AND " + noon))
+                .containsExactly("1", "2");
+        assertThat(
+                        run(
+                                "SELECT id FROM t WHERE at > strftime('%Y-%m-%dT%H:%M:%SZ', (SELECT max(at) FROM t), '-1 hour')"))
+                .containsExactly("3");
+    }
+
+    @Test
     void rowsThatSqliteHasWrittenAreFoundThroughAnIndex() throws SQLException {
         run(
                 "INSERT INTO reading VALUES ('a', '2026-03-01 11:00:00', 1), ('a', '2026-03-01 13:00:00', 2), ('a', ?, 3)",

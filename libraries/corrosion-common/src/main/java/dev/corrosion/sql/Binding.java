@@ -218,6 +218,13 @@ final class Binding {
             throw new IllegalArgumentException(
                     "a list stands for its elements only in IN (?), without SELECT, VALUES or a function. To compare it as one JSON text, write json(?)");
         }
+        String sortable = value != null && !ParameterValues.isStandard(value) && stored instanceof String json
+                ? JsonTimes.sortable(conversion, tokens, token, value, json)
+                : null;
+        if (sortable != null) {
+            rewritten = true;
+            return binaryUuids ? TimeSql.writtenJson(add(stored), add(sortable)) : add(sortable);
+        }
         Integer known = renumbered.putIfAbsent(number, bound.size() + 1);
         boolean same = known != null && Objects.deepEquals(bound.get(known - 1), stored);
         rewritten |= known != null && !same;

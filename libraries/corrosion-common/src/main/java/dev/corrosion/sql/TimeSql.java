@@ -55,6 +55,11 @@ public final class TimeSql {
         return "coalesce(" + old + ", " + (likeInstant ? WRITTEN_IN_UTC : WRITTEN) + ")";
     }
 
+    /** Returns SQL for the one of two JSON texts whose times have the form that the cluster writes. */
+    static String writtenJson(String old, String sortable) {
+        return "coalesce(" + old + ", " + sortable + ", " + WRITTEN + ")";
+    }
+
     /**
      * Returns a condition that holds for the rows whose value, read as the type of a time, compares in this way with it.
      *

@@ -11,6 +11,7 @@ import dev.corrosion.values.internal.TimeForms;
 import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** Lets comparisons with {@link TimeValues}, and those between columns of times, go by value, whatever forms their sides have. */
@@ -158,16 +159,50 @@ final class TimeComparisons {
             return "coalesce(datetime(substr(" + instant + ", 1, 19)) || rtrim(substr(" + instant + ", 20, 10), '.0'), "
                     + compared + ")" + is + written;
         }
-        String both = "(" + TimeRoutines.INSTANT + "(" + value + "), " + TimeRoutines.LOCAL + "(" + value + "))";
-        String exact = ofDateTimes(compared, is, value);
-        return ranged ? TimeSql.within(compared, operator, "min" + both, "max" + both, false, exact) : exact;
+        String instant = TimeRoutines.INSTANT + "(" + value + ")";
+        String local = TimeRoutines.LOCAL + "(" + value + ")";
+        if (has(side, "SELECT") && !has(side, "OVER")) {
+            // SQLite calls a function of a subquery for each row, but runs a subquery only once.
+            instant = "(SELECT " + instant + ")";
+            local = "(SELECT " + local + ")";
+        }
+        String both = "(" + instant + ", " + local + ")";
+        String exact = ofDateTimes(compared, is, instant, local);
+        if (!ranged || column == null) {
+            return exact;
+        }
+        if (only == null || !times.isLikeInstant(only)) {
+            return TimeSql.within(compared, operator, "min" + both, "max" + both, false, exact);
+        }
+        TimeRanges ranges = new TimeRanges(sql, rewrite, scope);
+        String from = operator.matches("[>=]=?")
+                ? compared + " >= " + ranges.narrowed(column, ">", "min" + both, isConstant(side)) + " AND "
+                : "";
+        String to = operator.matches("[<=]=?")
+                ? compared + " < " + ranges.narrowed(column, "<", "max" + both, true) + " AND "
+                : "";
+        return from + to + exact;
+    }
+
+    private boolean has(Side side, String word) {
+        return IntStream.rangeClosed(side.first(), side.last())
+                .anyMatch(i -> sql.word(i).equals(word));
+    }
+
+    private boolean isConstant(Side side) {
+        return IntStream.rangeClosed(side.first(), side.last())
+                .noneMatch(i -> sql.token(i).kind() == SqlToken.Kind.QUOTED
+                        || (sql.token(i).kind() == SqlToken.Kind.WORD
+                                && !sql.word(i + 1).equals("(")));
     }
 
     /** A row without a zone is a local time, unless it has the space with which SQLite writes UTC. */
-    private static String ofDateTimes(String other, String is, String value) {
-        return "iif(" + TimeSql.isLocal(other) + " AND substr(" + other + ", 11, 1) <> ' ', " + TimeSql.local(other)
-                + is + TimeRoutines.LOCAL + "(" + value + "), " + TimeSql.instant(other) + is + TimeRoutines.INSTANT
-                + "(" + value + "))";
+    private static String ofDateTimes(String other, String is, String instant, String local) {
+        // Most rows are sortable instants, and the first test is the cheapest.
+        return "CASE WHEN substr(" + other + ", 30) = 'Z' THEN " + other + is + instant + " WHEN "
+                + TimeSql.isLocal(other)
+                + " AND substr(" + other + ", 11, 1) <> ' ' THEN " + TimeSql.local(other) + is + local + " ELSE "
+                + TimeSql.instant(other) + is + instant + " END";
     }
 
     private static String ofAnyKind(String other, String operator, String value, boolean alone, boolean ranged) {
@@ -183,8 +218,10 @@ final class TimeComparisons {
         String day = "coalesce(date(iif(" + hasDate + ", substr(" + value + ", 1, 10), NULL), ";
         String from = ranged && operator.matches("[>=]=?") ? other + " >= " + day + "'-2 days'), '') AND " : "";
         String to = ranged && operator.matches("[<=]=?") ? other + " < " + day + "'+3 days'), 'z') AND " : "";
-        return from + to + "iif(" + hasDate + ", " + ofDateTimes(other, is, value) + ", " + TimeRoutines.SORTABLE + "("
-                + other + ")" + is + TimeRoutines.SORTABLE + "(" + value + "))";
+        return from + to + "iif(" + hasDate + ", "
+                + ofDateTimes(
+                        other, is, TimeRoutines.INSTANT + "(" + value + ")", TimeRoutines.LOCAL + "(" + value + ")")
+                + ", " + TimeRoutines.SORTABLE + "(" + other + ")" + is + TimeRoutines.SORTABLE + "(" + value + "))";
     }
 
     /** Between two tables, only a key is looked for in both forms, since other comparisons would lose their indexes. */

@@ -45,13 +45,21 @@ final class TimeRanges {
             return null;
         }
         // The time follows the call of date() and the text for its absence.
-        String time = sql.text(closing(boundFirst + 3) + 4, boundLast - 3);
+        return narrowed(column, operator, sql.text(closing(boundFirst + 3) + 4, boundLast - 3), true);
+    }
+
+    /**
+     * Returns the bound of an index for a sortable time.
+     *
+     * @param constant whether the time has no names, which the probe would take for its own columns
+     */
+    String narrowed(TableColumnName column, String operator, String time, boolean constant) {
         if (operator.startsWith("<")) {
             return "substr(" + time + ", 1, " + "2000-01-01T00:00".length() + ") || 'a'";
         }
         String day = "substr(" + time + ", 1, " + "2000-01-01".length() + ")";
         String table = column.table();
-        if (table == null || !canProbe(column, table)) {
+        if (table == null || !constant || !canProbe(column, table)) {
             return day;
         }
         String name = SqlNames.quote(column.column().name());

@@ -140,7 +140,9 @@ public final class TimeRoutines {
         protected void xFunc() throws SQLException {
             boolean old = HELD_BACK.contains(url);
             String text = value_text(old ? 0 : 1);
-            result(old || text == null ? text : TimeForms.converted(text));
+            // A text with a space and no zone may be in UTC or local, so what is calculated from it keeps that form.
+            boolean kept = old || (text != null && text.indexOf(' ') >= 0 && !text.endsWith("Z"));
+            result(kept || text == null ? text : TimeForms.converted(text.replace(' ', 'T')));
         }
     }
 }

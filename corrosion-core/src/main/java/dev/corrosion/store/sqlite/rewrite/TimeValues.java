@@ -75,6 +75,12 @@ final class TimeValues {
         return times.get(0);
     }
 
+    /** Returns whether a user has formatted a time as an instant, so that no offsets are expected beside it. */
+    boolean isLikeInstant(Time time) {
+        return sql.word(time.first()).equals("STRFTIME")
+                && !sql.token(time.first() + 2).text().equals(TimeSql.INSTANT_FORMAT);
+    }
+
     List<Time> writtenSince(int token) {
         return written.stream().filter(time -> time.first() >= token).toList();
     }
@@ -98,7 +104,7 @@ final class TimeValues {
         return text(value.first(), value.last(), time -> {
             String text = sql.text(time.first(), time.last());
             return switch (time.kind()) {
-                case SQLITE -> TimeRoutines.WRITTEN + "(" + text + ", replace(" + time.value() + ", ' ', 'T'))";
+                case SQLITE -> TimeRoutines.WRITTEN + "(" + text + ", " + time.value() + ")";
                 case OF_DAY, CALCULATED -> TimeRoutines.WRITTEN + "(" + text + ")";
                 case WRITTEN -> text;
             };
@@ -132,6 +138,8 @@ final class TimeValues {
         } else if (name.equals("coalesce") && count == 2 && is(arguments.get(1), TimeSql.WRITTEN_IN_UTC)) {
             written(first, arguments.get(0).number(sql));
             add(first, Kind.WRITTEN, "replace(" + arguments.get(0).number(sql) + ", 'Z', '+00:00')");
+        } else if (name.equals("coalesce") && count == 3 && is(arguments.get(2), TimeSql.WRITTEN)) {
+            writtenJson(first, arguments.get(0).number(sql), arguments.get(1).number(sql));
         } else if (name.equals(TimeRoutines.WRITTEN) && count == 1) {
             written(first, arguments.get(0).number(sql));
         } else if (name.equals("datetime")) {
@@ -147,6 +155,13 @@ final class TimeValues {
         } else if (CHOICES.contains(name) && count > 0) {
             choice(first, name.endsWith("if") && !name.equals("nullif") ? arguments.subList(1, count) : arguments);
         }
+    }
+
+    /** It is no time itself, but its times may reach a key. */
+    private void writtenJson(int first, String old, String sortable) {
+        String json = "iif(" + TimeRoutines.WRITTEN + "('00:00') = '00:00', " + old + ", " + sortable + ")";
+        sql.replace(first, sql.at - 1, json);
+        written.add(new Time(first, sql.at - 1, Kind.WRITTEN, json));
     }
 
     private void written(int first, String time) {
@@ -171,8 +186,10 @@ final class TimeValues {
         if (now || words.contains("'utc'")) {
             return "(" + call + " || 'Z')";
         }
-        return "iif(substr(" + texts.get(0) + ", 11, 1) = ' ', " + call + ", " + local + " || iif("
-                + TimeSql.isLocal(texts.get(0)) + ", '', 'Z'))";
+        String typed = local + " || iif(" + TimeSql.isLocal(texts.get(0)) + ", '', 'Z')";
+        return start.matches("'[^']*'")
+                ? "(" + typed + ")"
+                : "iif(substr(" + texts.get(0) + ", 11, 1) = ' ', " + call + ", " + typed + ")";
     }
 
     /** Replaces a CAST to a type of times, of which SQLite would make the year. */

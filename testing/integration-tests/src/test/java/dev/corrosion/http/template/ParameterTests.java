@@ -71,6 +71,14 @@ class ParameterTests {
 
     record Pair(String id, int n) {}
 
+    record Reading(Instant at, String note) {}
+
+    public static final class Moment {
+        public Instant getAt() {
+            return NOON;
+        }
+    }
+
     public record Code(@JsonValue String text) {}
 
     record Optionals(Optional<String> text, Optional<Instant> at, OptionalInt n) {}
@@ -79,7 +87,8 @@ class ParameterTests {
     static void start(@TempDir Path directory) {
         ways = new Ways(directory, """
                 CREATE TABLE t (id TEXT PRIMARY KEY, n INTEGER, text TEXT, at TEXT, amount NUMERIC, end TEXT);
-                CREATE INDEX t_at ON t (at);""");
+                CREATE INDEX t_at ON t (at);
+                CREATE TABLE reading (at TEXT PRIMARY KEY, n INTEGER, note TEXT);""");
     }
 
     @AfterAll
@@ -174,6 +183,39 @@ class ParameterTests {
         assertThat(ofA(String.class, "text")).isEqualTo("[\"a\",\"b\"]");
         assertThat(ids("text = json(?)", List.of("a", "b"))).isEqualTo("ab");
         assertThat(ids("id IN (SELECT value FROM json_each(?))", List.of("c"))).isEqualTo("c");
+    }
+
+    @Test
+    void findsTheTimesOfJsonEach() {
+        assertThat(ids("EXISTS (SELECT 1 FROM json_each(?) WHERE value ->> 'at' = at)", List.of(new Moment())))
+                .isEqualTo("a");
+
+        execute("UPDATE t SET at = ? WHERE id = 'b'", NOON.plusMillis(500).toString());
+        assertThat(ids("at IN (SELECT value FROM json_each(?))", List.of(NOON, NOON.plusMillis(500))))
+                .isEqualTo("ab");
+    }
+
+    @Test
+    void theTimesOfJsonEachAreTheSameKeys() {
+        execute("DELETE FROM reading");
+        execute(
+                "INSERT INTO reading (at, n) VALUES (?, 0), (?, 0)",
+                NOON,
+                NOON.plusSeconds(1).toString());
+        execute(
+                "INSERT INTO reading SELECT value ->> 'at', 0, value ->> 'note' FROM json_each(?) WHERE true"
+                        + " ON CONFLICT DO UPDATE SET n = 1",
+                Stream.of(0, 1, 2)
+                        .map(second -> new Reading(NOON.plusSeconds(second), "09:00"))
+                        .toList());
+
+        assertThat(template.query(String.class, "SELECT concat_ws(' ', at, n, note) FROM reading ORDER BY at")
+                        .collectList()
+                        .block())
+                .containsExactly(
+                        "2026-03-01T12:00:00.000000000Z 1",
+                        "2026-03-01T12:00:01Z 1",
+                        "2026-03-01T12:00:02.000000000Z 0 09:00");
     }
 
     @Test
