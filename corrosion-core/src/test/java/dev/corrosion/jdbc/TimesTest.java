@@ -47,6 +47,8 @@ class TimesTest {
             CREATE TABLE remark (id INTEGER PRIMARY KEY, sensor TEXT, at TIMESTAMP, FOREIGN KEY (sensor, at) REFERENCES reading);
             CREATE TABLE ev (id INTEGER PRIMARY KEY, created TIMESTAMP DEFAULT CURRENT_TIMESTAMP,
                 ends TEXT DEFAULT (datetime('now', '+1 hour')), advised TEXT DEFAULT (strftime('%Y-%m-%dT%H:%M:%fZ')));
+            CREATE TABLE polled (id INTEGER PRIMARY KEY, at TEXT);
+            CREATE INDEX by_time ON polled (rtrim(at, 'Z'), id);
             CREATE VIEW valid AS SELECT id FROM t WHERE at > CURRENT_TIMESTAMP;
             """;
 
@@ -363,6 +365,23 @@ class TimesTest {
                         run(
                                 "SELECT id FROM t WHERE at > strftime('%Y-%m-%dT%H:%M:%SZ', (SELECT max(at) FROM t), '-1 hour')"))
                 .containsExactly("3");
+    }
+
+    /** The first condition fails for the row before the range. */
+    @Test
+    void aPollerThatSortsWithoutTheZoneNarrowsItsIndex() throws SQLException {
+        run(
+                "INSERT INTO polled VALUES (0, ?), (1, ?), (2, ?), (3, ?)",
+                NOON.minusSeconds(60),
+                NOON,
+                NOON.plusMillis(200),
+                NOON.toString());
+
+        assertThat(run(
+                        "SELECT id FROM polled WHERE json(iif(id, 1, 'x')) AND at >= ?1 AND (at > ?1 OR id > 1)"
+                                + " ORDER BY rtrim(at, 'Z'), id LIMIT 100",
+                        NOON))
+                .containsExactly("3", "2");
     }
 
     @Test

@@ -102,9 +102,8 @@ final class TimeComparisons {
     private @Nullable String compare(Scope scope, Side left, String operator, Side right) {
         String mark = sql.token(Math.max(right.first(), right.last() - 1)).text();
         if (mark.equals(TimeSql.BOUND)) {
-            String bound = new TimeRanges(sql, rewrite, scope)
+            return new TimeRanges(sql, rewrite, scope)
                     .narrowed(left.first(), left.last(), operator, right.first(), right.last());
-            return bound == null ? null : text(left) + " " + operator + " " + bound;
         }
         int leftRank = rank(left);
         int rightRank = rank(right);

@@ -38,14 +38,39 @@ final class TimeRanges {
         this.scope = scope;
     }
 
-    /** Returns the nearer bound for a comparison, whose operands have these tokens; null if no index would gain. */
+    /** Returns a comparison, whose operands have these tokens, with a nearer bound; null if no index would gain. */
     @Nullable String narrowed(int first, int last, String operator, int boundFirst, int boundLast) {
         TableColumnName column = TableColumnName.at(sql, rewrite, scope, first, last);
-        if (column == null || !column.mayHaveIndex(rewrite)) {
+        if (column == null) {
             return null;
         }
         // The time follows the call of date() and the text for its absence.
-        return narrowed(column, operator, sql.text(closing(boundFirst + 3) + 4, boundLast - 3), true);
+        String time = sql.text(closing(boundFirst + 3) + 4, boundLast - 3);
+        String left = sql.text(first, last);
+        String is = " " + operator + " ";
+        String plain = column.mayHaveIndex(rewrite) ? left + is + narrowed(column, operator, time, true) : null;
+        if (!isSortedWithoutZone(first, last)) {
+            return plain;
+        }
+        String bound = new TimeRanges(sql, rewrite, scope).bound(column, true, operator, time, true);
+        return withoutZone(left) + is + bound + (plain == null ? "" : " AND " + plain);
+    }
+
+    /** Only in this way do instants in several forms sort by value, so a poller may have an index on it. */
+    private static String withoutZone(String column) {
+        return "rtrim(" + column + ", 'Z')";
+    }
+
+    private boolean isSortedWithoutZone(int first, int last) {
+        int at = last;
+        while (at < sql.size() && !sql.word(at).equals("ORDER") && !sql.word(at).equals("SELECT")) {
+            at = closing(at) + 1;
+        }
+        int end = at + 4 + last - first;
+        return sql.word(at + 2).equals("RTRIM")
+                && sql.word(end + 3).equals(")")
+                && sql.original(at + 4, end).equalsIgnoreCase(sql.original(first, last))
+                && sql.token(end + 2).text().equals("'Z'");
     }
 
     /**
@@ -54,27 +79,34 @@ final class TimeRanges {
      * @param constant whether the time has no names, which the probe would take for its own columns
      */
     String narrowed(TableColumnName column, String operator, String time, boolean constant) {
+        return bound(column, false, operator, time, constant);
+    }
+
+    private String bound(TableColumnName column, boolean trimmed, String operator, String time, boolean constant) {
         if (operator.startsWith("<")) {
             return "substr(" + time + ", 1, " + "2000-01-01T00:00".length() + ") || 'a'";
         }
         String day = "substr(" + time + ", 1, " + "2000-01-01".length() + ")";
         String table = column.table();
-        if (table == null || !constant || !canProbe(column, table)) {
+        if (table == null
+                || !constant
+                || !canProbe(column, table, trimmed ? "" : column.column().name())) {
             return day;
         }
-        String name = SqlNames.quote(column.column().name());
+        String quoted = SqlNames.quote(column.column().name());
+        String name = trimmed ? withoutZone(quoted) : quoted;
         conditions.add(name + " >= " + day + " AND " + name + " < " + day + " || 'T'");
         // Without its final zeros, the time is a start of each of its forms.
         return "iif(EXISTS (SELECT 1 FROM main." + SqlNames.quote(table) + " WHERE " + String.join(" AND ", conditions)
                 + "), " + day + ", rtrim(" + time + ", '0.:Z'))";
     }
 
-    private boolean canProbe(TableColumnName column, String table) {
+    private boolean canProbe(TableColumnName column, String table, String indexed) {
         if (scope.where >= 0) {
             collect(column, scope.where, sql.size());
         }
         return rewrite.schema().keys(table).indexes().stream().anyMatch(index -> {
-            int position = index.columns().indexOf(column.column().name());
+            int position = index.columns().indexOf(indexed);
             return !index.partial()
                     && position >= 0
                     && fixed.containsAll(index.columns().subList(0, position));
