@@ -47,6 +47,8 @@ class TimesTest {
             CREATE TABLE remark (id INTEGER PRIMARY KEY, sensor TEXT, at TIMESTAMP, FOREIGN KEY (sensor, at) REFERENCES reading);
             CREATE TABLE ev (id INTEGER PRIMARY KEY, created TIMESTAMP DEFAULT CURRENT_TIMESTAMP,
                 ends TEXT DEFAULT (datetime('now', '+1 hour')), advised TEXT DEFAULT (strftime('%Y-%m-%dT%H:%M:%fZ')));
+            CREATE TABLE polled (id INTEGER PRIMARY KEY, at TEXT);
+            CREATE INDEX by_time ON polled (rtrim(at, 'Z'), id);
             CREATE VIEW valid AS SELECT id FROM t WHERE at > CURRENT_TIMESTAMP;
             """;
 
@@ -336,6 +338,50 @@ class TimesTest {
                                 "SELECT created || ends || advised FROM ev WHERE created <= datetime('now') AND ends > CURRENT_TIMESTAMP"))
                 .isNotEmpty()
                 .allMatch(text -> text.matches(FORM.repeat(3)));
+    }
+
+    @Test
+    void aTimeCalculatedFromAnOldCurrentTimestampStaysInUtc() throws SQLException {
+        TimeZone.setDefault(TimeZone.getTimeZone("Asia/Tokyo"));
+        run(
+                "INSERT INTO t (id, at) VALUES (1, ?)",
+                run("SELECT CURRENT_TIMESTAMP").get(0));
+        run("UPDATE t SET at = datetime(at, '+1 hour')");
+
+        assertThat(run("SELECT id FROM t WHERE at > CURRENT_TIMESTAMP")).containsExactly("1");
+    }
+
+    /** The first condition fails for the rows an hour outside the range. */
+    @Test
+    void anInstantOfStrftimeNarrowsTheIndex() throws SQLException {
+        run("INSERT INTO t (id, at) VALUES (0, ?), (1, ?), (2, ?)", NOON.minusSeconds(3600), NOON, NOON.toString());
+        run("INSERT INTO t (id, at) VALUES (3, ?)", NOON.plusSeconds(3600));
+        TimeZone.setDefault(TimeZone.getTimeZone("UTC"));
+        String noon = "strftime('%Y-%m-%dT%H:%M:%fZ', '2026-03-01 11:00', '+1 hour')";
+
+        assertThat(run("SELECT id FROM t WHERE json(iif(id % 3, 1, 'x')) AND at BETWEEN " + noon + " AND " + noon))
+                .containsExactly("1", "2");
+        assertThat(
+                        run(
+                                "SELECT id FROM t WHERE at > strftime('%Y-%m-%dT%H:%M:%SZ', (SELECT max(at) FROM t), '-1 hour')"))
+                .containsExactly("3");
+    }
+
+    /** The first condition fails for the row before the range. */
+    @Test
+    void aPollerThatSortsWithoutTheZoneNarrowsItsIndex() throws SQLException {
+        run(
+                "INSERT INTO polled VALUES (0, ?), (1, ?), (2, ?), (3, ?)",
+                NOON.minusSeconds(60),
+                NOON,
+                NOON.plusMillis(200),
+                NOON.toString());
+
+        assertThat(run(
+                        "SELECT id FROM polled WHERE json(iif(id, 1, 'x')) AND at >= ?1 AND (at > ?1 OR id > 1)"
+                                + " ORDER BY rtrim(at, 'Z'), id LIMIT 100",
+                        NOON))
+                .containsExactly("3", "2");
     }
 
     @Test
