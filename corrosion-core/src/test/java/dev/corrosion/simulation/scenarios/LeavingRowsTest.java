@@ -75,7 +75,7 @@ class LeavingRowsTest {
 
     @Test
     void failedInsertOutlastsAFailedDeletionAndIsRetriedWithItsValues() {
-        release("SELECT id, owner, note, 0.1 + 0.2 AS sum FROM account", "id", "owner", "note", "sum");
+        release("SELECT id, owner, note, CAST(0.1 AS REAL) + 0.2 AS sum FROM account", "id", "owner", "note", "sum");
         app.isFailing = true;
         app.write("INSERT INTO account VALUES (1, lower(quote(x'00')), NULL, x'00')");
         app.run(1);

@@ -53,6 +53,7 @@ final class RowRestore {
     private final boolean overwrite;
     private final Output output;
     private final boolean hasTriggers;
+    private boolean copiesExactly;
     private final TableOptions options;
 
     /** Each remark with the number of rows to which it applies. */
@@ -292,10 +293,12 @@ final class RowRestore {
     }
 
     private void writeAll(Consumer<Consumer<List<Saved>>> source) {
-        if (hasTriggers) {
-            try {
-                client.write(SkipTriggers.STATEMENT);
-            } catch (CorrosionException e) {
+        try {
+            client.write(SkipTriggers.STATEMENT);
+            copiesExactly = true;
+        } catch (CorrosionException e) {
+            // Without triggers, a limited token may restore too. The comparison reports what the table rounds.
+            if (hasTriggers) {
                 throw BackupCheck.refusal("the triggers of " + table.name() + " must not fire for restored rows. Use a"
                         + " node of this version, and a token with the scopes read and write for all tables. The node"
                         + " answered: " + e.getMessage());
@@ -319,7 +322,7 @@ final class RowRestore {
         if (rows.isEmpty()) {
             return;
         }
-        List<Statement> statements = new ArrayList<>(hasTriggers ? List.of(SkipTriggers.STATEMENT) : List.of());
+        List<Statement> statements = new ArrayList<>(copiesExactly ? List.of(SkipTriggers.STATEMENT) : List.of());
         int first = statements.size();
         rows.forEach(row -> statements.add(statement(row)));
         try {

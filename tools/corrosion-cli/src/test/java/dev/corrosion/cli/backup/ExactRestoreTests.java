@@ -109,6 +109,18 @@ class ExactRestoreTests {
         assertThat(agent.values("SELECT customer FROM orders ORDER BY id")).containsExactly(7L, 8L);
     }
 
+    /** An earlier release stored such values in a column with a scale. */
+    @Test
+    void keepsDecimalsThatTheColumnWouldRoundOrRefuse() {
+        String schema = "CREATE TABLE orders (id INTEGER PRIMARY KEY, total NUMERIC%s);";
+        Path backup = backupOf(schema.formatted(""), "INSERT INTO orders VALUES (1, 5.005), (2, 12345)");
+        TestAgent agent = start(schema.formatted("(4,2)"));
+
+        restore(agent, backup);
+
+        assertThat(agent.values("SELECT total FROM orders ORDER BY id")).containsExactly(5.005, 12345L);
+    }
+
     @Test
     void firesNoTriggers() {
         Path backup = backupOf(OUTBOX, "INSERT INTO orders VALUES (1, 2.0), (2, 2.5)", "DELETE FROM outbox");
