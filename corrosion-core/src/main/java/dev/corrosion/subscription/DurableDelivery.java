@@ -26,6 +26,7 @@ final class DurableDelivery implements ResultDelivery {
 
     private final Journal journal;
     private final QueryIdentity identity;
+    private final @Nullable QueryIdentity former;
     private final Statement query;
     private final List<String> columns;
 
@@ -48,12 +49,19 @@ final class DurableDelivery implements ResultDelivery {
     /**
      * Creates a delivery that has not been opened.
      *
+     * @param former identity whose stored state this query takes over, unless it has its own
      * @param query query with its parameters as SQLite stores them
      * @param columns names of its columns
      */
-    DurableDelivery(Journal journal, QueryIdentity identity, Statement query, List<String> columns) {
+    DurableDelivery(
+            Journal journal,
+            QueryIdentity identity,
+            @Nullable QueryIdentity former,
+            Statement query,
+            List<String> columns) {
         this.journal = journal;
         this.identity = identity;
+        this.former = former;
         this.query = query;
         this.columns = columns;
     }
@@ -66,6 +74,11 @@ final class DurableDelivery implements ResultDelivery {
 
             @Override
             public void write(JournalTables tables) throws SQLException {
+                if (former != null && !tables.rename(former.bytes(), identity.bytes(), query, journal.inUse())) {
+                    failure = new CorrosionException("the earlier subscription is still ending: subscribe again");
+                    onFailure.accept(failure);
+                    return;
+                }
                 Stored known;
                 try {
                     known = tables.load(identity.bytes(), columns);

@@ -53,6 +53,7 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import reactor.core.Exceptions;
@@ -407,7 +408,7 @@ public final class Subscriptions implements AutoCloseable {
         Evaluation evaluation = evaluation(statement);
         SubscriptionOptions.Position from = options.from();
         if (from == null) {
-            return enter(QueryIdentity.of(evaluation, options.isDurable()), statement, evaluation, true);
+            return enter(QueryIdentity.of(evaluation, options.isDurable()), statement, evaluation, true, null);
         }
         SharedQuery known = queries.get(QueryIdentity.of(evaluation, false));
         if (known != null && known.id().equals(from.subscription()) && known.enter(false)) {
@@ -417,16 +418,45 @@ public final class Subscriptions implements AutoCloseable {
             throw new SubscriptionLostException("subscription " + from.subscription()
                     + " of this query is unknown, and was not durable: " + EventSubscriber.ANEW);
         }
-        return enter(QueryIdentity.of(evaluation, true), statement, evaluation, false);
+        QueryIdentity identity = QueryIdentity.of(evaluation, true);
+        return enter(identity, statement, evaluation, false, former(from.subscription(), identity, evaluation));
     }
 
-    private SharedQuery enter(QueryIdentity identity, Statement statement, Evaluation evaluation, boolean fromStart) {
+    /** Returns the identity that an earlier release gave this query, if it is another and has no subscribers. */
+    private @Nullable QueryIdentity former(UUID id, QueryIdentity identity, Evaluation evaluation) {
+        Journal journal = journals.known();
+        Statement stored = journal == null || queries.containsKey(identity)
+                ? null
+                : journal.find(id).orElse(null);
+        Evaluation earlier;
+        try {
+            earlier = stored == null ? null : evaluation(stored);
+        } catch (CorrosionException e) {
+            return null; // it no longer fits the schema, and so is another query
+        }
+        if (earlier == null || !EarlierBinding.isSame(earlier, evaluation)) {
+            return null;
+        }
+        QueryIdentity former = QueryIdentity.of(earlier, true);
+        SharedQuery running = queries.get(former);
+        if (running != null && !former.equals(identity)) {
+            end(running, engine.now()); // a client of that release has left it
+        }
+        return former.equals(identity) || queries.containsKey(former) ? null : former;
+    }
+
+    private SharedQuery enter(
+            QueryIdentity identity,
+            Statement statement,
+            Evaluation evaluation,
+            boolean fromStart,
+            @Nullable QueryIdentity former) {
         while (true) {
             SharedQuery known = queries.get(identity);
             if (known != null && known.enter(fromStart)) {
                 return known;
             }
-            SharedQuery made = make(identity, statement, evaluation);
+            SharedQuery made = make(identity, statement, evaluation, former);
             made.enter(fromStart);
             // Another subscriber must not join before the query has begun. This monitor holds it in SharedQuery.enter.
             synchronized (made) {
@@ -461,11 +491,13 @@ public final class Subscriptions implements AutoCloseable {
         }
     }
 
-    private SharedQuery make(QueryIdentity identity, Statement statement, Evaluation evaluation) {
+    private SharedQuery make(
+            QueryIdentity identity, Statement statement, Evaluation evaluation, @Nullable QueryIdentity former) {
         ResultDelivery delivery = identity.durable()
                 ? new DurableDelivery(
                         journals.current(),
                         identity,
+                        former,
                         Statement.of(statement.sql(), evaluation.parameters().toArray()),
                         evaluation.analysis().columns())
                 : ResultDelivery.IMMEDIATE;

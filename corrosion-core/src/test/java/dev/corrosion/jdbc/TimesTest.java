@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.corrosion.JavaValues;
+import java.math.BigDecimal;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -425,6 +426,31 @@ class TimesTest {
                 operands.add(String.valueOf(steps.getString("p4")));
             }
             assertThat(operands).contains("rtrim(2)").noneMatch(operand -> operand.startsWith("time_as"));
+        }
+    }
+
+    @Test
+    void aRangeFindsRowsWithTheLargestOffsets() throws SQLException {
+        run("INSERT INTO t (id, at) VALUES (1, '2026-02-28T18:00-18:00'), (2, '2026-03-02T06:00+18:00')");
+        OffsetDateTime noon = NOON.atOffset(ZoneOffset.UTC);
+
+        assertThat(run("SELECT id FROM t WHERE at BETWEEN ?1 AND ?1", noon)).containsExactly("1", "2");
+        assertThat(run("SELECT id FROM t WHERE at = datetime('2026-03-01T12:00:00Z')"))
+                .containsExactly("1", "2");
+    }
+
+    @Test
+    void rewritingKeepsNamesAndFindsTimesInJson() throws SQLException {
+        run("INSERT INTO t (id, at, plain) VALUES (1, ?, json_object('at', ?))", NOON, NOON.toString());
+
+        assertThat(run("SELECT id FROM t WHERE at = plain ->> 'at'")).containsExactly("1");
+        assertThat(run("SELECT main.valid.id FROM main.valid")).isEmpty();
+        try (PreparedStatement select = connection.prepareStatement("SELECT g*?, g*? twice FROM t")) {
+            select.setObject(1, BigDecimal.ONE);
+            select.setObject(2, BigDecimal.TEN);
+            ResultSet row = select.executeQuery();
+            assertThat(row.getMetaData().getColumnLabel(1)).isEqualTo("g*?");
+            assertThat(row.getMetaData().getColumnLabel(2)).isEqualTo("twice");
         }
     }
 

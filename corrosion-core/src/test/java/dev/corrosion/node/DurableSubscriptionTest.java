@@ -15,20 +15,27 @@ import dev.corrosion.SubscriptionLimits;
 import dev.corrosion.SubscriptionLostException;
 import dev.corrosion.SubscriptionOptions;
 import java.io.IOException;
+import java.math.BigDecimal;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.LocalDateTime;
+import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import reactor.core.Disposable;
 import reactor.test.StepVerifier;
@@ -123,6 +130,61 @@ class DurableSubscriptionTest {
 
     private static void await(org.awaitility.core.ThrowingRunnable assertion) {
         Awaitility.await().untilAsserted(assertion);
+    }
+
+    @Test
+    void aTimeFixesAKey() {
+        Instant time = Instant.parse("2026-03-01T12:00:00Z");
+        for (Object value : List.of(time, time.atZone(ZoneOffset.UTC), LocalDateTime.ofInstant(time, ZoneOffset.UTC))) {
+            assertThat(node.explain(Statement.of("SELECT title FROM todo WHERE id = ?", value))
+                            .key())
+                    .isNotNull();
+        }
+    }
+
+    /** The SQL and the values that release 3269f15c stored for a query, and that query. */
+    static Stream<Arguments> boundEarlier() {
+        String select = "SELECT id, title FROM todo WHERE ";
+        String noon = "2026-03-01T12:00:00Z";
+        Instant time = Instant.parse(noon);
+        return Stream.of(
+                Arguments.of(
+                        Statement.of(
+                                select + "(title >= rtrim(?1, '0.:Z') AND rtrim(title, '0.:Z') > rtrim(?1, '0.:Z'))",
+                                noon),
+                        Statement.of(select + "title > ?", time)),
+                Arguments.of(
+                        Statement.of(select + "(title NOT IN (?1, ?2))", noon, "2026-03-01T12:00:00.000Z"),
+                        Statement.of(select + "title <> ?", time)),
+                Arguments.of(
+                        Statement.of(select + "title > ?", "2026-03-01T14:00+02:00"),
+                        Statement.of(select + "title > ?", time.atOffset(ZoneOffset.ofHours(2)))),
+                Arguments.of(
+                        Statement.of(select + "title > ?", "2026-03-01T12:00"),
+                        Statement.of(select + "title > ?", LocalDateTime.ofInstant(time, ZoneOffset.UTC))),
+                Arguments.of(
+                        Statement.of(select + "id * ? > 1", 1.5),
+                        Statement.of(select + "id * ? > 1", new BigDecimal("1.50"))));
+    }
+
+    @ParameterizedTest
+    @MethodSource("boundEarlier")
+    void continuesAQueryThatTheLastReleaseBoundOtherwise(Statement earlier, Statement query) {
+        node.write(Statement.of("INSERT INTO todo (id, title) VALUES (1, '2026-04-01T00:00:00Z')"));
+        Subscriber before = subscribe(earlier);
+        restart(() -> {});
+        node.write(Statement.of("INSERT INTO todo (id, title) VALUES (2, '2026-05-01T00:00:00Z')"));
+        Statement changed =
+                Statement.of(query.sql() + " AND done = 0", query.parameters().toArray());
+        StepVerifier.create(node.subscribe(changed, DURABLE.from(before.subscription, before.changeId)))
+                .expectError(SubscriptionLostException.class)
+                .verify(SOON);
+
+        Subscriber after = resume(query, before);
+
+        assertThat(after.result()).hasSize(2);
+        assertThat(after.events).noneMatch(RowSnapshot.class::isInstance);
+        assertThat(after.events).filteredOn(RowChange.class::isInstance).hasSize(1);
     }
 
     @ParameterizedTest

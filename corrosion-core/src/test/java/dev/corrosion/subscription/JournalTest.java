@@ -119,7 +119,7 @@ class JournalTest {
     }
 
     private DurableDelivery delivery(String name) {
-        DurableDelivery delivery = new DurableDelivery(journal, identity(name), Statement.of(name), COLUMNS);
+        DurableDelivery delivery = new DurableDelivery(journal, identity(name), null, Statement.of(name), COLUMNS);
         delivery.open(stored -> {}, failures::add);
         return delivery;
     }
@@ -139,7 +139,7 @@ class JournalTest {
 
     private @Nullable Stored load(String name) {
         List<Stored> loaded = new ArrayList<>();
-        DurableDelivery delivery = new DurableDelivery(journal, identity(name), Statement.of(name), COLUMNS);
+        DurableDelivery delivery = new DurableDelivery(journal, identity(name), null, Statement.of(name), COLUMNS);
         delivery.open(
                 stored -> {
                     if (stored != null) {

@@ -5,8 +5,11 @@ import dev.corrosion.query.grammar.SQLiteParser.Predicate_equalityContext;
 import dev.corrosion.query.grammar.SQLiteParser.Predicate_inContext;
 import dev.corrosion.query.grammar.SQLiteParser.Predicate_isContext;
 import dev.corrosion.query.grammar.SQLiteParser.Primary_columnContext;
+import dev.corrosion.shaded.antlr.CharStream;
 import dev.corrosion.shaded.antlr.ParserRuleContext;
+import dev.corrosion.shaded.antlr.misc.Interval;
 import dev.corrosion.sql.SqlNames;
+import dev.corrosion.sql.TimeSql;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -41,7 +44,9 @@ public final class ResultKey {
     private static List<String> varyingKeys(SelectParts parts) {
         List<Expressions.ResolvedColumn> fixed = new ArrayList<>();
         for (ParserRuleContext conjunct : parts.conjuncts()) {
-            if (fixedBy(Expressions.unwrap(conjunct)) instanceof Primary_columnContext name) {
+            ParserRuleContext condition = Expressions.unwrap(conjunct);
+            ParserRuleContext time = timeFixedBy(condition);
+            if ((time == null ? fixedBy(condition) : time) instanceof Primary_columnContext name) {
                 Expressions.resolve(name, parts.sources()).ifPresent(fixed::add);
             }
         }
@@ -60,6 +65,19 @@ public final class ResultKey {
             }
         }
         return keys;
+    }
+
+    /** Returns the expression that a condition compares with the forms of one time, or null. */
+    private static @Nullable ParserRuleContext timeFixedBy(ParserRuleContext condition) {
+        CharStream text = condition.getStop().getInputStream();
+        int end = condition.getStop().getStopIndex();
+        if (!text.getText(Interval.of(end, end + TimeSql.ONE_VALUE.length())).endsWith(TimeSql.ONE_VALUE)) {
+            return null;
+        }
+        ParserRuleContext left = condition.getChild(ParserRuleContext.class, 0);
+        boolean constant =
+                ParsedSelect.all(condition, Primary_columnContext.class).size() == 1;
+        return constant ? Expressions.unwrap(left) : null;
     }
 
     /** Returns the expression that a condition equates with one constant, or null. */

@@ -152,6 +152,22 @@ public final class JournalTables implements ConnectionSetup {
         return number("SELECT last_insert_rowid()");
     }
 
+    /** Gives a stored query another identity and SQL, unless that identity exists. Returns false if the query is in use. */
+    public boolean rename(byte[] former, byte[] identity, Statement query, Set<Long> inUse) throws SQLException {
+        long number = number("SELECT number FROM query WHERE identity = ?", former);
+        if (inUse.contains(number)) {
+            return false;
+        }
+        update(
+                "UPDATE OR IGNORE query SET identity = ?, sql = ?, parameters = ?, parameter_count = ? WHERE number = ?",
+                identity,
+                query.sql(),
+                PackedValues.pack(query.parameters()),
+                query.parameters().size(),
+                number);
+        return true;
+    }
+
     public void complete(long query, long rowId) throws SQLException {
         update("UPDATE query SET complete = 1, row_id = max(row_id, ?) WHERE number = ?", rowId, query);
     }

@@ -79,6 +79,9 @@ final class Binding {
     /** The text that a time gets in an operand whose form is not the usual one. */
     private Function<Object, String> timeForm = TimeForms::sortable;
 
+    /** See {@link ResultLabels}. */
+    private Map<Integer, String> labels = Map.of();
+
     private boolean rewritten;
     private int depth;
 
@@ -108,6 +111,9 @@ final class Binding {
         try {
             for (current = 1; current <= values.size(); current++) {
                 given.add(conversion.plain(values.get(current - 1)));
+            }
+            if (given.stream().anyMatch(value -> value instanceof BigDecimal || TimeForms.isTime(value))) {
+                labels = ResultLabels.of(sql, uses);
             }
             String text = copy(new Span(0, tokens.size() - 1));
             if (rewritten) {
@@ -161,10 +167,12 @@ final class Binding {
                 i = decimal.last();
             } else if (uses.number(i) > 0) {
                 replacement = parameter(i, uses.place(i).operand().equals(span) ? form : Form.USUAL);
+            } else if (depth == 1 && labels.containsKey(i)) {
+                replacement = tokens.token(i).text();
             } else {
                 continue;
             }
-            text.append(sql, copied, start).append(replacement);
+            text.append(sql, copied, start).append(replacement).append(depth == 1 ? labels.getOrDefault(i, "") : "");
             copied = tokens.token(i).end();
         }
         depth--;

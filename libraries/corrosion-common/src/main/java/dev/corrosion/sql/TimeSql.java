@@ -10,7 +10,6 @@ import java.time.ZonedDateTime;
 import java.util.List;
 import java.util.StringJoiner;
 import java.util.function.Function;
-import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 
 /**
@@ -31,11 +30,19 @@ public final class TimeSql {
     /** Like {@link #WRITTEN}, for a time with an offset whose text is that of an instant. Old keys may have other offsets. */
     public static final String WRITTEN_IN_UTC = "'corrosion:utc'";
 
-    /** Marks a day that is beyond all texts of a time, whatever their offsets are. */
+    /** Marks a text that is beyond all texts of a time, whatever their offsets are. */
     public static final String DAY = "'corrosion:day'";
 
-    /** Marks such a day if no offsets are expected, so that an index may be searched from the time itself, which precedes the mark. */
+    /** Marks such a text if an index may be searched from a nearer time, which precedes the mark. */
     public static final String BOUND = "'corrosion:bound'";
+
+    /** Follows a condition that gives its first column one value, although it allows several texts. */
+    public static final String ONE_VALUE = " /* one time */";
+
+    private static final String MINUTE = "'%Y-%m-%dT%H:%M'";
+
+    /** The largest offset, and the minute that a time has begun. */
+    private static final String REACH = "1081 minutes";
 
     private static final Pattern ALONE = Pattern.compile("\\?\\d+|'[^']*'");
 
@@ -71,7 +78,7 @@ public final class TimeSql {
             StringJoiner list = new StringJoiner(", ", left + (operator.startsWith("=") ? " IN (" : " NOT IN ("), ")");
             List<String> forms = StoredTimes.all(time);
             forms.forEach(form -> list.add(right.as(other -> other.equals(time) ? form : TimeForms.sortable(other))));
-            return list.toString();
+            return list + (operator.startsWith("=") ? ONE_VALUE : "");
         }
         String is = " " + operator + " ";
         if (time instanceof LocalTime) {
@@ -121,16 +128,31 @@ public final class TimeSql {
      * @param near see {@link #BOUND}
      */
     public static String within(String left, String operator, String low, String high, boolean near, String exact) {
-        String before = "coalesce(date(" + low + ", '-18 hours'), '', ";
-        String after = "coalesce(date(" + high + ", '+42 hours'), 'A', ";
-        UnaryOperator<String> mark = time -> (near ? time + ", " + BOUND : DAY) + ")";
-        String from = left + " >= " + before + mark.apply(low) + " AND ";
-        String to = left + " < " + after + mark.apply(high) + " AND ";
+        String lower = dayBefore(low) + (near ? low : earliest(low)) + ", " + BOUND + ")";
+        return within(left, operator, low, high, lower, near, exact);
+    }
+
+    /** Returns a text that precedes those of a time with any offset, if they have a T. */
+    public static String earliest(String time) {
+        return "coalesce(strftime(" + MINUTE + ", " + time + ", '-" + REACH + "'), '')";
+    }
+
+    private static String dayBefore(String time) {
+        return "coalesce(date(" + time + ", '-18 hours'), '', ";
+    }
+
+    /** Like the other {@code within}, with the text from which an index is read. */
+    public static String within(
+            String left, String operator, String low, String high, String lower, boolean near, String exact) {
+        String before = dayBefore(low);
+        String after = "coalesce(strftime(" + MINUTE + ", " + high + ", '+" + REACH + "'), 'A', ";
+        String from = left + " >= " + lower + " AND ";
+        String to = left + " < " + after + (near ? high + ", " + BOUND : DAY) + ") AND ";
         return switch (operator) {
             case ">", ">=" -> from + "(" + left + " >= " + after + DAY + ") OR " + exact + ")";
             case "<", "<=" ->
                 to + "(" + left + " < " + before + DAY + ") AND " + left + " >= '0000-' OR " + exact + ")";
-            case "=", "==" -> from + to + exact;
+            case "=", "==" -> left + " >= " + lower + ONE_VALUE + " AND " + to + exact;
             default -> exact;
         };
     }
@@ -141,7 +163,8 @@ public final class TimeSql {
      */
     public static String instant(String operand) {
         // With INSTANT_FORMAT, the node would take this for a time of the user, and compare it by value once more.
-        return ("CASE WHEN substr(@, 30) = 'Z' THEN @ WHEN @ < '' THEN strftime('%Y-%m-%dT%H:%M:%f'"
+        return ("CASE WHEN substr(@, 30) = 'Z' THEN @ WHEN @ GLOB '????-??-??T??:??*Z' THEN rtrim(@, 'Z') || substr('"
+                        + TimeForms.ZEROS + "Z', min(length(@), 30)) WHEN @ < '' THEN strftime('%Y-%m-%dT%H:%M:%f'"
                         + ", @ / 1000.0, 'unixepoch') || '000000Z' ELSE coalesce(strftime('%Y-%m-%dT%H:%M:%S', substr(@, 1,"
                         + " instr(@ || '[', '[') - 1)) || " + fraction(20) + " || 'Z', replace(@, '+', 'A')) END")
                 .replace("@", operand);

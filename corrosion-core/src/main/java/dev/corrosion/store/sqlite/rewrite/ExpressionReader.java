@@ -257,6 +257,9 @@ final class ExpressionReader {
             table = name;
             name = sql.name();
         }
+        if (table != null && sql.at == first + 5 && rewrite.schema().view(table) != null) {
+            sql.replace(first, first + 2, sql.original(first + 2, first + 2)); // a subquery may replace the view
+        }
         Column column = scope.find(table, name);
         if (column == null && table == null) {
             rewrite.requireName(sql, first);

@@ -204,7 +204,10 @@ final class QueryReader {
         }
         SqlToken end = sql.token(last);
         boolean isName = end.kind() == SqlToken.Kind.WORD || end.kind() == SqlToken.Kind.QUOTED;
-        if (isName && (first == last || (last - first == 2 && sql.word(last - 1).equals(".")))) {
+        boolean qualified = (last - first == 2 || last - first == 4)
+                && sql.word(first + 1).equals(".")
+                && sql.word(last - 1).equals(".");
+        if (isName && (first == last || qualified)) {
             if (value.digits() != null) {
                 sql.alias(value.first(), value.last(), rewrite.generated.asDeclared(end.name()));
             }

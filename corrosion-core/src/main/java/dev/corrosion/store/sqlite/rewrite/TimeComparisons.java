@@ -170,10 +170,12 @@ final class TimeComparisons {
         if (!ranged || column == null) {
             return exact;
         }
-        if (only == null || !times.isLikeInstant(only)) {
-            return TimeSql.within(compared, operator, "min" + both, "max" + both, false, exact);
-        }
         TimeRanges ranges = new TimeRanges(sql, rewrite, scope);
+        if (only == null || !times.isLikeInstant(only)) {
+            // The local time is within the reach of offsets too.
+            String lower = ranges.narrowed(column, ">", TimeSql.earliest(instant), isConstant(side));
+            return TimeSql.within(compared, operator, instant, instant, lower, false, exact);
+        }
         String from = operator.matches("[>=]=?")
                 ? compared + " >= " + ranges.narrowed(column, ">", "min" + both, isConstant(side)) + " AND "
                 : "";
@@ -192,6 +194,7 @@ final class TimeComparisons {
         return IntStream.rangeClosed(side.first(), side.last())
                 .noneMatch(i -> sql.token(i).kind() == SqlToken.Kind.QUOTED
                         || (sql.token(i).kind() == SqlToken.Kind.WORD
+                                && !sql.word(i).equals("CURRENT_TIMESTAMP")
                                 && !sql.word(i + 1).equals("(")));
     }
 
@@ -225,6 +228,11 @@ final class TimeComparisons {
 
     /** Between two tables, only a key is looked for in both forms, since other comparisons would lose their indexes. */
     private @Nullable String ofColumns(Scope scope, Side left, String operator, Side right) {
+        if (isOfJson(left) != isOfJson(right)) {
+            return isOfJson(left)
+                    ? withJson(scope, right, MIRRORED.getOrDefault(operator, operator), left)
+                    : withJson(scope, left, operator, right);
+        }
         TableColumnName second = TableColumnName.at(sql, rewrite, scope, right.first(), right.last());
         TableColumnName first = second == null || !second.isTime(rewrite)
                 ? null
@@ -243,6 +251,36 @@ final class TimeComparisons {
         }
         return operator.startsWith("=") && (first.isKey(rewrite) || second.isKey(rewrite))
                 ? one + " IN " + TimeWrites.bothForms(other) + " AND " + other + " IN " + TimeWrites.bothForms(one)
+                : null;
+    }
+
+    /** Returns whether an operand is {@code doc ->> 'path'} or {@code json_extract(doc, 'path')}. */
+    private boolean isOfJson(Side side) {
+        int length = side.last() - side.first();
+        return sql.word(side.first()).equals("JSON_EXTRACT")
+                ? (length == 5 || length == 7) && sql.word(side.last()).equals(")")
+                : length >= 2 && sql.word(side.last() - 1).equals("->>");
+    }
+
+    /** A document has its times as Jackson has written them. Between two tables, only a column of a type for times is affected. */
+    private @Nullable String withJson(Scope scope, Side other, String operator, Side json) {
+        TableColumnName column = TableColumnName.at(sql, rewrite, scope, other.first(), other.last());
+        if (column == null || !column.column().type().equals(ValueType.OTHER)) {
+            return null;
+        }
+        int name = json.first() + (sql.word(json.first()).equals("JSON_EXTRACT") ? 2 : 0);
+        TableColumnName document = TableColumnName.at(
+                sql, rewrite, scope, name, name + (sql.word(name + 1).equals(".") ? 2 : 0));
+        String compared = text(other);
+        String value = text(json);
+        String is = " " + operator + " ";
+        String sortable = TimeRoutines.SORTABLE + "(" + value + ")";
+        if (document != null && document.source().name().equals(column.source().name())) {
+            return "iif(" + compared + " GLOB '[0-9P][0-9T-]*[:S]*', " + TimeRoutines.SORTABLE + "(" + compared + ")"
+                    + is + sortable + ", " + compared + is + value + ")";
+        }
+        return operator.startsWith("=") && column.isTime(rewrite) && !rewrite.isSubscribed()
+                ? compared + " IN (" + value + ", " + sortable + ")"
                 : null;
     }
 

@@ -1,0 +1,116 @@
+package dev.corrosion.subscription;
+
+import dev.corrosion.query.Evaluation;
+import dev.corrosion.sql.SqlNames;
+import dev.corrosion.sql.SqlToken;
+import dev.corrosion.sql.SqlToken.Kind;
+import dev.corrosion.sql.SqlTokenizer;
+import dev.corrosion.values.internal.TimeForms;
+import java.math.BigDecimal;
+import java.util.Arrays;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Recognizes a durable query that release 3269f15c has stored. The journal has only the SQL that results from binding the
+ * parameters, which was another for times and decimals. So two queries are compared by what no binding changes: their columns,
+ * names and values.
+ */
+final class EarlierBinding {
+
+    /** What only the present binding writes. */
+    private static final Pattern MARK = Pattern.compile("'corrosion:|DECIMAL_REAL");
+
+    private static final Pattern DECIMAL = Pattern.compile("CAST\\(\\?\\d+ AS ");
+    private static final Pattern NUMBER = Pattern.compile("-?\\d+(\\.\\d+)?(E[+-]?\\d{1,9})?");
+    private static final Pattern QUOTED_TIME = Pattern.compile("\"([\\dP][^\"]*)\"");
+
+    /** The words and constants that either binding may add. */
+    private static final Set<String> ADDED = Set.of(("and or not in is null between glob case when then else end as int"
+                    + " integer real numeric decimal_real text select from where corrosion_place '0.:Z' 'Z' 1 16")
+            .split(" ", -1));
+
+    private EarlierBinding() {}
+
+    /** Returns whether a stored query is this query, as the earlier release has bound it. */
+    static boolean isSame(Evaluation stored, Evaluation query) {
+        boolean affected = MARK.matcher(query.sql()).find()
+                || DECIMAL.matcher(query.sql()).find()
+                || query.parameters().stream().anyMatch(EarlierBinding::isTime);
+        if (!(affected || stored.parameters().stream().anyMatch(EarlierBinding::hasOldTime))
+                || MARK.matcher(stored.sql()).find()) {
+            return false;
+        }
+        Set<Object> before = values(stored);
+        Set<Object> now = values(query);
+        return columns(stored).equals(columns(query))
+                && tokens(stored, Kind.WORD, Kind.QUOTED).equals(tokens(query, Kind.WORD, Kind.QUOTED))
+                && tokens(query, Kind.LITERAL, Kind.NUMBER).containsAll(tokens(stored, Kind.LITERAL, Kind.NUMBER))
+                && now.containsAll(before)
+                // A time now brings its other forms, some of which are in another zone.
+                && now.stream().allMatch(value -> before.contains(value) || isTime(value));
+    }
+
+    private static boolean hasOldTime(@Nullable Object value) {
+        return value instanceof String text && !text.equals(sortable(text));
+    }
+
+    private static boolean isTime(@Nullable Object value) {
+        return value instanceof String text && TimeForms.parse(text) != null;
+    }
+
+    /** A column without an alias is named after its SQL. */
+    private static List<String> columns(Evaluation query) {
+        return query.analysis().columns().stream()
+                .map(name -> name.contains("?") ? "?" : name)
+                .toList();
+    }
+
+    /** Returns the different tokens of two kinds, without the names of functions. */
+    private static Set<String> tokens(Evaluation query, Kind one, Kind other) {
+        List<SqlToken> all = SqlTokenizer.tokenize(query.sql());
+        Set<String> found = new HashSet<>();
+        for (int i = 0; i < all.size(); i++) {
+            SqlToken token = all.get(i);
+            boolean call = token.kind() == Kind.WORD
+                    && i + 1 < all.size()
+                    && all.get(i + 1).is("(");
+            boolean label = token.kind() == Kind.QUOTED && token.text().contains("?");
+            if ((token.kind() == one || token.kind() == other) && !call && !label) {
+                found.add(token.kind() == Kind.WORD ? SqlNames.lower(token.text()) : token.text());
+            }
+        }
+        found.removeAll(ADDED);
+        return found;
+    }
+
+    private static Set<Object> values(Evaluation query) {
+        return query.parameters().stream().map(EarlierBinding::value).collect(Collectors.toSet());
+    }
+
+    /** Returns one object for all forms of a value. */
+    private static Object value(@Nullable Object parameter) {
+        String text = parameter instanceof byte[] bytes ? Arrays.toString(bytes) : String.valueOf(parameter);
+        if (NUMBER.matcher(text).matches()) {
+            BigDecimal number = new BigDecimal(text).stripTrailingZeros();
+            return number.scale() > 0 ? (Object) number.doubleValue() : number;
+        }
+        String form = sortable(text);
+        // One bound stands for all times after the year 9999.
+        return form.startsWith("9999-12-3") || form.matches("\\+\\d{5,}-\\d\\d-.*") ? "9999-12-31" : form;
+    }
+
+    /** Converts a time, or those in a JSON text. */
+    private static String sortable(String text) {
+        return text.startsWith("[") || text.startsWith("{")
+                ? QUOTED_TIME
+                        .matcher(text)
+                        .replaceAll(time -> Matcher.quoteReplacement('"' + TimeForms.converted(time.group(1)) + '"'))
+                : TimeForms.converted(text);
+    }
+}
