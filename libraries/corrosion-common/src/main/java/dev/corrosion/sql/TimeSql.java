@@ -166,7 +166,11 @@ public final class TimeSql {
         return ("CASE WHEN substr(@, 30) = 'Z' THEN @ WHEN @ GLOB '????-??-??T??:??*Z' THEN rtrim(@, 'Z') || substr('"
                         + TimeForms.ZEROS + "Z', min(length(@), 30)) WHEN @ < '' THEN strftime('%Y-%m-%dT%H:%M:%f'"
                         + ", @ / 1000.0, 'unixepoch') || '000000Z' ELSE coalesce(strftime('%Y-%m-%dT%H:%M:%S', substr(@, 1,"
-                        + " instr(@ || '[', '[') - 1)) || " + fraction(20) + " || 'Z', replace(@, '+', 'A')) END")
+                        + " instr(@ || '[', '[') - 1)) || " + fraction(20)
+                        // SQLite reads offsets only up to 14 hours.
+                        + " || 'Z', iif(@ GLOB '*T*[-+]1[5-8]:??', strftime('%Y-%m-%dT%H:%M:%S', substr(@, 1, min(19,"
+                        + " length(@) - 6)), iif(substr(@, -6, 1) = '-', '+', '-') || substr(@, -5)) || " + fraction(20)
+                        + " || 'Z', NULL), replace(@, '+', 'A')) END")
                 .replace("@", operand);
     }
 
