@@ -21,12 +21,14 @@ import java.sql.SQLDataException;
 import java.sql.SQLException;
 import java.sql.SQLXML;
 import java.sql.Time;
+import java.sql.Timestamp;
 import java.time.Instant;
 import java.time.ZonedDateTime;
 import java.util.ArrayList;
 import java.util.Calendar;
 import java.util.Date;
 import java.util.List;
+import java.util.TimeZone;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -102,9 +104,12 @@ final class JdbcParameters {
         if (calendar != null && (value instanceof java.sql.Date || value instanceof Time)) {
             ZonedDateTime zoned =
                     millis((Date) value).atZone(calendar.getTimeZone().toZoneId());
-            return value instanceof Time
-                    ? zoned.toLocalTime()
-                    : zoned.toLocalDate().toString();
+            return value instanceof Time ? zoned.toLocalTime() : zoned.toLocalDate();
+        }
+        if (calendar != null
+                && value instanceof Timestamp stamp
+                && !calendar.getTimeZone().hasSameRules(TimeZone.getDefault())) {
+            return stamp.toInstant(); // the zone of this process has no part in it
         }
         try {
             return BINDER.snapshot(value);

@@ -112,7 +112,7 @@ final class VolatileCalls {
             readsCounters |= called && COUNTERS.contains(name);
             if (TimeFunctions.KEYWORDS.containsKey(name) || (called && name.equals("random"))) {
                 always.add(new Signature(name, 0));
-                if (name.equals("current_timestamp")) {
+                if (!name.equals("random")) {
                     always.add(new Signature("datetime", 1)); // the rewriter reads the fraction too
                 }
             } else if (called && name.equals("randomblob")) {

@@ -218,6 +218,15 @@ final class Binding {
         if (value instanceof LocalDate day && use == Use.RANGE && day.getYear() > 9999) {
             value = "9999-12-32"; // with its plus, it would sort first
         }
+        if (value instanceof LocalDate day
+                && binaryUuids
+                && form == Form.USUAL
+                && (use == Use.RANGE || use == Use.EQUALITY)
+                && day.getYear() > 0
+                && day.getYear() <= 9999) {
+            rewritten = true;
+            return "coalesce(" + shared(day.toString()) + ", " + TimeSql.DATE + ")";
+        }
         boolean isList = value != null
                 && (value instanceof Collection || value.getClass().isArray());
         Object second = form == Form.SECOND && !place.calculated() ? second(value) : null;

@@ -1,6 +1,7 @@
 package dev.corrosion.sql;
 
 import dev.corrosion.Statement;
+import dev.corrosion.values.internal.TimeForms.Stamp;
 import dev.corrosion.values.internal.ValueType;
 import java.io.InputStream;
 import java.io.Reader;
@@ -50,10 +51,10 @@ final class ParameterValues {
         return value == null || ValueType.of(value.getClass()).kind() != ValueType.Kind.UNSUPPORTED;
     }
 
-    /** Returns the value after a custom conversion and without wrappers. All types for instants become {@link Instant}. */
+    /** Returns the value after a custom conversion and without wrappers. Older types for instants become {@link Instant} or {@link Stamp}. */
     @SuppressWarnings("JavaUtilDate") // required by JDBC
     @Nullable Object plain(@Nullable Object given) {
-        Object value = given == null || isSimple(given) ? given : custom.apply(given);
+        Object value = given == null || isSimple(given) || given instanceof Stamp ? given : custom.apply(given);
         if (value == null || isSimple(value)) {
             return value;
         } else if (value instanceof Optional<?> optional) {
@@ -68,8 +69,10 @@ final class ParameterValues {
             return calendar.toInstant();
         } else if (value instanceof Time) {
             return LocalTime.parse(String.valueOf(SqlValues.stored(value)));
-        } else if (value instanceof Date date && !(value instanceof java.sql.Date)) {
-            return date.toInstant();
+        } else if (value instanceof java.sql.Date day) {
+            return day.toLocalDate();
+        } else if (value instanceof Date date) {
+            return new Stamp(date.toInstant());
         }
         ValueClass valueClass = ValueClass.of(value.getClass());
         return valueClass == null ? value : plain(valueClass.unwrap(value));
@@ -93,6 +96,9 @@ final class ParameterValues {
 
     /** Returns the SQLite value of a {@link #plain} one. */
     @Nullable Object stored(@Nullable Object value) {
+        if (value instanceof Stamp) {
+            return value.toString();
+        }
         if (value == null || isStandard(value)) {
             return SqlValues.stored(value);
         }

@@ -1,5 +1,6 @@
 package dev.corrosion.sql;
 
+import dev.corrosion.values.internal.TimeForms.Stamp;
 import java.math.BigDecimal;
 import java.math.MathContext;
 import java.math.RoundingMode;
@@ -25,6 +26,7 @@ final class StoredForms {
     static boolean dependOnUse(Object value) {
         return value instanceof UUID
                 || value instanceof BigDecimal
+                || value instanceof Stamp
                 || value instanceof TemporalAccessor
                 || value instanceof TemporalAmount
                 || value instanceof TimeZone

@@ -1,6 +1,7 @@
 package dev.corrosion.sql;
 
 import dev.corrosion.values.internal.TimeForms;
+import dev.corrosion.values.internal.TimeForms.Stamp;
 import java.time.Instant;
 import java.time.LocalDateTime;
 import java.time.LocalTime;
@@ -45,6 +46,9 @@ public final class StoredTimes {
         List<String> forms = own(time);
         if (TimeForms.instant(time) != null) {
             addShort(forms, MILLIS, 'T', "Z"); // strftime with %f
+            if (time instanceof Stamp stamp && !isInUtc(stamp)) {
+                own(local(stamp)).forEach(form -> add(forms, form));
+            }
         } else if (time instanceof LocalDateTime local) {
             addShort(forms, SECONDS, 'T', "");
             add(forms, TimeForms.sortable(zoned(local)));
@@ -61,15 +65,21 @@ public final class StoredTimes {
         } else if (time instanceof OffsetTime withOffset) {
             OFFSETS.forEach(offset ->
                     add(forms, withOffset.withOffsetSameInstant(offset).toString()));
-        } else if (time instanceof LocalDateTime) {
+        } else if (time instanceof LocalDateTime local) {
             addShort(forms, SECONDS, ' ', "");
             addShort(forms, MILLIS, ' ', "");
+            addDay(forms, local);
         } else if (instant != null) {
             addShort(forms, SECONDS, 'T', "Z");
             addShort(forms, MINUTES, 'T', "Z");
             addShort(forms, SECONDS, ' ', "");
-            addShort(forms, TimeForms.ZEROS.length(), 'T', "");
-            if (!(time instanceof Instant) && instant.isAfter(FIRST) && instant.isBefore(LAST)) {
+            if (time instanceof Stamp stamp) {
+                own(local(stamp)).forEach(form -> add(forms, form));
+                addDay(forms, local(stamp));
+            } else {
+                addShort(forms, TimeForms.ZEROS.length(), 'T', "");
+            }
+            if (hasOffset(time) && instant.isAfter(FIRST) && instant.isBefore(LAST)) {
                 OFFSETS.forEach(offset -> add(forms, instant.atOffset(offset).toString()));
             }
         }
@@ -84,6 +94,12 @@ public final class StoredTimes {
         }
     }
 
+    private static void addDay(List<String> forms, LocalDateTime time) {
+        if (time.toLocalTime().equals(LocalTime.MIDNIGHT)) {
+            add(forms, time.toLocalDate().toString());
+        }
+    }
+
     private static void add(List<String> forms, String form) {
         if (!forms.contains(form)) {
             forms.add(form);
@@ -93,6 +109,15 @@ public final class StoredTimes {
     /** A row with a zone is read as a local time of this process. */
     public static ZonedDateTime zoned(LocalDateTime time) {
         return time.atZone(ZoneId.systemDefault());
+    }
+
+    static LocalDateTime local(Stamp time) {
+        return LocalDateTime.ofInstant(time.instant(), ZoneId.systemDefault());
+    }
+
+    /** Returns whether a time compares with all rows as its instant does. */
+    static boolean isInUtc(Stamp time) {
+        return ZoneId.systemDefault().getRules().getOffset(time.instant()).equals(ZoneOffset.UTC);
     }
 
     /** Returns the form of a bound. A year after 9999 begins with a plus and would sort first, so the end of 9999 stands for it. */

@@ -1,6 +1,7 @@
 package dev.corrosion.sql;
 
 import dev.corrosion.values.internal.TimeForms;
+import dev.corrosion.values.internal.TimeForms.Stamp;
 import java.time.Duration;
 import java.time.LocalDateTime;
 import java.time.LocalTime;
@@ -29,6 +30,9 @@ public final class TimeSql {
 
     /** Like {@link #WRITTEN}, for a time with an offset whose text is that of an instant. Old keys may have other offsets. */
     public static final String WRITTEN_IN_UTC = "'corrosion:utc'";
+
+    /** Marks a compared date, which stands for its midnight beside a column of dates with times. */
+    public static final String DATE = "'corrosion:date'";
 
     /** Marks a text that is beyond all texts of a time, whatever their offsets are. */
     public static final String DAY = "'corrosion:day'";
@@ -108,16 +112,22 @@ public final class TimeSql {
                     StoredTimes.bound(other instanceof LocalDateTime local ? StoredTimes.zoned(local) : other));
             String exact = "iif(" + isLocal(left) + ", " + local(left) + is + (alone ? bound : local(bound)) + ", "
                     + instant(left) + is + zoned + ")";
-            return within(
-                    left,
-                    operator,
-                    "min(" + bound + ", " + zoned + ")",
-                    "max(" + bound + ", " + zoned + ")",
-                    true,
-                    exact);
+            return withinBoth(left, operator, bound, zoned, exact);
+        }
+        if (time instanceof Stamp stamp && !StoredTimes.isInUtc(stamp)) {
+            String local =
+                    right.as(other -> StoredTimes.bound(other instanceof Stamp own ? StoredTimes.local(own) : other));
+            String exact = "iif(" + isLocalWithoutSpace(left) + ", " + local(left) + is + (alone ? local : local(local))
+                    + ", " + instant(left) + is + (alone ? bound : instant(bound)) + ")";
+            return withinBoth(left, operator, local, bound, exact);
         }
         String exact = instant(left) + is + (alone ? bound : instant(bound));
         return within(left, operator, bound, bound, !StoredTimes.hasOffset(time), exact);
+    }
+
+    private static String withinBoth(String left, String operator, String local, String instant, String exact) {
+        String both = "(" + local + ", " + instant + ")";
+        return within(left, operator, "min" + both, "max" + both, true, exact);
     }
 
     /**
@@ -182,6 +192,11 @@ public final class TimeSql {
     /** Returns SQL that is true for a date and time without a zone, and for a date. */
     public static String isLocal(String operand) {
         return "(" + operand + " >= '0000-' AND substr(" + operand + ", 17) NOT GLOB '*[-+Z]*')";
+    }
+
+    /** Like {@link #isLocal}, but false with the space with which SQLite writes UTC. */
+    public static String isLocalWithoutSpace(String operand) {
+        return isLocal(operand) + " AND substr(" + operand + ", 11, 1) <> ' '";
     }
 
     private static String offsetTime(String operand) {

@@ -193,6 +193,7 @@ final class QueryReader {
 
     private Column column(Operand value) {
         String alias = alias(AFTER_RESULT);
+        boolean present = expressions.times.returned(value);
         if (alias != null) {
             return new Column(alias, value.type(), true, value, true);
         }
@@ -203,7 +204,7 @@ final class QueryReader {
             last--;
         }
         SqlToken end = sql.token(last);
-        boolean isName = end.kind() == SqlToken.Kind.WORD || end.kind() == SqlToken.Kind.QUOTED;
+        boolean isName = !present && (end.kind() == SqlToken.Kind.WORD || end.kind() == SqlToken.Kind.QUOTED);
         boolean qualified = (last - first == 2 || last - first == 4)
                 && sql.word(first + 1).equals(".")
                 && sql.word(last - 1).equals(".");

@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 record TableColumnName(Source source, @Nullable String table, Column column) {
 
     private static final Pattern TIME_TYPE = Pattern.compile("(?i)(?:DATE|TIME|DATETIME|TIMESTAMP)(?:TZ)?\\b.*");
+    private static final Pattern DATE_TIME_TYPE = Pattern.compile("(?i)DATETIME|TIMESTAMP");
 
     /** Returns null if these tokens are something else. */
     static @Nullable TableColumnName at(EditedSql sql, Rewrite rewrite, Scope scope, int first, int last) {
@@ -35,6 +36,12 @@ record TableColumnName(Source source, @Nullable String table, Column column) {
     boolean isTime(Rewrite rewrite) {
         TableColumn declared = column.type().equals(ValueType.OTHER) ? declared(rewrite) : null;
         return declared != null && TIME_TYPE.matcher(declared.type()).matches();
+    }
+
+    /** Returns whether it is declared with a type of dates with times. */
+    boolean isDateTime(Rewrite rewrite) {
+        TableColumn declared = isTime(rewrite) ? declared(rewrite) : null;
+        return declared != null && DATE_TIME_TYPE.matcher(declared.type()).lookingAt();
     }
 
     boolean isKey(Rewrite rewrite) {

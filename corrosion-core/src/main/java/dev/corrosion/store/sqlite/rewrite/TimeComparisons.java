@@ -26,6 +26,9 @@ final class TimeComparisons {
 
     private static final Set<String> BEFORE = words("= == <> != IS LIKE GLOB MATCH REGEXP BETWEEN");
 
+    /** Functions whose result may be the text of a time. */
+    private static final Set<String> PASSING_ON = words("DATE MIN MAX COALESCE IFNULL LAG LEAD FIRST_VALUE LAST_VALUE");
+
     private static final Pattern PARAMETER = Pattern.compile("\\?\\d+|replace\\(\\?\\d+, 'Z', '\\+00:00'\\)");
 
     private record Side(int first, int last) {}
@@ -111,7 +114,12 @@ final class TimeComparisons {
             return null;
         }
         if (leftRank == 0 && rightRank == 0) {
-            return ofColumns(scope, left, operator, right);
+            if (times.isDate(left.first(), left.last())) {
+                return withDate(scope, right, MIRRORED.getOrDefault(operator, operator), left);
+            }
+            return times.isDate(right.first(), right.last())
+                    ? withDate(scope, left, operator, right)
+                    : ofColumns(scope, left, operator, right);
         }
         return leftRank > rightRank
                 ? withTime(scope, right, MIRRORED.getOrDefault(operator, operator), left)
@@ -125,6 +133,49 @@ final class TimeComparisons {
             rank = Math.max(rank, time.kind() == Kind.SQLITE || time.kind() == Kind.CALCULATED ? 2 : 1);
         }
         return rank;
+    }
+
+    /** Beside a column of dates with times, a date is its midnight in the zone of this process. */
+    private @Nullable String withDate(Scope scope, Side other, String operator, Side side) {
+        if (sql.word(side.first()).equals("CURRENT_DATE")
+                && sql.word(other.first()).equals("DATE")
+                && sql.word(other.first() + 1).equals("(")) {
+            return withToday(scope, other, operator, text(side));
+        }
+        TableColumnName column = TableColumnName.at(sql, rewrite, scope, other.first(), other.last());
+        if (column == null || !column.isDateTime(rewrite)) {
+            return null;
+        }
+        String compared = text(other);
+        String date = text(side);
+        String is = " " + operator + " ";
+        String minute = "substr(" + TimeRoutines.ZONED + "(" + date + "), 1, 16)";
+        // Only the texts between the local midnight and its instant need a closer look.
+        String low = "min(" + date + ", " + minute + ")";
+        String high = "max(" + date + " || 'T00:00', " + minute + ") || 'a'";
+        String exact = "iif(" + TimeSql.isLocal(compared) + ", " + TimeSql.local(compared) + is + TimeRoutines.LOCAL
+                + "(" + date + "), " + TimeSql.instant(compared) + is + TimeRoutines.ZONED + "(" + date + "))";
+        return switch (operator) {
+            case ">", ">=" -> compared + " >= " + low + " AND (" + compared + " > " + high + " OR " + exact + ")";
+            case "<", "<=" -> compared + " < " + high + " AND (" + compared + " < " + low + " OR " + exact + ")";
+            case "=", "==" -> compared + " BETWEEN " + low + " AND " + high + " AND " + exact;
+            default -> exact;
+        };
+    }
+
+    /** SQLite's {@code date} gives the day of an instant in UTC, so both sides are brought into one zone. */
+    private @Nullable String withToday(Scope scope, Side call, String operator, String today) {
+        String written = text(call);
+        String is = " " + operator + " ";
+        if (TableColumnName.at(sql, rewrite, scope, call.first() + 2, call.last() - 1) == null) {
+            sql.dependsOnTexts = true;
+            return SqlNames.lower(written).contains("'localtime'") ? null : written + is + "CURRENT_DATE";
+        }
+        // The call may have an index.
+        String from = operator.matches("[>=]=?") ? written + " >= date(" + today + ", '-1 day') AND " : "";
+        String to = operator.matches("[<=]=?") ? written + " <= date(" + today + ", '+1 day') AND " : "";
+        String column = sql.text(call.first() + 2, call.last() - 1);
+        return from + to + "date(" + TimeRoutines.LOCAL + "(" + TimeRoutines.ZONED + "(" + column + ")))" + is + today;
     }
 
     private @Nullable String withTime(Scope scope, Side other, String operator, Side side) {
@@ -158,7 +209,9 @@ final class TimeComparisons {
             return "coalesce(datetime(substr(" + instant + ", 1, 19)) || rtrim(substr(" + instant + ", 20, 10), '.0'), "
                     + compared + ")" + is + written;
         }
-        String instant = TimeRoutines.INSTANT + "(" + value + ")";
+        // SQLite's functions take a time without a zone for UTC.
+        boolean ofSqlite = times.of(side.first(), side.last()).stream().anyMatch(time -> time.kind() == Kind.SQLITE);
+        String instant = (ofSqlite ? TimeRoutines.INSTANT : TimeRoutines.ZONED) + "(" + value + ")";
         String local = TimeRoutines.LOCAL + "(" + value + ")";
         if (has(side, "SELECT") && !has(side, "OVER")) {
             // SQLite calls a function of a subquery for each row, but runs a subquery only once.
@@ -202,8 +255,7 @@ final class TimeComparisons {
     private static String ofDateTimes(String other, String is, String instant, String local) {
         // Most rows are sortable instants, and the first test is the cheapest.
         return "CASE WHEN substr(" + other + ", 30) = 'Z' THEN " + other + is + instant + " WHEN "
-                + TimeSql.isLocal(other)
-                + " AND substr(" + other + ", 11, 1) <> ' ' THEN " + TimeSql.local(other) + is + local + " ELSE "
+                + TimeSql.isLocalWithoutSpace(other) + " THEN " + TimeSql.local(other) + is + local + " ELSE "
                 + TimeSql.instant(other) + is + instant + " END";
     }
 
@@ -221,12 +273,11 @@ final class TimeComparisons {
         String from = ranged && operator.matches("[>=]=?") ? other + " >= " + day + "'-2 days'), '') AND " : "";
         String to = ranged && operator.matches("[<=]=?") ? other + " < " + day + "'+3 days'), 'z') AND " : "";
         return from + to + "iif(" + hasDate + ", "
-                + ofDateTimes(
-                        other, is, TimeRoutines.INSTANT + "(" + value + ")", TimeRoutines.LOCAL + "(" + value + ")")
+                + ofDateTimes(other, is, TimeRoutines.ZONED + "(" + value + ")", TimeRoutines.LOCAL + "(" + value + ")")
                 + ", " + TimeRoutines.SORTABLE + "(" + other + ")" + is + TimeRoutines.SORTABLE + "(" + value + "))";
     }
 
-    /** Between two tables, only a key is looked for in both forms, since other comparisons would lose their indexes. */
+    /** Between two tables, an index is kept: a key is looked for in both forms, and other indexed columns compare their texts. */
     private @Nullable String ofColumns(Scope scope, Side left, String operator, Side right) {
         if (isOfJson(left) != isOfJson(right)) {
             return isOfJson(left)
@@ -242,12 +293,16 @@ final class TimeComparisons {
         }
         String one = text(left);
         String other = text(right);
-        if (first.source().name().equals(second.source().name())) {
+        boolean withoutIndex =
+                RANGES.contains(operator) && !first.mayHaveIndex(rewrite) && !second.mayHaveIndex(rewrite);
+        if (withoutIndex || first.source().name().equals(second.source().name())) {
             String is = " " + operator + " ";
             // Most rows have the same form in both, and without an offset.
             return "iif(length(" + one + ") = length(" + other + ") AND substr(" + one + ", -1) = substr(" + other
                     + ", -1) AND substr(" + one + ", -1) = 'Z' OR " + one + " < '', " + one + is + other + ", "
-                    + TimeRoutines.INSTANT + "(" + one + ")" + is + TimeRoutines.INSTANT + "(" + other + "))";
+                    + "iif(" + TimeSql.isLocal(one) + " AND " + TimeSql.isLocal(other) + ", " + TimeSql.local(one) + is
+                    + TimeSql.local(other) + ", "
+                    + TimeRoutines.ZONED + "(" + one + ")" + is + TimeRoutines.ZONED + "(" + other + ")))";
         }
         return operator.startsWith("=") && (first.isKey(rewrite) || second.isKey(rewrite))
                 ? one + " IN " + TimeWrites.bothForms(other) + " AND " + other + " IN " + TimeWrites.bothForms(one)
@@ -289,7 +344,14 @@ final class TimeComparisons {
         TableColumnName column = TableColumnName.at(sql, rewrite, scope, value.first(), value.last());
         boolean clock =
                 value.first() == value.last() && sql.word(value.first()).matches("CURRENT_(DATE|TIME|TIMESTAMP)");
-        if (clock || (column != null && column.isTime(rewrite)) || times.only(value.first(), value.last()) != null) {
+        boolean passedOn = value.type().equals(ValueType.OTHER)
+                && ((column != null && column.table() == null)
+                        || (sql.word(value.first() + 1).equals("(") && PASSING_ON.contains(sql.word(value.first())))
+                        || sql.word(value.first() + 1).equals("SELECT"));
+        if (clock
+                || passedOn
+                || (column != null && column.isTime(rewrite))
+                || times.only(value.first(), value.last()) != null) {
             sql.replace(value.first(), value.last(), TimeRoutines.NUMBER + "(" + value.number(sql) + ")");
         }
     }

@@ -34,6 +34,9 @@ public final class TimeRoutines {
     /** Returns the form of a local date and time. One with a zone is read in that of this process. */
     static final String LOCAL = "time_as_local";
 
+    /** Like {@link #INSTANT}, but a date, or a time without a zone and without SQLite's space, is in the zone of this process. */
+    static final String ZONED = "time_as_zoned";
+
     /** Returns the old form for a sortable one, and the reverse. */
     static final String OTHER = "time_in_other_form";
 
@@ -68,6 +71,12 @@ public final class TimeRoutines {
             return form.length() == TimeForms.ZEROS.length() ? form + "Z" : form;
         });
         create(connection, LOCAL, TimeRoutines::local);
+        create(connection, ZONED, text -> {
+            String form = dateTime(text);
+            return form.length() == TimeForms.ZEROS.length() && TimeForms.parse(form) instanceof LocalDateTime local
+                    ? TimeForms.sortable(StoredTimes.zoned(local))
+                    : form;
+        });
         create(connection, OTHER, TimeRoutines::other);
         create(connection, FORMS, text -> {
             Object time = TimeForms.parse(text);

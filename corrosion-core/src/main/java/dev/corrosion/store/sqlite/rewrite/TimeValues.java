@@ -7,6 +7,7 @@ import dev.corrosion.sql.SqlToken;
 import dev.corrosion.sql.TimeSql;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -36,6 +37,7 @@ final class TimeValues {
 
     private record Span(int first, int last) {}
 
+    private static final String NOW = "(datetime('subsec') || 'Z')";
     private static final Set<String> CHOICES = words("coalesce ifnull nullif min max iif if");
     private static final Set<String> ISO_FORMATS =
             Set.of("'%Y-%m-%dT%H:%M:%fZ'", "'%Y-%m-%dT%H:%M:%SZ'", TimeSql.INSTANT_FORMAT);
@@ -47,6 +49,8 @@ final class TimeValues {
     private final Map<Span, List<Time>> found = new HashMap<>(0);
 
     private final List<Time> written = new ArrayList<>(0);
+
+    private final Set<Span> dates = new HashSet<>(0);
 
     TimeValues(EditedSql sql, Rewrite rewrite) {
         this.sql = sql;
@@ -73,6 +77,11 @@ final class TimeValues {
             }
         }
         return times.get(0);
+    }
+
+    /** Returns whether an expression is {@code CURRENT_DATE}, or a parameter that was marked with {@link TimeSql#DATE}. */
+    boolean isDate(int first, int last) {
+        return dates.contains(new Span(first, last));
     }
 
     /** Returns whether a user has formatted a time as an instant, so that no offsets are expected beside it. */
@@ -113,11 +122,37 @@ final class TimeValues {
 
     /** A subscription refuses the present, and names it as it is written. */
     void keyword(int first) {
-        if (sql.word(first).equals("CURRENT_TIMESTAMP") && !rewrite.isSubscribed()) {
-            add(first, Kind.SQLITE, "(datetime('subsec') || 'Z')");
-        } else if (sql.word(first).equals("CURRENT_TIME")) {
-            add(first, Kind.OF_DAY, "CURRENT_TIME");
+        String local = TimeRoutines.LOCAL + NOW;
+        switch (rewrite.isSubscribed() ? "" : sql.word(first)) {
+            case "CURRENT_TIMESTAMP" -> add(first, Kind.SQLITE, NOW);
+            case "CURRENT_DATE" -> {
+                sql.replace(first, first, "substr(" + local + ", 1, 10)");
+                dates.add(new Span(first, first));
+            }
+            case "CURRENT_TIME" -> {
+                sql.replace(first, first, "substr(" + local + ", 12, 8)");
+                add(first, Kind.OF_DAY, sql.text(first, first));
+            }
+            default -> {}
         }
+    }
+
+    /**
+     * Called for a column of a result. The present gets its zone, since a {@code Timestamp} would read it as a local time.
+     *
+     * @return whether the column is a keyword for the present that has been replaced
+     */
+    boolean returned(Operand value) {
+        boolean present = value.first() == value.last()
+                && sql.word(value.first()).equals("CURRENT_TIMESTAMP")
+                && !of(value).isEmpty();
+        if (present) {
+            sql.replace(value.first(), value.last(), TimeRoutines.SORTABLE + NOW);
+        }
+        return value.first() == value.last()
+                && sql.word(value.first()).startsWith("CURRENT_")
+                && value.digits() == null
+                && sql.isEdited(value.first(), value.last());
     }
 
     /** Notes an expression whose value is that of one of its parts. */
@@ -138,6 +173,9 @@ final class TimeValues {
         } else if (name.equals("coalesce") && count == 2 && is(arguments.get(1), TimeSql.WRITTEN_IN_UTC)) {
             written(first, arguments.get(0).number(sql));
             add(first, Kind.WRITTEN, "replace(" + arguments.get(0).number(sql) + ", 'Z', '+00:00')");
+        } else if (name.equals("coalesce") && count == 2 && is(arguments.get(1), TimeSql.DATE)) {
+            sql.replace(first, sql.at - 1, arguments.get(0).number(sql));
+            dates.add(new Span(first, sql.at - 1));
         } else if (name.equals("coalesce") && count == 3 && is(arguments.get(2), TimeSql.WRITTEN)) {
             writtenJson(first, arguments.get(0).number(sql), arguments.get(1).number(sql));
         } else if (name.equals(TimeRoutines.WRITTEN) && count == 1) {

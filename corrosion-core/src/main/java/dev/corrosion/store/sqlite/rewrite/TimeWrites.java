@@ -69,11 +69,12 @@ final class TimeWrites {
                 defaults.put(
                         SqlNames.quote(column.name()),
                         Calculations.stored(stored, decimal, table + "." + column.name()));
-            } else if (SqlNames.lower(value).contains("time")) {
+            } else if (SqlNames.lower(value).contains("time")
+                    || SqlNames.lower(value).contains("current_date")) {
                 EditedSql text = new EditedSql(value, SqlTokenizer.tokenizeStored(value));
                 ExpressionReader reader = new QueryReader(text, rewrite, List.of()).expressions;
                 Operand read = reader.read(new Scope(null));
-                if (!reader.times.of(read).isEmpty()) {
+                if (!reader.times.of(read).isEmpty() || reader.times.isDate(read.first(), read.last())) {
                     defaults.put(SqlNames.quote(column.name()), reader.times.stored(read));
                 }
             }

@@ -44,6 +44,18 @@ public final class TimeForms {
     private static final int DATE_LENGTH = 10;
     private static final int MINUTES_LENGTH = 16;
 
+    /**
+     * The instant of a {@link java.sql.Timestamp} or {@link java.util.Date}. It is stored as any instant, but these types read a row
+     * without a zone in that of this process, and so are compared with it in that way.
+     */
+    public record Stamp(Instant instant) {
+
+        @Override
+        public String toString() {
+            return instant.toString();
+        }
+    }
+
     private TimeForms() {}
 
     /**
@@ -116,9 +128,9 @@ public final class TimeForms {
         return Integer.parseInt(text, start, start + length, 10);
     }
 
-    /** Returns whether the value has one of the {@link #TYPES}. */
+    /** Returns whether the value has one of the {@link #TYPES}, or is a {@link Stamp}. */
     public static boolean isTime(@Nullable Object value) {
-        return value != null && TYPES.contains(value.getClass());
+        return value instanceof Stamp || (value != null && TYPES.contains(value.getClass()));
     }
 
     /** Returns the text of a {@linkplain #isTime time}, and the {@code toString()} of any other value. */
@@ -149,6 +161,9 @@ public final class TimeForms {
 
     /** Returns the instant of a value that has one; otherwise null. */
     public static @Nullable Instant instant(Object value) {
+        if (value instanceof Stamp stamp) {
+            return stamp.instant();
+        }
         if (value instanceof OffsetDateTime time) {
             return time.toInstant();
         }
