@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -59,7 +60,7 @@ class LiveDecimalsTest {
         }
     }
 
-    private static String numbers(List<Row> rows) {
+    private static String numbers(@Nullable List<Row> rows) {
         return rows == null
                 ? "no result"
                 : rows.stream().map(Row::values).toList().toString();

@@ -3,6 +3,7 @@ package dev.corrosion.http;
 import com.sun.management.ThreadMXBean;
 import dev.corrosion.Statement;
 import java.io.ByteArrayOutputStream;
+import java.math.BigDecimal;
 import java.lang.management.ManagementFactory;
 import java.util.Arrays;
 import java.util.List;
@@ -124,6 +125,8 @@ public final class StatementFuzz {
         } else if (value instanceof Long number) {
             json.writeNumber(number);
         } else if (value instanceof Double number) {
+            json.writeNumber(number);
+        } else if (value instanceof BigDecimal number) {
             json.writeNumber(number);
         } else if (value instanceof String text) {
             json.writeString(text);
