@@ -1,5 +1,6 @@
 package dev.corrosion.cli.data;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.corrosion.Row;
@@ -47,10 +48,10 @@ class DecimalInterfacesTests {
     }
 
     private static Row durable(TestAgent of) {
-        return of.node
-                .subscribe(FIRST, SubscriptionOptions.DEFAULT.durable())
-                .ofType(RowSnapshot.class)
-                .blockFirst()
+        return requireNonNull(of.node
+                        .subscribe(FIRST, SubscriptionOptions.DEFAULT.durable())
+                        .ofType(RowSnapshot.class)
+                        .blockFirst())
                 .row();
     }
 
@@ -62,7 +63,8 @@ class DecimalInterfacesTests {
     @Test
     void aClientGetsScalesAndAllDigits() {
         try (CorrosionClient client = CorrosionClient.connect(ClientOptions.of(List.of(agent.address())))) {
-            assertThat(client.live(FIRST).blockFirst().get(0).decimal(0)).hasToString("10.00");
+            assertThat(requireNonNull(client.live(FIRST).blockFirst()).get(0).decimal(0))
+                    .hasToString("10.00");
             Row row = client.query(Statement.of(
                             "SELECT 'x', sum(amount) - ? FROM price WHERE id <= 3", new BigDecimal("0.10")))
                     .get(0);
