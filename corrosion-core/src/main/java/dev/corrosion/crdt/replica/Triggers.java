@@ -146,11 +146,7 @@ final class Triggers {
         Triggers triggers = new Triggers(table, 0, 1, Set.of());
         Map<String, String> all = new LinkedHashMap<>();
         triggers.add(
-                all,
-                "hidden",
-                "BEFORE INSERT",
-                triggers.isHidden() + " AND " + RECORDING + "()",
-                triggers.onHiddenKey());
+                all, "hidden", "BEFORE INSERT", triggers.isHidden() + " AND " + LOCAL + "()", triggers.onHiddenKey());
         return all;
     }
 
