@@ -459,6 +459,7 @@ final class CorrosionNode implements Corrosion, StoppableNode, SpooledRows.Sourc
     @Override
     public Backup backup(Path target, BackupProgress progress) {
         requireOpen();
+        parts.horizons().backingUp();
         return parts.backups().write(target, progress);
     }
 

@@ -203,6 +203,11 @@ public final class SimulatedNode {
         return !parts.horizons().horizon().isHeldBy(parts.context().committedVersions());
     }
 
+    /** Does what a backup does before it copies the database. */
+    public void backingUp() {
+        node.parts().horizons().backingUp();
+    }
+
     public NodeStatus status() {
         return node.status();
     }

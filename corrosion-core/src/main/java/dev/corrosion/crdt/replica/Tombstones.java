@@ -26,6 +26,7 @@ public final class Tombstones {
 
     private static final String EPOCH_START = "epoch_start";
     private static final String SERVED = "served";
+    private static final String BACKED_UP = "backed_up";
 
     private static final List<String> TABLES = List.of(
             "__corrosion_horizon (actor BLOB PRIMARY KEY NOT NULL, version INTEGER NOT NULL)",
@@ -143,6 +144,16 @@ public final class Tombstones {
     /** Records that a peer was allowed to fetch versions from this database. */
     public void served() throws SQLException {
         InternalTables.putMeta(connection, SERVED, 1);
+    }
+
+    /** Returns whether {@link #backedUp} was ever called. */
+    public boolean hasBackup() throws SQLException {
+        return InternalTables.meta(connection, BACKED_UP) != null;
+    }
+
+    /** Records that a backup was made before this database had a horizon. */
+    public void backedUp() throws SQLException {
+        InternalTables.putMeta(connection, BACKED_UP, 1);
     }
 
     /**

@@ -14,6 +14,7 @@ import dev.corrosion.node.runtime.MemberView;
 import dev.corrosion.node.runtime.NodeContext;
 import dev.corrosion.protocol.membership.MemberRecord;
 import dev.corrosion.protocol.sync.HorizonMismatch;
+import dev.corrosion.sql.SqlConsumer;
 import dev.corrosion.store.Database;
 import dev.corrosion.store.sqlite.SqlErrors;
 import dev.corrosion.sync.SnapshotEvent;
@@ -67,12 +68,13 @@ public final class HorizonAlignment {
     private final TombstoneRule rule;
     private final SnapshotBasis basis;
     private final AtomicBoolean servedStored = new AtomicBoolean();
+    private final AtomicBoolean backupStored = new AtomicBoolean();
     private final AtomicBoolean comparedStored = new AtomicBoolean();
     private volatile boolean hasCompared;
     private volatile HorizonFingerprint known;
 
     /** State in the database when it is opened. */
-    public record State(Horizon horizon, Epoch epoch, boolean hasServed) {
+    public record State(Horizon horizon, Epoch epoch, boolean hasServed, boolean hasBackup) {
 
         public static State load(Connection connection, Replica replica, Ledger ledger, Clock clock)
                 throws SQLException {
@@ -85,7 +87,7 @@ public final class HorizonAlignment {
                 tombstones.keep(kept);
             }
             tombstones.dropNumbers(ledger.snapshot().keySet());
-            return new State(tombstones.horizon(), kept, tombstones.hasServed());
+            return new State(tombstones.horizon(), kept, tombstones.hasServed(), tombstones.hasBackup());
         }
     }
 
@@ -105,6 +107,10 @@ public final class HorizonAlignment {
         if (state.hasServed()) {
             rule.served();
             servedStored.set(true);
+        }
+        if (state.hasBackup()) {
+            rule.backedUp();
+            backupStored.set(true);
         }
         members.addListener((before, after) -> {
             if (before != null && (before.startedAt() != after.startedAt() || !after.isPresent())) {
@@ -220,15 +226,30 @@ public final class HorizonAlignment {
         }
     }
 
-    @SuppressWarnings("FutureReturnValueIgnored") // the next request tries again
     private void served() {
         rule.served();
-        if (servedStored.compareAndSet(false, true)) {
+        storeOnce(servedStored, connection -> replica.tombstones(connection).served());
+    }
+
+    /**
+     * Must be called before each backup. A node that restores it gets the rows with their present causal length, and
+     * may delete them, so this node must not raise them any more (G2).
+     */
+    public void backingUp() {
+        if (rule.horizon().isNone()) {
+            rule.backedUp();
+            storeOnce(backupStored, connection -> replica.tombstones(connection).backedUp());
+        }
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored") // the next call tries again
+    private void storeOnce(AtomicBoolean stored, SqlConsumer<Connection> mark) {
+        if (stored.compareAndSet(false, true)) {
             database.writeInternal(connection -> {
-                        replica.tombstones(connection).served();
+                        mark.accept(connection);
                         return true;
                     })
-                    .whenComplete((done, failure) -> servedStored.set(failure == null));
+                    .whenComplete((done, failure) -> stored.set(failure == null));
         }
     }
 

@@ -54,6 +54,7 @@ final class TombstoneRule {
     private volatile Horizon horizon;
     private volatile boolean hasMetAnybody;
     private volatile boolean hasServed;
+    private volatile boolean hasBackup;
     private TombstoneEpoch epoch;
 
     /** Epoch of a peer, which this new node will continue when it has everything up to its point. */
@@ -75,10 +76,11 @@ final class TombstoneRule {
         return horizon.isNone() && holds.keySet().stream().allMatch(actor::equals);
     }
 
-    /** Returns the same for this node, unless others may have received rows of it, and deleted them. */
+    /** Returns the same for this node, unless others may have got rows from it or from its backup, and deleted them. */
     boolean isFresh(Map<ActorId, ActorVersions> here) {
         return isFresh(self, here, horizon)
-                && !(hasServed && here.getOrDefault(self, ActorVersions.NONE).head() > 0);
+                && !((hasServed || hasBackup)
+                        && here.getOrDefault(self, ActorVersions.NONE).head() > 0);
     }
 
     /**
@@ -92,6 +94,11 @@ final class TombstoneRule {
     /** Records that a peer was allowed to fetch versions from this database. */
     void served() {
         hasServed = true;
+    }
+
+    /** Records that a backup may have rows of this database, which can be restored on any node. */
+    void backedUp() {
+        hasBackup = true;
     }
 
     /** Returns whether this node has nothing of others, without cost once it is false. */

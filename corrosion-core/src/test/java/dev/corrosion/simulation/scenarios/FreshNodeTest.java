@@ -6,13 +6,18 @@ import dev.corrosion.simulation.simulator.Link;
 import dev.corrosion.simulation.simulator.LogsDisabled;
 import dev.corrosion.simulation.simulator.Machine;
 import dev.corrosion.simulation.simulator.World;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.SQLException;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A fresh node raises its rows when it learns its first horizon (G2), which must not undo what a peer has done to them. */
 @Tag("medium")
@@ -73,6 +78,43 @@ class FreshNodeTest {
         cluster.healAndAgree();
 
         cluster.assertEverywhere(EARLY_ROW, wasDeleted ? new String[0] : new String[] {"[early]"});
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void rowOfAnEarlyBackupStaysDeleted(boolean restarts, @TempDir Path backups) throws SQLException, IOException {
+        Machine current = cluster.a;
+        Machine restored = cluster.b;
+        Machine fresh = cluster.c;
+        cluster.start(SCHEMA, current, restored);
+        cluster.write(current, "INSERT INTO t VALUES ('collected')", "DELETE FROM t");
+        cluster.passRetention();
+        cluster.stop(restored);
+        world.cutOff(fresh);
+        cluster.start(SCHEMA, fresh);
+        cluster.write(fresh, "INSERT INTO t VALUES ('early'), ('kept')");
+        Path backup = backups.resolve("early.db");
+        fresh.process().node().backingUp();
+        fresh.process().database().copy(backup, (written, expected) -> true);
+        world.run(Duration.ofSeconds(2));
+        if (restarts) {
+            cluster.start(SCHEMA, fresh);
+        }
+
+        // The cluster gets the row from the backup, and deletes it before it has anything of the fresh node.
+        world.links.heal();
+        assertThat(world.runUntil(() -> finds(fresh, HORIZON), Scenario.CONVERGENCE))
+                .isTrue();
+        world.cutOff(fresh);
+        restored.wipe();
+        Files.copy(backup, restored.file());
+        cluster.start(SCHEMA, restored);
+        assertThat(world.runUntil(() -> finds(current, EARLY_ROW), Scenario.CONVERGENCE))
+                .isTrue();
+        cluster.write(current, "DELETE FROM t WHERE k = 'early'");
+        cluster.healAndAgree();
+
+        cluster.assertEverywhere("SELECT k FROM t", "[kept]");
     }
 
     /** The write may be pushed as soon as it is on disk, so the node must not count as fresh until then either. */

@@ -198,6 +198,7 @@ final class OperatedCluster {
         oracle.observe(process);
         Saved saved = new Saved(file, List.copyOf(oracle.owedBy(process.machine())));
         try {
+            process.node().backingUp();
             process.database().copy(file, (written, expected) -> true);
         } catch (SQLException e) {
             throw new AssertionError(process.machine() + " makes no backup", e);
