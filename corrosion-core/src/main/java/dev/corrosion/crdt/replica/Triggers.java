@@ -262,9 +262,14 @@ final class Triggers {
                 + " AND r.cl = 1 AND r.n > 0 ON CONFLICT DO UPDATE SET cv = excluded.cv," + STAMP + "; ";
     }
 
-    /** Returns the column version that follows another (W1). */
+    /** Returns the column version of a cell that is inserted or moved, and takes the time only if the table is timed. */
     private String next(String previous) {
-        return timed ? "max(" + previous + " + 1, " + NOW + "())" : previous + " + 1";
+        return timed ? later(previous) : previous + " + 1";
+    }
+
+    /** Returns the column version of a cell that is updated (W1). */
+    private static String later(String previous) {
+        return "max(" + previous + " + 1, " + NOW + "())";
     }
 
     private String nextLife() {
@@ -368,7 +373,7 @@ final class Triggers {
 
     private String changedCell(String id, String text) {
         return key("NEW") + ", " + id + ", "
-                + next("coalesce((SELECT r.cv FROM " + clock.rows() + " r WHERE " + clock.sameKey("r.", "NEW.")
+                + later("coalesce((SELECT r.cv FROM " + clock.rows() + " r WHERE " + clock.sameKey("r.", "NEW.")
                         + " AND r.n > " + id + "), 0)")
                 + ", " + self + ", " + VERSION + "(), " + written(text, 1, id) + ", "
                 + TS + "()";
@@ -383,7 +388,7 @@ final class Triggers {
     }
 
     private String countOnConflict() {
-        return " ON CONFLICT DO UPDATE SET cv = " + next("cv") + "," + STAMP + "; ";
+        return " ON CONFLICT DO UPDATE SET cv = " + later("cv") + "," + STAMP + "; ";
     }
 
     private String deleteCells() {

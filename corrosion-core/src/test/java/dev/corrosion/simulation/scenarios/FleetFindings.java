@@ -31,7 +31,7 @@ final class FleetFindings {
          * <p>With the operator, in a rollout: a node becomes ready, or names the table whose rows it hides.
          */
         STARTS,
-        /** In a fleet, at each write: the write counts on from what its node has written before. */
+        /** In a fleet, at each write: the write counts as later than what its node has written before. */
         WRITE_WINS,
         /**
          * In a fleet, after each start: a synced node has what all others had when it started. In the end, all
@@ -78,7 +78,7 @@ final class FleetFindings {
         CONFLICT_REPORTED,
         /**
          * In a fleet with options of tables, at the end: no cell has a value that counts as earlier than another
-         * write to it, by the writers' clocks and by what each had seen.
+         * write to it, by the writers' clocks and by what each had seen. In a table without an option, only updates have a time.
          */
         LATEST_WINS,
         /**

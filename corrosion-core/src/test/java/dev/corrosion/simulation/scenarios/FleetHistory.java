@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * What the applications of a fleet have written, as their own statements returned it.
  *
- * <p>A value is {@link #STEP} times the number of writes to its cell, plus the number of its transaction. So each value
+ * <p>A value is {@link #STEP} times the time at which its write counts (W1), plus the number of its transaction. So each value
  * names its writer, and the conflict rules come down to this: the largest value wins, and a deletion wins over all.
  */
 final class FleetHistory {

@@ -22,10 +22,10 @@ import java.util.Random;
 import java.util.function.Consumer;
 
 /**
- * Two more tables of a fleet, with required columns: {@code switches}, where the latest write wins, and {@code leases}, whose rows
- * expire. The billing application writes to both without these options.
+ * More tables of a fleet, with required columns: {@code switches}, where the latest write wins, {@code edits}, which has no option, and
+ * {@code leases}, whose rows expire. The billing application writes to all without options.
  *
- * <p>A value of a switch is {@link FleetHistory#STEP} times the number of its write, plus the number of the write that it has
+ * <p>A value of a switch or an edit is {@link FleetHistory#STEP} times the number of its write, plus the number of the write that it has
  * replaced. With the writer's clock, that says how late each write counts.
  */
 final class FleetTimedTables implements Invariant {
@@ -79,6 +79,7 @@ final class FleetTimedTables implements Invariant {
                 CREATE TABLE switches (id INTEGER PRIMARY KEY NOT NULL, a INTEGER NOT NULL, b INTEGER NOT NULL%s
                     -- @corrosion latest-write-wins
                 );
+                CREATE TABLE edits (id INTEGER PRIMARY KEY NOT NULL, a INTEGER NOT NULL, b INTEGER NOT NULL);
                 CREATE TABLE leases (id INTEGER PRIMARY KEY NOT NULL, until INTEGER NOT NULL
                     -- @corrosion expires-at until
                 );
@@ -91,7 +92,7 @@ final class FleetTimedTables implements Invariant {
     }
 
     void spread(int bursts, Duration time) {
-        for (int i = 0; i < 3 * bursts; i++) {
+        for (int i = 0; i < 5 * bursts; i++) {
             Machine machine = world.machines.get(random.nextInt(world.machines.size()));
             world.time.in(Duration.ofNanos(random.nextLong(time.toNanos())), () -> write(machine));
         }
@@ -115,10 +116,13 @@ final class FleetTimedTables implements Invariant {
             return;
         }
         long number = ++transactions;
-        if (random.nextInt(5) == 0) {
+        int kind = random.nextInt(5);
+        if (kind == 0) {
             lease(process, number);
+        } else if (kind <= 2) {
+            set(process, "edits", number, false);
         } else {
-            set(process, number, machine.schema.contains("@corrosion"));
+            set(process, "switches", number, machine.schema.contains("@corrosion"));
         }
     }
 
@@ -130,12 +134,12 @@ final class FleetTimedTables implements Invariant {
         submit(process, number, key, sql, result -> isLongLease.put(key, isLong));
     }
 
-    private void set(NodeRun process, long number, boolean withOption) {
+    private void set(NodeRun process, String table, long number, boolean withOption) {
         FleetHistory.Key key =
-                new FleetHistory.Key("switches", world.time.now() / KEY_LIFE.toNanos() * 2 + random.nextInt(2));
+                new FleetHistory.Key(table, world.time.now() / KEY_LIFE.toNanos() * 2 + random.nextInt(2));
         boolean replaces = withOption && random.nextBoolean();
         String only = COLUMNS.get(random.nextInt(COLUMNS.size()));
-        String insert = " INTO switches (id, a, b) VALUES (" + key.id() + ", " + value(key, "a", number) + ", "
+        String insert = " INTO " + table + " (id, a, b) VALUES (" + key.id() + ", " + value(key, "a", number) + ", "
                 + value(key, "b", number) + ")";
         String sql = replaces
                 ? "REPLACE" + insert
@@ -146,14 +150,15 @@ final class FleetTimedTables implements Invariant {
             COLUMNS.forEach(
                     column -> values.put(column, result.returned().get(0).get(0).getLong(column)));
             values.values().removeIf(value -> value / STEP != number);
-            Rank clock = withOption ? new Rank(from, micros(process)) : Rank.NONE;
+            boolean hasUpdated = values.size() == 1;
+            Rank clock = withOption || hasUpdated ? new Rank(from, micros(process)) : Rank.NONE;
             writes.put(number, new Write(key, clock, replaces, values));
         });
     }
 
     private static String value(FleetHistory.Key key, String column, long number) {
-        return number * STEP + " + coalesce((SELECT " + column + " / " + STEP + " FROM switches WHERE id = " + key.id()
-                + "), 0)";
+        return number * STEP + " + coalesce((SELECT " + column + " / " + STEP + " FROM " + key.table() + " WHERE id = "
+                + key.id() + "), 0)";
     }
 
     private static long micros(NodeRun process) {
@@ -192,7 +197,7 @@ final class FleetTimedTables implements Invariant {
         return rank;
     }
 
-    /** Checks both tables on the nodes that agree, and returns how much was checked. */
+    /** Checks the tables on the nodes that agree, and returns how much was checked. */
     String checkOutcome() {
         Map<String, Rank> ranks = new HashMap<>();
         List<NodeRun> holders = world.running().stream()
@@ -202,7 +207,7 @@ final class FleetTimedTables implements Invariant {
         writes.forEach((number, write) -> write.values().keySet().forEach(column -> {
             for (NodeRun process : holders) {
                 List<Row> row = process.node()
-                        .query("SELECT " + column + " FROM switches WHERE id = "
+                        .query("SELECT " + column + " FROM " + write.key().table() + " WHERE id = "
                                 + write.key().id());
                 long winner = row.isEmpty() ? 0 : row.get(0).getLong(column) / STEP;
                 if (rank(winner, column, ranks).to()

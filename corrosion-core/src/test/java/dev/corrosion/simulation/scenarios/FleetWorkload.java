@@ -12,6 +12,8 @@ import dev.corrosion.simulation.simulator.Machine;
 import dev.corrosion.simulation.simulator.NodeRun;
 import dev.corrosion.simulation.simulator.World;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -40,12 +42,18 @@ final class FleetWorkload implements Invariant {
     private final Random random;
     private final Map<Long, Unflushed> unflushed = new HashMap<>();
     private final Map<Cell, Long> lastWritten = new HashMap<>();
+
+    /** SQL for the start of the transaction by the clock of its node, counted from a time before that of any wrong clock. */
+    private final String sinceOrigin;
+
     private long transactions;
 
     FleetWorkload(Fleet fleet) {
         this.fleet = fleet;
         this.world = fleet.world;
         this.random = new Random(world.random.nextLong());
+        Instant origin = world.time.clock(Duration.ofDays(-1)).instant();
+        this.sinceOrigin = "__corrosion_now() - " + ChronoUnit.MICROS.between(Instant.EPOCH, origin);
     }
 
     /** Schedules writes on random machines within this time, in bursts, so that they can overtake each other. */
@@ -137,8 +145,8 @@ final class FleetWorkload implements Invariant {
                 ? table.columns()
                 : List.of(table.columns().get(random.nextInt(table.columns().size())));
         String assignments = columns.stream()
-                .map(column -> column + " = (coalesce(" + column + ", 0) / " + FleetHistory.STEP + " + 1) * "
-                        + FleetHistory.STEP + " + " + number)
+                .map(column -> column + " = max(coalesce(" + column + ", 0) / " + FleetHistory.STEP + " + 1, "
+                        + sinceOrigin + ") * " + FleetHistory.STEP + " + " + number)
                 .collect(Collectors.joining(", "));
         return new Step(
                 Kind.UPDATE,

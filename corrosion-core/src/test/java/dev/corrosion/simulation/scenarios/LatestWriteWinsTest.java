@@ -70,6 +70,47 @@ class LatestWriteWinsTest {
         cluster.assertEverywhere("SELECT v FROM t", "[latest]");
     }
 
+    @Test
+    void withoutTheOptionTheLaterUpdateWinsButNeitherAnInsertNorAnUnchangedValue() {
+        cluster.start(WITHOUT, a, b, c);
+        cluster.write(a, "INSERT INTO t VALUES ('x', 'new', 'new')");
+        world.cutOff(b);
+        set(a, "UPDATE t SET v = ?, w = 'noted'", "packed", "paid");
+        cluster.write(a, "INSERT INTO t (k, v) VALUES ('y', 'default')", "UPDATE t SET v = 'a choice' WHERE k = 'y'");
+        set(b, "UPDATE t SET v = ?, w = 'new'", "cancelled");
+        cluster.write(b, "INSERT INTO t (k, v) VALUES ('y', 'default')");
+
+        cluster.healAndAgree();
+
+        cluster.assertEverywhere("SELECT v, w FROM t WHERE k = 'x'", "[cancelled, noted]");
+        cluster.assertEverywhere("SELECT v FROM t WHERE k = 'y'", "[a choice]");
+    }
+
+    @Test
+    void withoutTheOptionTheLaterFirstUpdateOfAnAddedColumnWins() {
+        cluster.start(WITHOUT.replace(", w TEXT", ""), a, b, c);
+        set(a, UPSERT, "first");
+        cluster.start(WITHOUT, a, b, c);
+        world.cutOff(b);
+        set(a, "UPDATE t SET w = ?", "paid");
+        set(b, "UPDATE t SET w = ?", "cancelled");
+
+        cluster.healAndAgree();
+
+        cluster.assertEverywhere("SELECT v, w FROM t", "[first, cancelled]");
+    }
+
+    @Test
+    void withoutTheOptionAnUpdateBeatsWhatItsNodeHasSeenWhateverTheClocks() {
+        a.skew = Duration.ofDays(400);
+        cluster.start(WITHOUT, a, b, c);
+        set(a, UPSERT, "initial", "z from the future");
+
+        set(b, UPSERT, "seen");
+
+        cluster.assertEverywhere("SELECT v FROM t", "[seen]");
+    }
+
     @ParameterizedTest
     @ValueSource(ints = {0, 40})
     void unchangedValueCountsAsAWriteOfItsColumnOnly(int moreColumns) {
@@ -155,7 +196,7 @@ class LatestWriteWinsTest {
         cluster.start(WITHOUT, a, b, c);
         world.cutOff(b);
         set(a, UPSERT, "second", "third");
-        set(b, UPSERT, "latest");
+        set(b, UPSERT, "z");
         cluster.healAndAgree();
 
         cluster.assertEverywhere("SELECT v FROM t", "[third]");

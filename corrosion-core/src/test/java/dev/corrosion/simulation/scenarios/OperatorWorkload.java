@@ -15,7 +15,10 @@ import java.util.function.Consumer;
 /** Writes of the application in {@link Release}: orders, their outbox, and leases that are renewed or left to expire. */
 final class OperatorWorkload {
 
-    /** Seconds by which a lease is renewed. Concurrent renewals thus end later the more often they were written. */
+    /**
+     * Seconds by which a lease is renewed. Renewals are backdated, so that their column versions count as on a node of an earlier
+     * release. Of concurrent ones, that with the later end thus wins whatever the clocks say.
+     */
     private static final long TERM = 25;
 
     private static final long HOUR = 3600;
@@ -81,7 +84,10 @@ final class OperatorWorkload {
     }
 
     void renew(NodeRun process, RowKey lease) {
-        change(process, lease, "UPDATE leases SET n = n + " + TERM + " WHERE id = " + lease.id());
+        change(
+                process,
+                lease,
+                "UPDATE leases SET n = n + " + TERM + " WHERE corrosion_backdate() AND id = " + lease.id());
     }
 
     /** Makes the rows that a node shows fit a release, as one does before it. */
@@ -93,7 +99,12 @@ final class OperatorWorkload {
     }
 
     private void update(NodeRun process, RowKey key) {
-        change(process, key, "UPDATE orders SET n = n + 1, kind = " + kind(process) + " WHERE id = " + key.id());
+        // The value grows like its column version (W1), so the larger one wins.
+        change(
+                process,
+                key,
+                "UPDATE orders SET n = max(n + 1, __corrosion_now()), kind = " + kind(process) + " WHERE id = "
+                        + key.id());
     }
 
     private void change(NodeRun process, RowKey key, String sql) {
