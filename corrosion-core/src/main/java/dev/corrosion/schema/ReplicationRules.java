@@ -20,6 +20,7 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -39,6 +40,12 @@ final class ReplicationRules {
 
     private static final List<String> RESERVED = List.of("corrosion_", "__corrosion");
 
+    /** The columns of the lock tables of libraries, whose names for the tables can be configured. */
+    private static final Map<String, List<String>> LOCKS = Map.of(
+            "ShedLock", List.of("name", "lock_until", "locked_at", "locked_by"),
+            "Quartz", List.of("sched_name", "lock_name"),
+            "Spring Integration", List.of("lock_key", "region", "client_id"));
+
     static final String UNIQUE =
             "UNIQUE constraints besides the primary key cannot be guaranteed: two nodes may write one row each, and both rows exist after"
                     + " the merge. Use the primary key, or check for duplicates when reading";
@@ -56,6 +63,7 @@ final class ReplicationRules {
     }
 
     void check() throws SQLException {
+        checkLocks();
         checkKey();
         checkColumns();
         checkIndexes();
@@ -76,6 +84,18 @@ final class ReplicationRules {
                     name + ": names that begin with " + String.join(" or ", RESERVED)
                             + " are reserved; choose another name");
         }
+    }
+
+    private void checkLocks() {
+        LOCKS.forEach((library, columns) -> {
+            if (columns.stream().allMatch(name -> table.columns().find(name).isPresent())) {
+                refuse(
+                        null,
+                        "it is the lock table of " + library + ", and each instance would get the lock in its own copy."
+                                + " Remove the table. Run scheduled jobs with @OncePerCluster, or keep the locks in a"
+                                + " central database");
+            }
+        });
     }
 
     private void checkKey() {
