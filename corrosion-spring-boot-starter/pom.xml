@@ -65,6 +65,12 @@
       <optional>true</optional>
     </dependency>
     <dependency>
+      <!-- The filter for positions -->
+      <groupId>jakarta.servlet</groupId>
+      <artifactId>jakarta.servlet-api</artifactId>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
       <groupId>io.projectreactor.netty</groupId>
       <artifactId>reactor-netty-core</artifactId>
       <optional>true</optional>

@@ -27,6 +27,7 @@ import dev.corrosion.WriteResult;
 import dev.corrosion.crdt.ReplicatedTable;
 import dev.corrosion.internal.OpenTransaction;
 import dev.corrosion.internal.PeerRowsReader;
+import dev.corrosion.internal.PositionSupport;
 import dev.corrosion.internal.QueryReport;
 import dev.corrosion.internal.QueuedLog;
 import dev.corrosion.internal.SeedRegistry;
@@ -87,7 +88,7 @@ import org.slf4j.LoggerFactory;
 import reactor.core.publisher.Flux;
 
 /** A running node: creates its components in the order of their dependencies, connects them, and closes them in reverse order. */
-final class CorrosionNode implements Corrosion, StoppableNode, SpooledRows.Source {
+final class CorrosionNode implements Corrosion, StoppableNode, SpooledRows.Source, PositionSupport {
 
     private static final Logger log = LoggerFactory.getLogger(CorrosionNode.class);
 
@@ -349,9 +350,16 @@ final class CorrosionNode implements Corrosion, StoppableNode, SpooledRows.Sourc
         return replication.acknowledgements().collect(write, wanted);
     }
 
-    /** Waits like {@link #await} without blocking. */
-    CompletableFuture<Void> awaited(ActorId actorId, long version, Duration timeout) {
+    @Override
+    public CompletableFuture<Void> awaited(ActorId actorId, long version, Duration timeout) {
+        requireOpen();
         return replication.acknowledgements().awaited(actorId, version, timeout);
+    }
+
+    @Override
+    public void observe(Observer observer) {
+        antiEntropy.progress().gate().observe(observer);
+        replication.writer().observe(observer);
     }
 
     @Override

@@ -17,6 +17,7 @@ import dev.corrosion.internal.Pool;
 import dev.corrosion.spring.CorrosionTemplate;
 import dev.corrosion.spring.LiveStreams;
 import dev.corrosion.spring.RowMapper;
+import dev.corrosion.spring.autoconfigure.lifecycle.HandOverTime;
 import dev.corrosion.spring.autoconfigure.lifecycle.RestartableCorrosion;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.DynamicContainer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
+import org.springframework.core.env.StandardEnvironment;
 import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
 
@@ -114,7 +116,8 @@ class ReactiveStreamsTests {
 
     @TestFactory
     Stream<DynamicContainer> template() {
-        RestartableCorrosion bean = new RestartableCorrosion(() -> node, () -> false);
+        RestartableCorrosion bean =
+                new RestartableCorrosion(() -> node, () -> false, HandOverTime.of(new StandardEnvironment()));
         CorrosionTemplate template = closing(new CorrosionTemplate(bean, streams));
         RowMapper<Row> row = same -> same;
         SubscriptionOptions options = SubscriptionOptions.DEFAULT;

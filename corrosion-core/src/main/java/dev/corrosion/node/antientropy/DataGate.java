@@ -2,6 +2,7 @@ package dev.corrosion.node.antientropy;
 
 import dev.corrosion.CorrosionException;
 import dev.corrosion.SyncState;
+import dev.corrosion.internal.PositionSupport;
 import dev.corrosion.sql.Untraced;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -31,6 +32,7 @@ public final class DataGate {
     private volatile CompletableFuture<String> wait = new CompletableFuture<>();
 
     private volatile boolean called;
+    private volatile PositionSupport.Observer observer = PositionSupport.Observer.NONE;
 
     /** On the event loop. */
     private @Nullable Long since;
@@ -96,9 +98,14 @@ public final class DataGate {
         opened.thenRun(action);
     }
 
+    /** Sets who is told of the application's queries and writes, and may delay them further. */
+    public void observe(PositionSupport.Observer observer) {
+        this.observer = observer;
+    }
+
     /** Returns whether {@link #pass} would return at once. */
     public boolean isOpen() {
-        return hasOpened() || !Untraced.isApplication();
+        return !Untraced.isApplication() || (hasOpened() && observer.beforeSql().isDone());
     }
 
     /**
@@ -117,6 +124,7 @@ public final class DataGate {
             if (!hasOpened()) {
                 throw new CorrosionException(failure);
             }
+            observer.beforeSql().get();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new CorrosionException("interrupted while waiting for the data of the cluster", e);
@@ -127,7 +135,7 @@ public final class DataGate {
 
     /** Delays a live query. It has no timeout, since an error would end it for good, although the data may still come. */
     public <T> Flux<T> delay(Flux<T> results) {
-        return isOpen()
+        return hasOpened() || !Untraced.isApplication()
                 ? results
                 : Mono.fromFuture(opened, true)
                         .filter(hasData -> hasData)

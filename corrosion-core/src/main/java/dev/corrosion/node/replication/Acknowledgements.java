@@ -97,6 +97,11 @@ public final class Acknowledgements {
         CompletableFuture<Void> held = ledger.whenHeld(actor, version);
         if (!held.isDone()) {
             hurry.run();
+            if (timeout.isZero()) {
+                held.cancel(false);
+            }
+        }
+        if (!held.isDone()) {
             Runnable revoke = loop.scheduleRevocable(timeout, () -> held.cancel(false));
             held.whenComplete((done, givenUp) -> revoke.run());
         }

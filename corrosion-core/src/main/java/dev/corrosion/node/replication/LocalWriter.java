@@ -12,6 +12,7 @@ import dev.corrosion.crdt.LocalTransaction;
 import dev.corrosion.crdt.replica.ForeignKeys;
 import dev.corrosion.crdt.replica.ForeignKeys.Scope;
 import dev.corrosion.crdt.replica.Replica;
+import dev.corrosion.internal.PositionSupport;
 import dev.corrosion.internal.Texts;
 import dev.corrosion.internal.access.ApplicationWrites;
 import dev.corrosion.jdbc.RepeatableFunctions;
@@ -29,6 +30,7 @@ import dev.corrosion.sql.GeneratedIds;
 import dev.corrosion.sql.SkipTriggers;
 import dev.corrosion.sql.SqliteMessages;
 import dev.corrosion.sql.UncheckedWrites;
+import dev.corrosion.sql.Untraced;
 import dev.corrosion.store.Database;
 import dev.corrosion.store.WriteTask;
 import dev.corrosion.store.sqlite.SqlErrors;
@@ -105,6 +107,7 @@ public final class LocalWriter implements RunningTransaction {
     private final Runnable beforeWrite;
     private final AtomicInteger unfinished = new AtomicInteger();
     private volatile @Nullable String refusal;
+    private volatile PositionSupport.Observer observer = PositionSupport.Observer.NONE;
 
     /** All reasons to refuse writes. Guarded by itself. */
     private final Set<String> refusals = new LinkedHashSet<>();
@@ -135,6 +138,11 @@ public final class LocalWriter implements RunningTransaction {
     }
 
     private record Committed(WriteResult result, @Nullable VersionPart part, Commit commit) {}
+
+    /** Sets who is told of the application's writes. */
+    public void observe(PositionSupport.Observer observer) {
+        this.observer = observer;
+    }
 
     /** Rejects further writes with this reason. */
     public void refuse(String reason) {
@@ -200,7 +208,18 @@ public final class LocalWriter implements RunningTransaction {
         if (urgent) {
             lastWithPriority = written;
         }
-        return counted(written.thenCompose(transaction::answer));
+        return counted(observed(written.thenCompose(transaction::answer), traced));
+    }
+
+    private CompletableFuture<WriteResult> observed(CompletableFuture<WriteResult> written, boolean isApplication) {
+        return !isApplication
+                ? written
+                : written.thenApply(result -> {
+                    if (result.version() > 0) {
+                        observer.written(result.actorId(), result.version());
+                    }
+                    return result;
+                });
     }
 
     private final class QueuedStatements implements Body {
@@ -259,7 +278,7 @@ public final class LocalWriter implements RunningTransaction {
      * @param timeout limit for waiting and running together
      */
     public CompletableFuture<WriteResult> writeAlone(TransactionRunner.Body body, Duration timeout) {
-        return writeAlone(body, () -> {}, timeout, Answer.AFTER_VERSION);
+        return observed(writeAlone(body, () -> {}, timeout, Answer.AFTER_VERSION), Untraced.isApplication());
     }
 
     /** Runs a change of the schema, and {@code committed} on the writer thread, as part of the commit. */

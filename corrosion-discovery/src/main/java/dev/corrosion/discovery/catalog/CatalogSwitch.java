@@ -134,7 +134,7 @@ final class CatalogSwitch implements PeerRowsReader {
 
     private synchronized void followMembers() {
         if (peer != null && members.isDisposed()) {
-            members = corrosion.live(MemberQueries.DETAILS).subscribe(this::showMembers, onFailure);
+            members = Untraced.live(corrosion, MemberQueries.DETAILS).subscribe(this::showMembers, onFailure);
         }
     }
 

@@ -11,6 +11,7 @@ import dev.corrosion.discovery.writer.Reconciler;
 import dev.corrosion.internal.BoundedMap;
 import dev.corrosion.internal.DeliveryScheduler;
 import dev.corrosion.sql.FixedQuery;
+import dev.corrosion.sql.Untraced;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
@@ -110,7 +111,8 @@ final class RowPublisher {
         Statement address = FixedQuery.select("host", "corrosion_members")
                 .whereEqual("id")
                 .statement(corrosion.actorId().toString());
-        return Flux.<Object>merge(corrosion.updates("services"), corrosion.updates("checks"), corrosion.live(address))
+        return Flux.<Object>merge(
+                        corrosion.updates("services"), corrosion.updates("checks"), Untraced.live(corrosion, address))
                 .contextWrite(DeliveryScheduler.context(Schedulers.immediate())); // most updates are of other nodes
     }
 

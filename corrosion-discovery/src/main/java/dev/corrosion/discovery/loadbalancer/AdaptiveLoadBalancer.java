@@ -136,8 +136,7 @@ final class AdaptiveLoadBalancer
     @Override
     @SuppressWarnings("rawtypes")
     public boolean supports(Class requestContext, Class response, Class server) {
-        Attempts next = Attempts.OF_NEXT_REQUEST.get();
-        return next == null || !next.reactive;
+        return !Attempts.isNextRequestReactive();
     }
 
     /** This method and the next two follow the calls of blocking clients. */

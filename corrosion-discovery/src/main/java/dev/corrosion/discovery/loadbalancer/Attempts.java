@@ -64,6 +64,11 @@ final class Attempts {
         this.reactive = reactive;
     }
 
+    static boolean isNextRequestReactive() {
+        Attempts next = OF_NEXT_REQUEST.get();
+        return next != null && next.reactive;
+    }
+
     /** Returns null if the request is not one of HTTP, or if no client follows it. */
     static @Nullable Attempts of(@Nullable Request<?> request) {
         return request != null

@@ -1,6 +1,7 @@
 package dev.corrosion.discovery.loadbalancer;
 
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.cloud.client.loadbalancer.reactive.LoadBalancerClientRequestTransformer;
 import org.springframework.cloud.client.loadbalancer.reactive.LoadBalancerRetryPolicy;
@@ -20,11 +21,12 @@ final class WebClientAttempts {
     private WebClientAttempts() {}
 
     static Object create(BeanFactory beans) {
+        CallPositions positions = beans.getBeanProvider(CallPositions.class).getIfAvailable();
         return new ReactorLoadBalancerExchangeFilterFunction(
                 beans.getBean(LoadBalancerClientFactory.class), transformers(beans)) {
             @Override
             public Mono<ClientResponse> filter(ClientRequest request, ExchangeFunction next) {
-                return Mono.defer(() -> call(request, next, super::filter));
+                return Mono.defer(() -> call(request, next, super::filter, positions));
             }
         };
     }
@@ -34,13 +36,14 @@ final class WebClientAttempts {
      * replacement only records results.
      */
     static Object createRetryable(BeanFactory beans) {
+        CallPositions positions = beans.getBeanProvider(CallPositions.class).getIfAvailable();
         return new RetryableLoadBalancerExchangeFilterFunction(
                 beans.getBean(LoadBalancerRetryPolicy.Factory.class),
                 beans.getBean(LoadBalancerClientFactory.class),
                 transformers(beans)) {
             @Override
             public Mono<ClientResponse> filter(ClientRequest request, ExchangeFunction next) {
-                return Mono.defer(() -> call(request, next, super::filter));
+                return Mono.defer(() -> call(request, next, super::filter, positions));
             }
         };
     }
@@ -51,11 +54,19 @@ final class WebClientAttempts {
     }
 
     private static Mono<ClientResponse> call(
-            ClientRequest request, ExchangeFunction next, ExchangeFilterFunction balancer) {
+            ClientRequest request,
+            ExchangeFunction next,
+            ExchangeFilterFunction balancer,
+            @Nullable CallPositions positions) {
         Attempts attempts = new Attempts(true);
         FollowedRequest followed = new FollowedRequest(request, attempts);
-        ExchangeFunction reporting = sent -> attempts.follow(Mono.defer(() -> next.exchange(sent))
-                .doOnNext(response -> attempts.answered(response.statusCode().value())));
+        ExchangeFunction reporting =
+                sent -> attempts.follow(Mono.defer(() -> next.exchange(sent)).doOnNext(response -> {
+                    attempts.answered(response.statusCode().value());
+                    if (positions != null) {
+                        positions.returned(response.headers().asHttpHeaders());
+                    }
+                }));
         return attempts.runSubscribed(
                 () -> balancer.filter(followed, reporting),
                 failure -> failure instanceof WebClientRequestException failed

@@ -411,7 +411,9 @@ final class ApplicationRows {
                 .map(members -> nodeId())
                 .distinctUntilChanged()
                 .switchMap(id -> Flux.merge(
-                        corrosion.live(ownInstancesQuery()), corrosion.live(ownMachineQuery()), nodeAddresses(id)));
+                        Untraced.live(corrosion, ownInstancesQuery()),
+                        Untraced.live(corrosion, ownMachineQuery()),
+                        nodeAddresses(id)));
         return Flux.merge(ofNode, interfaces);
     }
 

@@ -4,9 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
 
+import dev.corrosion.ActorId;
+import dev.corrosion.AwaitTimeoutException;
 import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.Statement;
+import dev.corrosion.WriteResult;
 import dev.corrosion.build.Capability;
 import dev.corrosion.build.FailingDisk;
 import dev.corrosion.build.Needs;
@@ -18,18 +21,22 @@ import dev.corrosion.discovery.catalog.Port;
 import dev.corrosion.discovery.registration.CorrosionRegistration;
 import dev.corrosion.discovery.registration.CorrosionServiceRegistry;
 import dev.corrosion.http.autoconfigure.HttpServerLifecycle;
+import dev.corrosion.internal.PositionSupport;
 import dev.corrosion.spring.CorrosionTemplate;
 import dev.corrosion.spring.autoconfigure.EarlyAgent;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.NullUnmarked;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.availability.AvailabilityChangeEvent;
 import org.springframework.boot.availability.ReadinessState;
@@ -57,8 +64,43 @@ class AgentClientTests {
         }
     }
 
+    /** Notes the SQL that counts as the application's, from the creation of its node or client. */
+    private static final class Observed implements BeanPostProcessor, PositionSupport.Observer {
+        private final List<String> statements = new CopyOnWriteArrayList<>();
+        private final List<Long> versions = new CopyOnWriteArrayList<>();
+
+        @Override
+        public Object postProcessAfterInitialization(Object bean, String name) {
+            if (bean instanceof PositionSupport support) {
+                support.observe(this);
+            }
+            return bean;
+        }
+
+        @Override
+        public CompletableFuture<?> beforeSql() {
+            statements.add(StackWalker.getInstance().walk(frames -> frames.map(Object::toString)
+                    .filter(frame -> frame.startsWith("dev.corrosion.discovery"))
+                    .limit(3)
+                    .toList()
+                    .toString()));
+            return NONE.beforeSql();
+        }
+
+        @Override
+        public void written(ActorId actor, long version) {
+            versions.add(version);
+        }
+    }
+
+    private final List<Observed> observed = new ArrayList<>();
+
     private ConfigurableApplicationContext run(WebApplicationType type, String... properties) {
+        Observed observer = new Observed();
+        observed.add(observer);
         ConfigurableApplicationContext context = new SpringApplicationBuilder(TestApplications.App.class)
+                .initializers(starting -> starting.getBeanFactory().addBeanPostProcessor(observer))
+                .properties("corrosion.read-your-writes=false") // it would replace the observer
                 .web(type)
                 .properties(
                         "server.port=0",
@@ -128,6 +170,45 @@ class AgentClientTests {
         orders.getBean(CorrosionClient.class).close(); // like the end of the process, without deregistering
         await().untilAsserted(() ->
                 assertThat(discovery(agent).getInstances("orders")).isEmpty());
+    }
+
+    @Test
+    void discoveryMakesNoPositionAndNoRequestWait() {
+        ConfigurableApplicationContext agent = agent(0);
+        ConfigurableApplicationContext orders = orders(port(agent));
+        ConfigurableApplicationContext stock = run(
+                WebApplicationType.NONE,
+                "spring.application.name=stock",
+                "corrosion.discovery.port=8081",
+                "corrosion.cluster.host=127.0.0.1",
+                "corrosion.cluster.bootstrap=127.0.0.1:"
+                        + agent.getBean(Corrosion.class).status().address().getPort(),
+                "corrosion.node.data-directory=" + directory.resolve("stock"));
+        await().until(() -> discovery(orders).getServices().size() == 2
+                && discovery(stock).getServices().size() == 2);
+
+        for (int i = 1; i <= 2; i++) {
+            assertThat(observed.get(i).statements).isEmpty();
+            assertThat(observed.get(i).versions).isEmpty();
+
+            WriteResult write = contexts.get(i)
+                    .getBean(Corrosion.class)
+                    .write(Statement.of("UPDATE services SET updated_at = ?", i));
+
+            assertThat(observed.get(i).statements).isNotEmpty();
+            assertThat(observed.get(i).versions).containsExactly(write.version());
+            PositionSupport other = contexts.get(3 - i).getBean(PositionSupport.class);
+            other.awaited(write.actorId(), write.version(), Duration.ofMinutes(2))
+                    .join();
+            assertThat(other.awaited(write.actorId(), write.version(), Duration.ZERO))
+                    .as("without asking again")
+                    .isCompleted();
+        }
+        assertThat(orders.getBean(PositionSupport.class)
+                        .awaited(stock.getBean(Corrosion.class).actorId(), 1_000_000, Duration.ZERO))
+                .failsWithin(Duration.ofMinutes(2))
+                .withThrowableThat()
+                .withCauseInstanceOf(AwaitTimeoutException.class);
     }
 
     @Test

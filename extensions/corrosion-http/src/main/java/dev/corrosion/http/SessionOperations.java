@@ -8,6 +8,7 @@ import dev.corrosion.Operations;
 import dev.corrosion.Row;
 import dev.corrosion.Statement;
 import dev.corrosion.client.protocol.Operation;
+import dev.corrosion.internal.PositionSupport;
 import dev.corrosion.internal.SpooledRows;
 import dev.corrosion.internal.access.ApplicationWrites;
 import dev.corrosion.internal.access.Caller;
@@ -73,13 +74,7 @@ final class SessionOperations {
                             .flux()
                     : callForLong(() -> write(caller, write));
         } else if (operation instanceof Operation.Await wait) {
-            return callForLong(() -> {
-                if (!caller.has(Scope.WRITE)) { // a writer waits for its own transactions
-                    caller.require(Scope.READ);
-                }
-                corrosion.await(wait.actorId(), wait.version(), wait.timeout());
-                return null;
-            });
+            return Flux.defer(() -> await(caller, wait));
         } else if (operation instanceof Operation.Tables count) {
             return call(() -> {
                         caller.require(Scope.READ);
@@ -148,6 +143,21 @@ final class SessionOperations {
     /** Runs a task that may block. */
     private <T> Flux<T> call(Callable<T> task) {
         return workers.call(task).flux();
+    }
+
+    /** An application waits once for each request with a position, so a node's waits take no thread. */
+    private Flux<Void> await(Caller caller, Operation.Await wait) {
+        if (!caller.has(Scope.WRITE)) { // a writer waits for its own transactions
+            caller.require(Scope.READ);
+        }
+        if (corrosion instanceof PositionSupport node) {
+            return Mono.fromFuture(node.awaited(wait.actorId(), wait.version(), wait.timeout()))
+                    .flux();
+        }
+        return callForLong(() -> {
+            corrosion.await(wait.actorId(), wait.version(), wait.timeout());
+            return null;
+        });
     }
 
     /** Runs a task that waits for other nodes, and must not occupy a thread for the database. */

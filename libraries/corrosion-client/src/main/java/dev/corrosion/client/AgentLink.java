@@ -7,6 +7,7 @@ import dev.corrosion.client.protocol.Operation;
 import dev.corrosion.internal.BackOff;
 import dev.corrosion.internal.Errors;
 import dev.corrosion.internal.NoAgentException;
+import dev.corrosion.internal.PositionSupport;
 import dev.corrosion.internal.Threads;
 import dev.corrosion.sql.Untraced;
 import java.io.IOException;
@@ -63,6 +64,10 @@ final class AgentLink implements AutoCloseable {
     private final CompletableFuture<Void> first = new CompletableFuture<>();
 
     private final CountDownLatch closing = new CountDownLatch(1);
+    private volatile PositionSupport.Observer observer = PositionSupport.Observer.NONE;
+
+    /** Null while there is no connection. */
+    private volatile @Nullable ConfirmedVersions confirmed;
 
     /** This and the following fields are guarded by this object's monitor. */
     private final Map<String, List<Statement>> onDisconnect = new LinkedHashMap<>();
@@ -184,6 +189,7 @@ final class AgentLink implements AutoCloseable {
             }
             onDisconnect.forEach((key, statements) -> send(connection, key, statements));
             current = connection;
+            confirmed = new ConfirmedVersions(connection);
             failure = null;
             reasons.clear();
         }
@@ -202,6 +208,7 @@ final class AgentLink implements AutoCloseable {
         boolean expected;
         synchronized (this) {
             current = null;
+            confirmed = null;
             lostNanos = System.nanoTime();
             expected = closed;
         }
@@ -258,6 +265,23 @@ final class AgentLink implements AutoCloseable {
         return written;
     }
 
+    /** @throws CorrosionException if there is no connection */
+    ConfirmedVersions confirmed() {
+        ConfirmedVersions ofConnection = confirmed;
+        if (ofConnection == null) {
+            throw unreachable();
+        }
+        return ofConnection;
+    }
+
+    void observe(PositionSupport.Observer observer) {
+        this.observer = observer;
+    }
+
+    PositionSupport.Observer observer() {
+        return observer;
+    }
+
     KnownVersions seen() {
         return seen;
     }
@@ -277,10 +301,11 @@ final class AgentLink implements AutoCloseable {
      * Waits for versions on behalf of this thread. A module must follow the cluster, so it only waits until the agent has {@linkplain
      * AgentConnection#settled settled}. It still counts as waiting, so that a loss fails no call of the application long afterwards.
      */
-    private static Function<AgentConnection, Mono<AgentConnection>> after(
-            Function<AgentConnection, Mono<Void>> arrival) {
+    private Function<AgentConnection, Mono<AgentConnection>> after(Function<AgentConnection, Mono<Void>> arrival) {
         return Untraced.isApplication()
-                ? open -> arrival.apply(open).thenReturn(open)
+                ? open -> arrival.apply(open)
+                        .then(Mono.fromFuture(observer::beforeSql, true))
+                        .thenReturn(open)
                 : open -> arrival.apply(open)
                         .onErrorComplete(AwaitTimeoutException.class)
                         .cache()

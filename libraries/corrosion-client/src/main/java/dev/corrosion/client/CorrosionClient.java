@@ -23,9 +23,11 @@ import dev.corrosion.WriteResult;
 import dev.corrosion.client.protocol.AgentMessage;
 import dev.corrosion.client.protocol.Operation;
 import dev.corrosion.internal.Pool;
+import dev.corrosion.internal.PositionSupport;
 import dev.corrosion.internal.SpooledRows;
 import dev.corrosion.internal.UnflushedWriteException;
 import dev.corrosion.sql.ParameterBinder;
+import dev.corrosion.sql.Untraced;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -63,7 +65,7 @@ import reactor.core.scheduler.Schedulers;
  *
  * <p>{@link #dataSource} and {@link #revoke} are not available.
  */
-public final class CorrosionClient implements Corrosion {
+public final class CorrosionClient implements Corrosion, PositionSupport {
 
     private static final long CHECK_MILLIS = 50;
     private static final Duration MAX_ROUND_TRIP = Duration.ofSeconds(2);
@@ -194,10 +196,11 @@ public final class CorrosionClient implements Corrosion {
 
     private AcknowledgedWrite writeAndWait(@Nullable Acknowledgement wanted, Statement... statements) {
         Operation.Write write = new Operation.Write(stored(statements), wanted);
+        Observer observer = Untraced.isApplication() ? link.observer() : Observer.NONE;
         long start = System.nanoTime();
         while (true) {
             AgentConnection open = get(link.withOwnWrites(), remaining(start));
-            Answer answer = new Answer();
+            Answer answer = new Answer(observer);
             RunningCall call = open.call(write, 1, answer);
             try {
                 return get(
@@ -230,12 +233,20 @@ public final class CorrosionClient implements Corrosion {
     /** Answer to a transaction. */
     private final class Answer implements RunningCall.Results {
         private final Sinks.One<AcknowledgedWrite> result = Sinks.one();
+        private final Observer observer;
         private volatile @Nullable RuntimeException refusal;
+
+        Answer(Observer observer) {
+            this.observer = observer;
+        }
 
         @Override
         public void next(Object value) {
             AcknowledgedWrite written = (AcknowledgedWrite) value;
             link.written().add(written.result().actorId(), written.result().version());
+            if (written.result().version() > 0) {
+                observer.written(written.result().actorId(), written.result().version());
+            }
             result.tryEmitValue(written);
         }
 
@@ -254,6 +265,18 @@ public final class CorrosionClient implements Corrosion {
         Operation.Await wait = new Operation.Await(actorId, version, timeout);
         get(stream(wait, Object.class).then(Mono.just(true)), timeout.plus(link.requestTimeout()));
         link.written().add(actorId, version); // queries must return it, also on the next agent
+    }
+
+    @Internal
+    @Override
+    public CompletableFuture<Void> awaited(ActorId actor, long version, Duration timeout) {
+        return link.confirmed().awaited(actor, version, timeout);
+    }
+
+    @Internal
+    @Override
+    public void observe(Observer observer) {
+        link.observe(observer);
     }
 
     @Override

@@ -51,7 +51,7 @@ public final class MemberQueries {
 
     /** Emits {@link #unwritable} now and after every change. Completes if the node does not tell. */
     public static Flux<Set<ActorId>> liveUnwritable(Corrosion corrosion) {
-        return corrosion.live(UNWRITABLE).map(MemberQueries::ids).onErrorComplete(CorrosionException.class);
+        return Untraced.live(corrosion, UNWRITABLE).map(MemberQueries::ids).onErrorComplete(CorrosionException.class);
     }
 
     private static Set<ActorId> ids(List<Row> rows) {

@@ -28,6 +28,7 @@ import dev.corrosion.internal.NodeInternals;
 import dev.corrosion.internal.OpenTransaction;
 import dev.corrosion.internal.PeerRowsReader;
 import dev.corrosion.internal.Pool;
+import dev.corrosion.internal.PositionSupport;
 import dev.corrosion.internal.QueryReport;
 import dev.corrosion.internal.SpooledRows;
 import dev.corrosion.internal.TransactionHook;
@@ -63,7 +64,6 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.context.SmartLifecycle;
-import org.springframework.core.env.StandardEnvironment;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
@@ -80,7 +80,12 @@ import reactor.core.publisher.Mono;
  * LiveStreams} ends them. Otherwise they complete when the node is closed, or fail if that is for a new actor ID.
  */
 public final class RestartableCorrosion
-        implements Corrosion, NodeInternals, SpooledRows.Source, SmartLifecycle, SmartInitializingSingleton {
+        implements Corrosion,
+                NodeInternals,
+                PositionSupport,
+                SpooledRows.Source,
+                SmartLifecycle,
+                SmartInitializingSingleton {
 
     private static final Logger log = LoggerFactory.getLogger(RestartableCorrosion.class);
 
@@ -102,6 +107,7 @@ public final class RestartableCorrosion
     /** Whether the first node has been checked for an older copy, and reopened if it was one. */
     private volatile boolean checked;
 
+    private volatile Observer observer = Observer.NONE;
     private volatile boolean leftOpen;
     private volatile boolean needsNewId;
     private boolean closed;
@@ -120,11 +126,6 @@ public final class RestartableCorrosion
         this.opener = opener;
         this.endsForGood = endsForGood;
         start();
-    }
-
-    /** Opens the first node, which has Spring's default time to stop. */
-    public RestartableCorrosion(Supplier<Corrosion> opener, BooleanSupplier endsForGood) {
-        this(opener, endsForGood, HandOverTime.of(new StandardEnvironment()));
     }
 
     /** Opens the node of a named database, which from then on starts after this node and stops before it. */
@@ -167,6 +168,7 @@ public final class RestartableCorrosion
             }
             handOverTime.reset();
             node = opened;
+            observe(observer);
             failure = null;
             leftOpen = false;
             needsNewId = false;
@@ -212,8 +214,15 @@ public final class RestartableCorrosion
     }
 
     /** Like {@link #forSql}, for a stream, whose subscriber must not block. */
-    private <T> Flux<T> afterCheck(Flux<T> stream) {
-        if (checked || !Untraced.isApplication()) {
+    private <T> Flux<T> afterCheck(Flux<T> results) {
+        if (!Untraced.isApplication()) {
+            return results;
+        }
+        CompletableFuture<?> wait = observer.beforeSql(); // the node cannot tell whose stream it is
+        Flux<T> stream = wait.isDone()
+                ? results
+                : results.delaySubscription(Mono.fromFuture(wait, true).publishOn(Pool.elastic()));
+        if (checked) {
             return stream;
         }
         return Flux.defer(
@@ -465,6 +474,21 @@ public final class RestartableCorrosion
     @Override
     public void await(ActorId actorId, long version, Duration timeout) {
         current().await(actorId, version, timeout);
+    }
+
+    @Override
+    public CompletableFuture<Void> awaited(ActorId actor, long version, Duration timeout) {
+        return node instanceof PositionSupport open
+                ? open.awaited(actor, version, timeout)
+                : CompletableFuture.failedFuture(new CorrosionException("the node is closed"));
+    }
+
+    @Override
+    public synchronized void observe(Observer observer) {
+        this.observer = observer;
+        if (node instanceof PositionSupport open) {
+            open.observe(observer);
+        }
     }
 
     @Override
