@@ -29,6 +29,11 @@ class SchemaDecimalsTest {
                 approximate REAL AS (price / qty),
                 label TEXT AS (price || ' EUR'));
             CREATE INDEX by_total ON line (total);
+            CREATE TABLE item (id INTEGER PRIMARY KEY, price NUMERIC(19,2), cost NUMERIC(19,2), qty INTEGER);
+            CREATE INDEX by_product ON item (price * qty);
+            CREATE INDEX by_margin ON item (price - cost);
+            CREATE INDEX by_share ON item (price / qty);
+            CREATE INDEX by_gross ON item (round(price * 1.19, 2));
             CREATE TABLE account (id INTEGER PRIMARY KEY, balance NUMERIC(9,2), fee NUMERIC(9,2) DEFAULT 0.125);
             CREATE TABLE payment (id INTEGER PRIMARY KEY, amount NUMERIC(9,2));
             CREATE TRIGGER pay AFTER INSERT ON payment WHEN new.amount / 2 > 2 BEGIN
@@ -48,6 +53,8 @@ class SchemaDecimalsTest {
         TestNode.withSchema(directory, SCHEMA).close();
         node = TestNode.withSchema(directory, SCHEMA);
         write("INSERT INTO line (id, price, qty) VALUES (1, 0.10, 3), (2, 10.00, 4), (3, 33.40, 3)");
+        write("INSERT INTO item VALUES (1, 0.10, 0.30, 3), (2, 0.30, 0.10, 1), (3, 10.00, 9.80, 4),"
+                + " (4, 9000000000000.30, 9000000000000.10, 7), (5, 1.50, NULL, NULL)");
     }
 
     @AfterAll
@@ -63,6 +70,8 @@ class SchemaDecimalsTest {
             SELECT approximate FROM line WHERE id = 2                             | 2.5
             SELECT label FROM line WHERE id = 2                                   | 10.00 EUR
             SELECT sum(total) FROM line                                           | 140.50
+            SELECT id FROM line WHERE total = 0.30                                | 1
+            SELECT id FROM line WHERE total <= 100.20 AND total > 0.30 ORDER BY id | 2 3
             SELECT id FROM line WHERE share = 2.5                                 | 2
             SELECT b.share FROM line a JOIN line b ON b.id = a.id + 1 WHERE a.id = 1 | 2.50
             SELECT share FROM (SELECT * FROM line) WHERE id = 2                   | 2.50
@@ -71,6 +80,30 @@ class SchemaDecimalsTest {
             """)
     void generatedColumnsAreExact(String sql, String expected) throws SQLException {
         assertThat(String.join(" ", query(sql))).isEqualTo(expected);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            WHERE price * qty = 0.3                           | 1 2     | by_product (<expr>>? AND <expr><?)
+            WHERE i.price * i.qty > 0.3 AND cost > 0          | 3 4     | by_product (<expr>>?)
+            WHERE 0.3 >= CAST(price AS NUMERIC) * qty         | 1 2     | by_product (<expr><?)
+            WHERE (price * qty) BETWEEN 0.3 AND 40            | 1 2 3   | by_product (<expr>>? AND <expr><?)
+            WHERE price * qty = 40 OR price * qty < 0.31      | 1 2 3   | MULTI-INDEX OR
+            WHERE price - cost = 0.2                          | 2 3 4   | by_margin (<expr>>? AND <expr><?)
+            WHERE price / qty = 2.5                           | 3       | by_share (<expr>>? AND <expr><?)
+            WHERE round(price * 1.19, 2) = 1.79               | 5       | by_gross (<expr>>? AND <expr><?)
+            ORDER BY price * qty DESC LIMIT 2                 | 3 4     | by_product
+            WHERE qty < 4 ORDER BY price * qty, id LIMIT 1    | 1       | SCAN
+            WHERE NOT (price * qty > 0.3)                     | 1 2     | SCAN
+            WHERE price * qty NOT BETWEEN 0.3 AND 40          | 4       | SCAN
+            WHERE price * qty > 0.3 IS NULL                   | 5       | SCAN
+            WHERE qty BETWEEN 0 AND price * qty = 0           | 1 2     | SCAN
+            """)
+    void anIndexOnACalculationIsUsedAndTheResultIsExact(String rest, String ids, String plan) throws SQLException {
+        String select = "SELECT id FROM item i " + rest;
+        assertThat(query(select)).containsExactlyInAnyOrder(ids.split(" ", -1));
+        assertThat(node.corrosion.query(Statement.of("EXPLAIN QUERY PLAN " + select)))
+                .anySatisfy(row -> assertThat(row.getString("detail")).contains(plan));
     }
 
     @Test

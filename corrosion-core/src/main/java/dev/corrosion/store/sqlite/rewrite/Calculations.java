@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 final class Calculations {
 
     private static final Set<String> CHOICES = words("coalesce ifnull");
+    private static final Set<String> ESTIMATED = words("abs coalesce ifnull round");
     private static final Set<String> LIKE_ANY = words("min max");
     private static final Set<String> LIKE_FIRST =
             words("abs nullif lag lead first_value last_value nth_value likely unlikely likelihood");
@@ -48,7 +49,10 @@ final class Calculations {
     Operand literal(int token) {
         String text = sql.token(token).text().replace("_", "");
         boolean whole = text.length() < 19 && text.chars().allMatch(Character::isDigit);
-        if (whole || text.startsWith("0x") || text.startsWith("0X")) {
+        if (whole) {
+            return plain(token, ValueType.INTEGER).with(new Formula.Literal(text, new BigDecimal(text)));
+        }
+        if (text.startsWith("0x") || text.startsWith("0X")) {
             return plain(token, ValueType.INTEGER);
         }
         // With a large exponent, it is the way to write infinity.
@@ -62,16 +66,31 @@ final class Calculations {
             return plain(token, ValueType.INTEGER);
         }
         Kind kind = value.stripTrailingZeros().scale() > 0 ? Kind.FRACTION : Kind.POINT;
-        return new Operand(token, token, new ValueType(kind, value.scale()), SqlNames.literal(text), false);
+        return new Operand(
+                token,
+                token,
+                new ValueType(kind, value.scale()),
+                SqlNames.literal(text),
+                false,
+                new Formula.Literal(text, value));
     }
 
     Operand negated(int first, Operand value) {
         String digits = value.digits() == null ? null : DecimalFunctions.call("subtract", true, "0", value.digits());
-        return new Operand(first, value.last(), value.type(), digits, value.calculated());
+        Formula formula = value.formula();
+        return new Operand(first, value.last(), value.type(), digits, value.calculated())
+                .with(formula == null ? null : new Formula.Negation(formula));
     }
 
     Operand arithmetic(int first, Operand left, String operator, Operand right) {
         ValueType type = left.type().apply(operator, right.type());
+        Formula one = left.formula();
+        Formula other = right.formula();
+        return operation(first, left, operator, right, type)
+                .with(one == null || other == null ? null : new Formula.Operation(one, operator, other, type));
+    }
+
+    private Operand operation(int first, Operand left, String operator, Operand right, ValueType type) {
         if (!type.isDecimal() && (!type.isLiteral() || operator.equals("%"))) {
             return plain(first, type);
         }
@@ -126,7 +145,9 @@ final class Calculations {
             int scale = value.type().kind() == Kind.INTEGER
                     ? Decimals.ANY_SCALE
                     : value.type().scale();
-            return new Operand(first, sql.at - 1, ValueType.decimal(scale), value.exact(sql), value.calculated());
+            Formula formula = value.formula();
+            return new Operand(first, sql.at - 1, ValueType.decimal(scale), value.exact(sql), value.calculated())
+                    .with(formula == null ? null : new Formula.Cast(formula, declared));
         }
         Operand rounded = call(
                 first,
@@ -162,6 +183,17 @@ final class Calculations {
 
     /** @param close index of the parenthesis after the arguments, which FILTER and OVER follow */
     Operand function(int first, String name, List<Operand> arguments, int close, boolean window) {
+        Operand result = result(first, name, arguments, close, window);
+        Formula value = arguments.isEmpty() || window ? null : arguments.get(0).formula();
+        if (value == null || !ESTIMATED.contains(name)) {
+            return result;
+        }
+        return arguments.size() == 2 && arguments.get(1).formula() instanceof Formula.Literal second
+                ? result.with(new Formula.Call(name, value, second))
+                : result.with(arguments.size() == 1 ? new Formula.Call(name, value, null) : null);
+    }
+
+    private Operand result(int first, String name, List<Operand> arguments, int close, boolean window) {
         int count = arguments.size();
         ValueType type = count == 0 ? ValueType.OTHER : arguments.get(0).type();
         if (count == 1 && type.isDecimal() && (name.equals("sum") || name.equals("avg"))) {

@@ -31,12 +31,14 @@ final class ExpressionReader {
     private final Rewrite rewrite;
     private final QueryReader queries;
     private final Calculations calculations;
+    private final IndexedCalculations indexes;
 
     ExpressionReader(EditedSql sql, Rewrite rewrite, QueryReader queries) {
         this.sql = sql;
         this.rewrite = rewrite;
         this.queries = queries;
         this.calculations = new Calculations(sql);
+        this.indexes = new IndexedCalculations(sql);
         this.times = new TimeValues(sql, rewrite);
         this.comparisons = new TimeComparisons(sql, rewrite, times);
     }
@@ -44,6 +46,7 @@ final class ExpressionReader {
     Operand read(Scope scope) {
         int first = sql.at;
         Operand value = operators(scope, 0);
+        List<Operand> operands = new ArrayList<>(List.of(value));
         Operand before = null;
         Operand left = value;
         while (true) {
@@ -59,7 +62,9 @@ final class ExpressionReader {
                 comparisons.read(scope, first, before, left, right);
                 before = left;
                 left = right;
+                operands.add(right);
             } else if (!((negated || !sql.is("NULL")) && sql.take(NULL_TESTS))) {
+                indexes.compared(operands);
                 return value.last() == sql.at - 1 ? value : calculations.plain(first, ValueType.INTEGER);
             }
         }
@@ -100,16 +105,20 @@ final class ExpressionReader {
                     ? scope.alias(SqlNames.lower(sql.token(first).name()))
                     : null;
             Operand term = read(scope);
+            Column result = null;
             if (term.last() == first
                     || (term.last() == first + 2 && sql.word(first + 1).equals("COLLATE"))) {
                 String text = sql.token(first).text();
                 int position = positions && text.matches("\\d{1,5}") ? Integer.parseInt(text) : 0;
-                asNumber(
-                        first,
-                        position > 0 && position <= scope.result.size() ? scope.result.get(position - 1) : alias);
+                result = position > 0 && position <= scope.result.size() ? scope.result.get(position - 1) : alias;
+                asNumber(first, result);
             }
             while (sql.take(DIRECTIONS)) {
                 // They change no value.
+            }
+            Operand value = result == null ? term : result.value();
+            if (aliasesFirst && !scope.compound && !sql.is(",") && value != null) {
+                indexes.sorted(term, value);
             }
         } while (sql.take(","));
     }
@@ -173,7 +182,7 @@ final class ExpressionReader {
     }
 
     private Operand same(int first, Operand value) {
-        return new Operand(first, sql.at - 1, value.type(), value.digits(), value.calculated());
+        return new Operand(first, sql.at - 1, value.type(), value.digits(), value.calculated(), value.formula());
     }
 
     private Operand primary(Scope scope) {
@@ -270,7 +279,13 @@ final class ExpressionReader {
             return generated;
         }
         asNumber(first, column);
-        return calculations.plain(first, column == null ? ValueType.OTHER : column.type());
+        if (column == null) {
+            return calculations.plain(first, ValueType.OTHER);
+        }
+        return calculations
+                .plain(first, column.type())
+                .with(new Formula.Name(
+                        sql.original(first, sql.at - 1), column.type(), () -> rewrite.declared(scope, column)));
     }
 
     private Operand function(Scope scope, int first, String name) {

@@ -21,7 +21,10 @@ import org.jspecify.annotations.Nullable;
 final class GeneratedColumns {
 
     /** @param digits null if the column is no decimal */
-    private record Inlined(String number, @Nullable String digits) {}
+    private record Inlined(
+            String number,
+            @Nullable String digits,
+            @Nullable Formula formula) {}
 
     private final Rewrite rewrite;
     private final IdentityHashMap<Column, Generation> generations = new IdentityHashMap<>(0);
@@ -36,15 +39,19 @@ final class GeneratedColumns {
 
     /** Replaces the name that has just been read. Returns null if SQLite's value is right. */
     @Nullable Operand name(EditedSql sql, int first, Scope scope, @Nullable Column column) {
-        Inlined inlined =
-                column == null || generations.isEmpty() ? null : inlined(scope.sourceOf(column), column, true);
+        Inlined inlined = column == null || generations.isEmpty() ? null : inlined(scope.sourceOf(column), column);
         if (column == null || inlined == null) {
             return null;
         }
         sql.replace(first, sql.at - 1, inlined.number());
         String digits = inlined.digits();
         return new Operand(
-                first, sql.at - 1, column.type(), digits == null ? inlined.number() : digits, digits != null);
+                first,
+                sql.at - 1,
+                column.type(),
+                digits == null ? inlined.number() : digits,
+                digits != null,
+                inlined.formula());
     }
 
     /** Replaces the {@code *} or {@code table.*} that has just been read, and has these columns. */
@@ -56,7 +63,7 @@ final class GeneratedColumns {
         boolean changed = false;
         for (Column column : columns) {
             Source source = Objects.requireNonNull(scope.sourceOf(column));
-            Inlined inlined = inlined(source, column, false);
+            Inlined inlined = inlined(source, column);
             changed |= inlined != null;
             list.add(
                     inlined == null
@@ -82,8 +89,7 @@ final class GeneratedColumns {
         return Objects.requireNonNull(generations.get(column));
     }
 
-    /** @param mayUseIndex whether the number is only for conditions and sorting */
-    private @Nullable Inlined inlined(@Nullable Source source, Column column, boolean mayUseIndex) {
+    private @Nullable Inlined inlined(@Nullable Source source, Column column) {
         Generation generation = generations.get(column);
         if (source == null || generation == null || generation.expression().isEmpty()) {
             return null;
@@ -99,11 +105,15 @@ final class GeneratedColumns {
         }
         EditedSql text = read(converted(expression, generation.column().type()));
         Operand value = new QueryReader(text, rewrite, List.of()).expressions.read(scope);
-        // Without a division, SQLite's value differs only by rounding, which is not worth the loss of the index.
-        boolean stored = mayUseIndex && generation.indexed() && !expression.contains("/") && !expression.contains("%");
+        Formula formula = computed.formula();
+        int scale = column.type().scale();
         return new Inlined(
-                stored ? qualified(source, column.name()) : value.number(text),
-                column.type().isDecimal() && value.type().isDecimal() ? value.exact(text) : null);
+                value.number(text),
+                column.type().isDecimal() && value.type().isDecimal() ? value.exact(text) : null,
+                formula == null || column.type().equals(ValueType.OTHER)
+                        ? null
+                        : new Formula.Generated(
+                                qualified(source, column.name()), formula, scale, generation.indexed()));
     }
 
     private EditedSql read(String expression) {

@@ -7,12 +7,27 @@ import org.jspecify.annotations.Nullable;
  *
  * @param digits SQL that may return the value as a text with all its digits; null if the expression itself has them
  * @param calculated whether a result should have {@code digits} too
+ * @param formula null if it is no such calculation
  */
 record Operand(
-        int first, int last, ValueType type, @Nullable String digits, boolean calculated) {
+        int first,
+        int last,
+        ValueType type,
+        @Nullable String digits,
+        boolean calculated,
+        @Nullable Formula formula) {
+
+    Operand(int first, int last, ValueType type, @Nullable String digits, boolean calculated) {
+        this(first, last, type, digits, calculated, null);
+    }
 
     Operand(int first, int last, ValueType type) {
         this(first, last, type, null, false);
+    }
+
+    Operand with(@Nullable Formula calculation) {
+        return new Operand(
+                first, last, type, digits, calculated, last - first < Formula.MAX_TOKENS ? calculation : null);
     }
 
     String exact(EditedSql sql) {

@@ -79,14 +79,13 @@ final class QueryReader {
         Scope scope = new Scope(outer);
         Result result = select(scope);
         first.accept(result.columns());
-        boolean compound = false;
         while (sql.take(COMPOUNDS)) {
             sql.take("ALL");
-            compound = true;
+            scope.compound = true;
             result =
                     new Result(either(result.columns(), select(new Scope(outer)).columns()), false);
         }
-        if (compound) {
+        if (scope.compound) {
             scope.result = result.columns();
         }
         orderAndLimit(scope);

@@ -169,6 +169,18 @@ public final class Rewrite {
         return tables.get(source.columns());
     }
 
+    /** Returns null for a column of a view, a subquery or a result. */
+    Formula.@Nullable Declared declared(Scope scope, Column column) {
+        Scope.Source source = scope.sourceOf(column);
+        String table = source == null ? null : tableOf(source);
+        if (source == null || table == null) {
+            return null;
+        }
+        String type =
+                schema.columns(table).get(source.columns().indexOf(column)).type();
+        return new Formula.Declared(type, schema.keys(table).isIndexed(""));
+    }
+
     boolean isSubscribed() {
         return subscribed;
     }

@@ -43,6 +43,9 @@ final class Scope {
     /** The first token of the condition of the WHERE, once that is reached. */
     int where = -1;
 
+    /** Whether the result is that of a UNION, whose ORDER BY must repeat its columns. */
+    boolean compound;
+
     private final @Nullable Scope outer;
 
     Scope(@Nullable Scope outer) {
