@@ -43,8 +43,8 @@ class ForeignKeyOracleTest {
     private static List<String> schema(Random random) {
         return List.of(
                 "CREATE TABLE a (id INTEGER PRIMARY KEY, x INTEGER REFERENCES A" + clause(random) + ", y INTEGER)",
-                "CREATE TABLE b (id TEXT PRIMARY KEY, x INTEGER REFERENCES a (ID)" + clause(random)
-                        + ", y TEXT REFERENCES b" + clause(random) + ") WITHOUT ROWID",
+                "CREATE TABLE b (id TEXT PRIMARY KEY, x REFERENCES a (ID)" + clause(random) + ", y TEXT REFERENCES b"
+                        + clause(random) + ") WITHOUT ROWID",
                 "CREATE TABLE c (id INTEGER, x TEXT NOT NULL DEFAULT '1', y INT REFERENCES b" + clause(random)
                         + ", PRIMARY KEY (x, id))",
                 "CREATE TABLE d (id INTEGER PRIMARY KEY, x TEXT, y INTEGER, FOREIGN KEY (y, x) REFERENCES c (id, x)"
@@ -69,7 +69,9 @@ class ForeignKeyOracleTest {
     }
 
     private static String value(Random random) {
-        return random.nextInt(3) == 0 ? "NULL" : String.valueOf(random.nextInt(4));
+        return random.nextInt(3) == 0
+                ? "NULL"
+                : pick(random, List.of("%d", "'%d'")).formatted(random.nextInt(4));
     }
 
     private static Object outcome(Connection connection, Step step) {

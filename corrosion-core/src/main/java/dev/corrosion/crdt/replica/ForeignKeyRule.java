@@ -7,6 +7,9 @@ import dev.corrosion.crdt.ForeignKey.Action;
 import dev.corrosion.crdt.ReplicatedTable;
 import dev.corrosion.crdt.Sql;
 import dev.corrosion.internal.ReservedTables;
+import dev.corrosion.sql.Affinity;
+import dev.corrosion.sql.SqlNames;
+import dev.corrosion.sql.TableColumn;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntFunction;
@@ -18,12 +21,14 @@ import java.util.stream.IntStream;
  * a temporary table, under the number of a batch. {@link ForeignKeys} later handles a whole batch in one statement, so a child table
  * without an index is read once, and not for each deleted parent.
  *
- * <p>A unary plus takes the affinity from a value, so that the column with which it is compared decides, and its index is used.
+ * <p>A unary plus takes the affinity from a value, so that the column with which it is compared decides, and its index is used. Only a
+ * numeric key of a parent keeps it, since its children may have that number as a text.
  *
  * @param parent name of the parent as it is declared
  * @param referred the parent's column for each of the child's
+ * @param numeric those of them that convert texts to numbers
  */
-record ForeignKeyRule(ForeignKey key, String parent, List<String> referred, Event event) {
+record ForeignKeyRule(ForeignKey key, String parent, List<String> referred, List<String> numeric, Event event) {
 
     /** SQL function that returns whether the rule with this number applies to the running write. */
     static final String APPLIES = InternalTables.PREFIX + "applies";
@@ -43,11 +48,15 @@ record ForeignKeyRule(ForeignKey key, String parent, List<String> referred, Even
      *
      * @param kept whether the parent is read-only here
      */
-    static List<ForeignKeyRule> of(ForeignKey key, ReplicatedTable parent, boolean kept) {
+    static List<ForeignKeyRule> of(ForeignKey key, ReplicatedTable parent, List<TableColumn> columns, boolean kept) {
         List<ForeignKeyRule> rules = new ArrayList<>();
         key.referredKey(parent.key()).ifPresent(referred -> {
+            List<String> numeric = referred.stream()
+                    .filter(name -> columns.stream()
+                            .anyMatch(column -> SqlNames.same(column.name(), name) && isNumeric(column)))
+                    .toList();
             for (Event event : Event.values()) {
-                ForeignKeyRule rule = new ForeignKeyRule(key, parent.name(), referred, event);
+                ForeignKeyRule rule = new ForeignKeyRule(key, parent.name(), referred, numeric, event);
                 // A table of the user must not keep a module from its work, such as removing a registration.
                 if (rule.isOfChild() || (!kept && (rule.writes() || !ReservedTables.contains(parent.name())))) {
                     rules.add(rule);
@@ -55,6 +64,11 @@ record ForeignKeyRule(ForeignKey key, String parent, List<String> referred, Even
             }
         });
         return rules;
+    }
+
+    private static boolean isNumeric(TableColumn column) {
+        Affinity affinity = Affinity.of(column.type(), true);
+        return affinity != Affinity.TEXT && affinity != Affinity.BLOB;
     }
 
     private boolean isOfChild() {
@@ -91,7 +105,8 @@ record ForeignKeyRule(ForeignKey key, String parent, List<String> referred, Even
     /** Without a rowid, which would change last_insert_rowid(). */
     String createBatches() {
         String columns = "batch, " + each(", ", i -> "k" + i);
-        return "CREATE TEMP TABLE IF NOT EXISTS " + batches() + " (" + columns + ", PRIMARY KEY (" + columns
+        return "CREATE TEMP TABLE IF NOT EXISTS " + batches() + " (" + columns + ", "
+                + each(", ", i -> "n" + i + " NUMERIC AS (k" + i + ")") + ", PRIMARY KEY (" + columns
                 + ")) WITHOUT ROWID";
     }
 
@@ -119,8 +134,8 @@ record ForeignKeyRule(ForeignKey key, String parent, List<String> referred, Even
 
     /** Returns the query for the values of a batch that have no parent now. A parent that was replaced keeps its children. */
     String missing() {
-        return "SELECT " + each(", ", i -> "+b.k" + i) + " FROM " + batches() + " b WHERE b.batch = ? AND "
-                + lacksParent(i -> "b.k" + i);
+        return "SELECT " + each(", ", i -> (!isOfChild() && numeric.contains(referred.get(i)) ? "b.n" : "+b.k") + i)
+                + " FROM " + batches() + " b WHERE b.batch = ? AND " + lacksParent(i -> "b.k" + i);
     }
 
     /** Returns the statement that {@link #writes}, or the query for the children that are left. */

@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -29,6 +30,15 @@ public final class ForeignKeys implements StatementChecks {
 
     /** Generations of one cascade. It ends a loop of triggers that insert what the cascade deletes. */
     private static final int MAX_ROUNDS = 1_000_000;
+
+    private static final String COUNTED = InternalTables.PREFIX + "counted";
+
+    static final String CREATE_COUNTED =
+            "CREATE TEMP TABLE IF NOT EXISTS " + COUNTED + " (one PRIMARY KEY) WITHOUT ROWID";
+
+    /** An action is no part of {@code changes()}, which can be set only by a statement that writes as many rows. */
+    private static final String SET_CHANGES = "WITH RECURSIVE n (i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n LIMIT ?)"
+            + " REPLACE INTO " + COUNTED + " SELECT 1 FROM n";
 
     /** What the running statement is subject to. */
     public enum Scope {
@@ -122,6 +132,16 @@ public final class ForeignKeys implements StatementChecks {
 
     @Override
     public void finishStatement() throws SQLException {
+        if (!actions.isEmpty()) {
+            PreparedStatements statements = writer.statements();
+            long changes = Objects.requireNonNull(statements.number("SELECT changes()"));
+            runActions();
+            statements.update(SET_CHANGES, changes);
+        }
+        check(checks);
+    }
+
+    private void runActions() throws SQLException {
         for (int round = 0; !actions.isEmpty(); round++) {
             Map.Entry<Integer, Long> batch = actions.pollFirstEntry();
             Compiled action = rules.get(batch.getKey());
@@ -134,7 +154,6 @@ public final class ForeignKeys implements StatementChecks {
                 writer.statements().update(action.resolution(), batch.getValue());
             }
         }
-        check(checks);
     }
 
     @Override

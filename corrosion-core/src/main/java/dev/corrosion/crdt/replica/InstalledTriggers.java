@@ -5,6 +5,7 @@ import dev.corrosion.crdt.ReplicatedTable;
 import dev.corrosion.crdt.TableReader;
 import dev.corrosion.sql.PlainSql;
 import dev.corrosion.sql.SqlNames;
+import dev.corrosion.sql.TableColumn;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Puts the {@link Triggers} and those of {@link ForeignKeys} in their places. Those that record are temporary triggers of the writer, since every
@@ -70,7 +72,10 @@ final class InstalledTriggers {
         keep(connection, "temp", recording);
         PlainSql.execute(
                 connection,
-                rules.stream().map(ForeignKeyRule::createBatches).distinct().toList());
+                rules.stream()
+                        .flatMap(rule -> Stream.of(rule.createBatches(), ForeignKeys.CREATE_COUNTED))
+                        .distinct()
+                        .toList());
         PlainSql.execute(connection, "SELECT 1 FROM sqlite_schema LIMIT 1"); // a fault shows before the COMMIT
     }
 
@@ -82,7 +87,8 @@ final class InstalledTriggers {
         for (ForeignKey key : ForeignKey.readAll(connection)) {
             ReplicatedTable parent = byName.get(SqlNames.lower(key.parent()));
             if (parent != null && byName.containsKey(SqlNames.lower(key.child()))) {
-                rules.addAll(ForeignKeyRule.of(key, parent, kept.contains(parent.name())));
+                rules.addAll(ForeignKeyRule.of(
+                        key, parent, TableColumn.read(connection, parent.name()), kept.contains(parent.name())));
             }
         }
         return rules;
