@@ -105,7 +105,7 @@ abstract class BorrowedConnection {
     void beginStatement(Connection driver, dev.corrosion.Statement statement, boolean writes) throws SQLException {}
 
     /** Returns null if a write needs no checks besides those of SQLite. Called within {@link #use}. */
-    @Nullable CheckedWrite checkedWrite() {
+    @Nullable CheckedWrite checkedWrite() throws SQLException {
         return null;
     }
 

@@ -92,6 +92,9 @@ final class BorrowedWriter extends BorrowedConnection implements SQLiteCommitLis
     /** Whether a trial has shown that the one write before the next replay is harmless. Writer thread only. */
     private boolean passedTrial;
 
+    /** The only write whose statement may still run. Guarded by the permit. */
+    private @Nullable CheckedWrite lastWrite;
+
     BorrowedWriter(SharedWriter writer, TransactionRunner runner, DataSourceOptions options, Mode mode, Lock calls) {
         this.writer = writer;
         this.runner = runner;
@@ -119,9 +122,13 @@ final class BorrowedWriter extends BorrowedConnection implements SQLiteCommitLis
     }
 
     @Override
-    @Nullable CheckedWrite checkedWrite() {
+    @Nullable CheckedWrite checkedWrite() throws SQLException {
         StatementChecks keys = writer.running().foreignKeys();
-        return keys == null ? null : new CheckedWrite(keys, mode.statements() == null);
+        if (lastWrite != null) {
+            lastWrite.makeWay();
+        }
+        lastWrite = keys == null ? null : new CheckedWrite(keys, mode.statements() == null);
+        return lastWrite;
     }
 
     @Override

@@ -4,10 +4,11 @@ import dev.corrosion.store.StatementChecks;
 import dev.corrosion.store.sqlite.PreparedStatements;
 import dev.corrosion.store.sqlite.SqlErrors;
 import java.sql.PreparedStatement;
+import java.sql.ResultSet;
 import java.sql.SQLException;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.sqlite.core.Codes;
 
 /**
  * Runs one write of a JDBC caller under the foreign keys. They are checked after SQLite has run the statement, so a savepoint undoes
@@ -23,6 +24,7 @@ final class CheckedWrite {
     private final PreparedStatements statements;
     private final boolean needsSavepoint;
     private boolean hasSavepoint;
+    private @Nullable ReturnedRows returned;
 
     /** @param needsSavepoint false if a failure rolls back the transaction anyway */
     CheckedWrite(StatementChecks keys, boolean needsSavepoint) {
@@ -36,7 +38,10 @@ final class CheckedWrite {
      * it has read or closed a result.
      */
     boolean execute(PreparedStatement prepared) throws SQLException {
-        hasSavepoint = needsSavepoint && setSavepoint();
+        if (needsSavepoint) {
+            statements.update("SAVEPOINT " + NAME);
+            hasSavepoint = true;
+        }
         keys.beginStatement();
         try {
             boolean hasRows;
@@ -57,6 +62,23 @@ final class CheckedWrite {
             return hasRows;
         } finally {
             keys.endStatement();
+        }
+    }
+
+    /** Returns the result for a caller that may run other statements while it is open. */
+    ResultSet result(PreparedStatement prepared) throws SQLException {
+        if (!hasSavepoint) {
+            return prepared.getResultSet();
+        }
+        returned = new ReturnedRows(prepared.getResultSet(), statements);
+        return Proxies.of(ResultSet.class, returned);
+    }
+
+    /** Ends the statement if its result is still open, since SQLite would set no savepoint for the next write. */
+    void makeWay() throws SQLException {
+        if (returned != null) {
+            returned.readAhead();
+            release();
         }
     }
 
@@ -92,6 +114,7 @@ final class CheckedWrite {
 
     /** A savepoint that stays is harmless: it ends with the transaction, or is gone with it. */
     void release() {
+        returned = null;
         try {
             if (hasSavepoint) {
                 hasSavepoint = false;
@@ -99,19 +122,6 @@ final class CheckedWrite {
             }
         } catch (SQLException e) {
             log.debug("The savepoint of a statement was not released: {}", e.toString());
-        }
-    }
-
-    /** SQLite sets none while the result of another write is open. */
-    private boolean setSavepoint() throws SQLException {
-        try {
-            statements.update("SAVEPOINT " + NAME);
-            return true;
-        } catch (SQLException e) {
-            if (SqlErrors.code(e) != Codes.SQLITE_BUSY) {
-                throw e;
-            }
-            return false;
         }
     }
 }

@@ -141,7 +141,7 @@ final class StatementExecution implements JdbcResultSet.Owner {
             BorrowedConnection current, Connection driver, BoundStatement entry, Kind kind, GeneratedKeys keys)
             throws SQLException {
         current.beginStatement(driver, entry.toStatement(), entry.sql().writes());
-        String text = rewrite(driver, entry.sql(), keys);
+        String text = rewrite(driver, entry, keys);
         PreparedStatement prepared = current.prepare(driver, forDriver(text));
         open = prepared;
         prepares = text;
@@ -158,7 +158,7 @@ final class StatementExecution implements JdbcResultSet.Owner {
             }
             boolean hasRows = execute(current, prepared, entry);
             if (kind == Kind.QUERY || (hasRows && kind == Kind.ANY && !returnsKeys)) {
-                return prepared.getResultSet();
+                return checked == null ? prepared.getResultSet() : checked.result(prepared);
             }
             updateCount = count(prepared, hasRows, keys, returnsKeys, noted);
         } catch (SQLException e) {
@@ -227,9 +227,9 @@ final class StatementExecution implements JdbcResultSet.Owner {
             throws SQLException {
         current.beginStatement(driver, entry.toStatement(), entry.sql().writes());
         // The entries of a prepared statement mostly have the same text, which is prepared once.
-        boolean same = entry.sql().equals(sql);
+        boolean same = entry.sql().equals(sql) && UserSql.of(driver, sql.text()).suits(entry.values());
         PreparedStatement prepared = open;
-        String text = same && prepared != null ? prepares : rewrite(driver, entry.sql(), keys);
+        String text = same && prepared != null ? prepares : rewrite(driver, entry, keys);
         boolean ofKeys = (same && prepared != null) ? openReturnsKeys : returnsKeys;
         if (prepared == null || !same) {
             prepared = current.prepare(driver, forDriver(text));
@@ -259,9 +259,10 @@ final class StatementExecution implements JdbcResultSet.Owner {
     }
 
     /** Returns the text that is prepared for a statement. */
-    private String rewrite(Connection driver, JdbcSql written, GeneratedKeys keys) throws SQLException {
+    private String rewrite(Connection driver, BoundStatement entry, GeneratedKeys keys) throws SQLException {
+        JdbcSql written = entry.sql();
         String complete = keys.complete(driver, written);
-        Rewritten rewritten = UserSql.of(driver, complete);
+        Rewritten rewritten = UserSql.of(driver, complete, entry.values());
         returnsKeys = !complete.equals(written.text());
         decimals = rewritten.decimals();
         return rewritten.sql();
@@ -280,7 +281,7 @@ final class StatementExecution implements JdbcResultSet.Owner {
     void describe() throws SQLException {
         begin(connection.borrowToDescribe(), current -> {
             open = current.use(driver -> {
-                String text = rewrite(driver, sql, new GeneratedKeys(List.of()));
+                String text = rewrite(driver, new BoundStatement(sql, List.of()), new GeneratedKeys(List.of()));
                 if (sql.writes()) {
                     return current.prepare(driver, forDriver(text));
                 }

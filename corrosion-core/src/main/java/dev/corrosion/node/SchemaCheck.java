@@ -19,6 +19,7 @@ import dev.corrosion.protocol.TableDeclaration;
 import dev.corrosion.protocol.membership.MemberRecord;
 import dev.corrosion.schema.Admission;
 import dev.corrosion.schema.ClusterTables;
+import dev.corrosion.schema.DoubtfulConstraints;
 import dev.corrosion.schema.ProposedSchema;
 import dev.corrosion.schema.UnadmittedTables;
 import dev.corrosion.sql.InsertStatement;
@@ -65,7 +66,7 @@ record SchemaCheck(
         Stored stored = Futures.join(database.writeInternal(connection -> read(connection, schema, replica)));
         List<TableDeclaration> previous = stored.tables().ownDeclarations();
         Admission admission =
-                new Admission(schema, previous, stored.leftovers(), database.read(schema::unresolvedKeys));
+                new Admission(schema, previous, stored.leftovers(), database.read(schema::doubtfulConstraints));
         if (!admission.needsDecision()) {
             return Optional.empty();
         }
@@ -87,7 +88,7 @@ record SchemaCheck(
         // The foreign keys have passed, but the running node would judge them before it has heard of their parents.
         return decided || !stored.isNew()
                 ? Optional.empty()
-                : Optional.of(new Admission(schema, previous, stored.leftovers(), List.of()));
+                : Optional.of(new Admission(schema, previous, stored.leftovers(), DoubtfulConstraints.NONE));
     }
 
     private Stored read(Connection connection, ProposedSchema schema, Replica replica) throws SQLException {

@@ -26,23 +26,23 @@ public final class Admission {
     private final List<TableDeclaration> previous;
     private final List<TableDeclaration> news;
     private final List<TableDeclaration> leftovers;
-    private final List<ForeignKey> unresolved;
+    private final DoubtfulConstraints doubtful;
 
     /** @param previous the tables that this node has declared to the cluster until now */
     public Admission(ProposedSchema schema, List<TableDeclaration> previous) {
-        this(schema, previous, List.of(), List.of());
+        this(schema, previous, List.of(), DoubtfulConstraints.NONE);
     }
 
     /**
      * @param leftovers see {@link ProposedSchema#leftovers}
-     * @param unresolved see {@link ProposedSchema#unresolvedKeys}
+     * @param doubtful see {@link ProposedSchema#doubtfulConstraints}
      */
     public Admission(
             ProposedSchema schema,
             List<TableDeclaration> previous,
             List<TableDeclaration> leftovers,
-            List<ForeignKey> unresolved) {
-        this.unresolved = List.copyOf(unresolved);
+            DoubtfulConstraints doubtful) {
+        this.doubtful = doubtful;
         this.leftovers = List.copyOf(leftovers);
         Set<Long> ids = previous.stream().map(TableDeclaration::id).collect(Collectors.toSet());
         this.schema = schema;
@@ -53,7 +53,7 @@ public final class Admission {
     }
 
     public boolean needsDecision() {
-        return !news.isEmpty() || !leftovers.isEmpty() || !unresolved.isEmpty();
+        return !news.isEmpty() || !leftovers.isEmpty() || !doubtful.isEmpty();
     }
 
     /** Returns the declarations that this node has not made before. */
@@ -90,22 +90,28 @@ public final class Admission {
                         own -> otherTable(own, namesakes(own, byName), running.keySet())
                                 .map(other -> describeLeftover(own, other))
                                 .stream());
-        Stream<String> ofKeys = unresolved.stream().flatMap(key -> unenforceable(key, byName).stream());
-        return Stream.of(ofNews, ofLeftovers, ofKeys)
+        Stream<String> ofKeys = doubtful.keys.stream().flatMap(key -> unenforceable(key, byName).stream());
+        Stream<String> ofChecks = doubtful.checks.stream()
+                .filter(check -> !isDeclaredBefore(check.table(), byName))
+                .map(InexactCheck::objection);
+        return Stream.of(ofNews, ofLeftovers, ofKeys, ofChecks)
                 .flatMap(objections -> objections)
                 .limit(MAX_OBJECTIONS)
                 .map(Texts::oneLine)
                 .reduce((one, other) -> one + ". Also, " + other);
     }
 
-    /** A declaration does not tell its foreign keys, so one that the cluster knows from an earlier instance counts as unchanged. */
-    private Optional<String> unenforceable(ForeignKey key, Map<String, List<TableDeclaration>> byName) {
-        boolean declaredBefore = news.stream()
-                .filter(own -> SqlNames.same(own.shape().name(), key.child()))
+    /** A declaration does not tell all its constraints, so one that the cluster knows from an earlier instance counts as unchanged. */
+    private boolean isDeclaredBefore(String table, Map<String, List<TableDeclaration>> byName) {
+        return news.stream()
+                .filter(own -> SqlNames.same(own.shape().name(), table))
                 .anyMatch(own -> namesakes(own, byName).stream().anyMatch(other -> other.id() == own.id()));
+    }
+
+    private Optional<String> unenforceable(ForeignKey key, Map<String, List<TableDeclaration>> byName) {
         boolean ownParent = schema.declared.table(key.parent()).isPresent();
         List<TableDeclaration> parents = byName.getOrDefault(SqlNames.lower(key.parent()), List.of());
-        if (declaredBefore
+        if (isDeclaredBefore(key.child(), byName)
                 || (!ownParent
                         && parents.stream().anyMatch(one -> key.referredKey(keyOf(one.shape()))
                                 .isPresent()))) {

@@ -17,7 +17,7 @@ import java.util.Optional;
  * Declared schema. SQLite itself reads it, in an in-memory database that contains only {@link ProvidedViews}, so
  * everything is interpreted as SQLite does.
  */
-record DeclaredSchema(List<Table> tables, List<Other> others) {
+record DeclaredSchema(List<Table> tables, List<Other> others, List<InexactCheck> inexactChecks) {
 
     /**
      * Declared table.

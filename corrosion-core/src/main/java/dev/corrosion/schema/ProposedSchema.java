@@ -69,11 +69,18 @@ public final class ProposedSchema {
         return leftovers;
     }
 
-    /**
-     * Returns the foreign keys that this schema adds to a database, and whose parent key neither the schema nor the database has. The
-     * cluster may have it.
-     */
-    public List<ForeignKey> unresolvedKeys(Connection connection) throws SQLException {
+    /** Returns the constraints that this schema adds to a database, and that a node may not enforce rightly. */
+    public DoubtfulConstraints doubtfulConstraints(Connection connection) throws SQLException {
+        List<InexactCheck> checks = new ArrayList<>();
+        for (InexactCheck check : declared.inexactChecks()) {
+            if (!check.existsIn(connection)) {
+                checks.add(check);
+            }
+        }
+        return new DoubtfulConstraints(unresolvedKeys(connection), checks);
+    }
+
+    private List<ForeignKey> unresolvedKeys(Connection connection) throws SQLException {
         List<ForeignKey> unresolved = new ArrayList<>();
         for (DeclaredSchema.Table table : declared.tables()) {
             for (ForeignKey key : table.foreignKeys()) {

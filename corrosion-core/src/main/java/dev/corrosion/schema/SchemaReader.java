@@ -40,7 +40,7 @@ final class SchemaReader {
     private final SchemaFaults faults;
     private final List<Table> tables = new ArrayList<>();
     private final List<Other> others = new ArrayList<>();
-    private final DeclaredSchema schema = new DeclaredSchema(tables, others);
+    private final DeclaredSchema schema = new DeclaredSchema(tables, others, new ArrayList<>());
 
     /** Names of the objects that were refused, in lower case. */
     private final Set<String> refused = new HashSet<>();
@@ -75,6 +75,9 @@ final class SchemaReader {
             compile(other);
         }
         faults.requireNone();
+        for (Table table : tables) {
+            schema.inexactChecks().addAll(InexactCheck.of(scratch, table));
+        }
         for (int i = 0; i < others.size(); i++) {
             Other other = others.get(i);
             if (other.kind() == Kind.TRIGGER) {

@@ -91,6 +91,8 @@ class DecimalsTest {
             SELECT min(balance / 3) FILTER (WHERE id > 1) FROM account            | 0.06666666666666666667
             SELECT id, max(balance / 3) FROM account                              | 3
             SELECT trunc(balance / 3, 2) FROM account WHERE id = 3                | 1.66
+            SELECT sign(balance) / 4 FROM account WHERE id = 3                    | 0.25000000000000000000
+            SELECT sign(ratio) / 4 FROM account WHERE id = 3                      | 0.25
             SELECT n / 2 FROM account WHERE id = 3                                | 1
             SELECT balance + ratio FROM account WHERE id = 3                      | 10.0
             """)
@@ -159,6 +161,52 @@ class DecimalsTest {
         update(sql, new BigDecimal("1.005"));
         assertThat(TestNode.query(connection, "SELECT balance FROM account WHERE balance = 1.01"))
                 .containsExactly("1.01");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "UPDATE account SET n = ? WHERE id = 1",
+                "UPDATE account SET n = n - 1 + ? WHERE id = 1",
+                "UPDATE account SET n = coalesce(?, n) WHERE id = 1",
+                "UPDATE account SET n = v FROM (SELECT ? AS v) WHERE id = 1",
+                "UPDATE account SET n = 2.5 WHERE id = 1 AND ? > 0",
+                "UPDATE account SET n = balance * 100 / 4 WHERE id = 1 AND ? > 0",
+                "UPDATE account SET n = ratio * 26 WHERE id = 1 AND ? > 0",
+                "UPDATE account SET n = '[2.5]' ->> 0 WHERE id = 1 AND ? > 0",
+                "REPLACE INTO account (id, n) VALUES (1, ?)",
+                "REPLACE INTO account (id, n) SELECT 1, ? UNION ALL SELECT 9, 1"
+            })
+    void anIntegerColumnRoundsWhatItStores(String sql) throws SQLException {
+        for (Object value : List.of(new BigDecimal("2.5"), new BigDecimal("2.50"), 2.6)) {
+            for (boolean jdbc : List.of(true, false)) {
+                update("UPDATE account SET n = ? WHERE id = 1", 1);
+                if (jdbc) {
+                    update(sql, value);
+                } else {
+                    node.corrosion.write(Statement.of(sql, value));
+                }
+                assertThat(TestNode.query(connection, "SELECT n FROM account WHERE id = 1"))
+                        .containsExactly("3");
+            }
+        }
+    }
+
+    @Test
+    void aBatchRoundsOnlyItsIntegerColumns() throws SQLException {
+        try (PreparedStatement insert =
+                connection.prepareStatement("INSERT INTO account (id, n, ratio) VALUES (?, ?, ?)")) {
+            int id = 10;
+            for (Object value : List.<Object>of(1, -2.5, Long.MAX_VALUE, 0.4)) {
+                insert.setInt(1, id++);
+                insert.setObject(2, value);
+                insert.setDouble(3, 0.5);
+                insert.addBatch();
+            }
+            insert.executeBatch();
+        }
+        assertThat(TestNode.query(connection, "SELECT n FROM account WHERE ratio = 0.5 ORDER BY id"))
+                .containsExactly("1", "-3", "9223372036854775807", "0");
     }
 
     @Test

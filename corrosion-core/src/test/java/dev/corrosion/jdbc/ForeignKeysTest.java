@@ -39,6 +39,7 @@ class ForeignKeysTest {
             CREATE TABLE note (id TEXT PRIMARY KEY, customer TEXT REFERENCES customer);
             CREATE TRIGGER notes AFTER DELETE ON customer BEGIN DELETE FROM note WHERE customer = OLD.id; END;
             CREATE TABLE chain (id INTEGER PRIMARY KEY, previous INTEGER REFERENCES chain ON DELETE CASCADE);
+            CREATE TABLE link (id INTEGER PRIMARY KEY, untyped REFERENCES chain ON DELETE CASCADE, digits TEXT REFERENCES chain);
             CREATE INDEX chain_previous ON chain (previous);
             """;
 
@@ -59,7 +60,7 @@ class ForeignKeysTest {
 
     @BeforeEach
     void fill() {
-        write(Stream.of("line", "orders", "later", "strict", "note", "customer")
+        write(Stream.of("line", "orders", "later", "strict", "note", "customer", "link", "chain")
                 .map(table -> "DELETE FROM " + table)
                 .toArray(String[]::new));
         write(
@@ -142,6 +143,31 @@ class ForeignKeysTest {
     }
 
     @Test
+    void cascadeLeavesTheNumberOfChanges() throws SQLException {
+        write("INSERT INTO line VALUES ('m', 'o'), ('n', 'o')", "INSERT INTO orders VALUES ('p', 'bob', 'tea')");
+        try (Connection connection = node.begin()) {
+            execute(connection, "DELETE FROM orders");
+            assertThat(query(connection, "SELECT changes()")).containsExactly("2");
+            connection.rollback();
+        }
+        write("DELETE FROM orders", "INSERT INTO customer (id) VALUES (changes())");
+        assertThat(ids("customer")).containsExactly("2", "ann", "bob");
+    }
+
+    @Test
+    void childIsComparedWithTheTypeOfItsParent() throws SQLException {
+        write(
+                "INSERT INTO chain (id) VALUES (1), (2)",
+                "INSERT INTO link VALUES (1, '1', NULL), (2, 1, NULL), (3, '1.0', NULL), (4, '2', '02')");
+
+        write("DELETE FROM chain WHERE id = 1");
+
+        assertThat(ids("link")).containsExactly("4");
+        write("UPDATE link SET untyped = NULL");
+        assertThatThrownBy(() -> write("DELETE FROM chain")).hasMessageContaining("link (digits) still refers");
+    }
+
+    @Test
     void cascadesDeeperThanTriggersCan() throws SQLException {
         write("WITH RECURSIVE n(i) AS (VALUES (2000) UNION ALL SELECT i - 1 FROM n WHERE i > 1)"
                 + " INSERT INTO chain SELECT i, nullif(i - 1, 0) FROM n");
@@ -195,17 +221,31 @@ class ForeignKeysTest {
     }
 
     @Test
-    void refusalBesideAnOpenResultFailsTheCommit() throws SQLException {
+    void refusalBesideAnOpenResultUndoesOnlyItsStatement() throws SQLException {
         try (Connection connection = node.begin()) {
-            try (PreparedStatement update = connection.prepareStatement("UPDATE customer SET name = '' RETURNING id");
+            try (PreparedStatement update =
+                            connection.prepareStatement("UPDATE customer SET name = '' RETURNING id, 1.5 AS n, NULL");
                     ResultSet open = update.executeQuery()) {
                 assertThat(open.next()).isTrue();
                 assertThat(execute(connection, "INSERT INTO line VALUES ('m', 'o')"))
                         .isOne();
                 assertRefused(() -> execute(connection, ORPHAN));
+                assertThat(query(connection, "SELECT id FROM orders")).containsExactly("o");
+
+                assertThat(open.getString("id")).isEqualTo("ann");
+                assertThat(open.next()).isTrue();
+                assertThat(open.getRow()).isEqualTo(2);
+                assertThat(open.getString(1)).isEqualTo("bob");
+                assertThat(open.getObject("N")).isEqualTo(1.5);
+                assertThat(open.getInt(3)).isZero();
+                assertThat(open.wasNull()).isTrue();
+                assertThat(open.getMetaData().getColumnLabel(2)).isEqualTo("n");
+                assertThat(open.next()).isFalse();
             }
-            assertRefused(connection::commit);
+            write("INSERT INTO chain (id) VALUES (1)"); // suspends the transaction
+            connection.commit();
         }
         assertThat(ids("orders")).containsExactly("o");
+        assertThat(ids("line")).containsExactly("l", "m");
     }
 }

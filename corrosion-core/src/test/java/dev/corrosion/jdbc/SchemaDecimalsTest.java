@@ -27,6 +27,7 @@ class SchemaDecimalsTest {
                 share NUMERIC(9,2) GENERATED ALWAYS AS (price / qty),
                 twice NUMERIC AS (share * 2),
                 approximate REAL AS (price / qty),
+                whole INTEGER AS (price / qty),
                 label TEXT AS (price || ' EUR'));
             CREATE INDEX by_total ON line (total);
             CREATE TABLE item (id INTEGER PRIMARY KEY, price NUMERIC(19,2), cost NUMERIC(19,2), qty INTEGER);
@@ -68,6 +69,7 @@ class SchemaDecimalsTest {
             SELECT share FROM line ORDER BY share                                 | 0.03 2.50 11.13
             SELECT twice FROM line WHERE id = 2                                   | 5.00
             SELECT approximate FROM line WHERE id = 2                             | 2.5
+            SELECT whole FROM line ORDER BY id                                    | 0 3 11
             SELECT label FROM line WHERE id = 2                                   | 10.00 EUR
             SELECT sum(total) FROM line                                           | 140.50
             SELECT id FROM line WHERE total = 0.30                                | 1

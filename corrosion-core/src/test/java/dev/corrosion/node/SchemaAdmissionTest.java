@@ -136,6 +136,24 @@ class SchemaAdmissionTest {
     }
 
     @Test
+    void checkThatCalculatesWithDecimalsIsRefusedUnlessItExists() throws SQLException {
+        String plain = "CREATE TABLE bills (id TEXT PRIMARY KEY, net NUMERIC(9,2) CHECK (round(net, 1) = net)%s)";
+        String calculating = plain.formatted(" CHECK (net / 2 >= 1)");
+        assertRefused("billing1", calculating, "CHECK (net / 2 >= 1)", "Compare the column itself");
+        assertRefused(
+                "billing1", plain.formatted(", gross NUMERIC AS (net + 0.2) CHECK (gross <= 0.3)"), "gross <= 0.3");
+        cluster.stop(start("billing1", plain.formatted("")));
+        try (Connection file = DriverManager.getConnection("jdbc:sqlite:" + cluster.database("billing1"))) {
+            PlainSql.execute(file, "PRAGMA writable_schema = ON");
+            PlainSql.update(file, "UPDATE sqlite_schema SET sql = ? WHERE name = 'bills'", calculating);
+        }
+
+        start("billing1", calculating).write(Statement.of("INSERT INTO bills VALUES ('b', 2.5)"));
+
+        awaitRows(start("billing2", calculating), "SELECT * FROM bills", "[b, 2.5]");
+    }
+
+    @Test
     void foreignKeyFollowsChangesOfBothTables() {
         String bills = "CREATE TABLE bills (id TEXT PRIMARY KEY, orders TEXT%s);";
         Corrosion shop = start("shop", SHOP + bills.formatted(""));

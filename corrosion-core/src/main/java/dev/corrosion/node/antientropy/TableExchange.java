@@ -199,7 +199,7 @@ public final class TableExchange {
     public void requireAdmission(ProposedSchema schema) {
         ClusterTables cluster = shared;
         Admission admission = new Admission(
-                schema, cluster.ownDeclarations(), List.of(), context.database().read(schema::unresolvedKeys));
+                schema, cluster.ownDeclarations(), List.of(), context.database().read(schema::doubtfulConstraints));
         TableSurvey survey = new TableSurvey(context.transport(), guard, cluster.digest());
         if (!SchemaInquiry.isAdmitted(admission, cluster, survey)) {
             context.host()

@@ -58,8 +58,9 @@ public final class Statements {
             throws SQLException {
         ParsedStatement parsed = ParsedStatement.parse(statement);
         parsed.requireWrite();
-        Rewritten rewritten =
-                copy ? Rewritten.unchanged(parsed.sql()) : UserSql.of(statements.connection(), parsed.sql());
+        Rewritten rewritten = copy
+                ? Rewritten.unchanged(parsed.sql())
+                : UserSql.of(statements.connection(), parsed.sql(), parsed.values());
         String sql = rewritten.sql();
         if (sql.length() > PreparedStatements.MAX_KEPT_LENGTH) {
             try (PreparedStatement once = statements.prepareOnce(sql)) {

@@ -8,7 +8,6 @@ import dev.corrosion.sql.SqlNames;
 import dev.corrosion.sql.TableColumn;
 import dev.corrosion.store.sqlite.SchemaDepths.Changed;
 import dev.corrosion.store.sqlite.rewrite.Generation;
-import dev.corrosion.store.sqlite.rewrite.ResultDecimals;
 import dev.corrosion.store.sqlite.rewrite.Rewrite;
 import dev.corrosion.store.sqlite.rewrite.Rewrite.Rewritten;
 import dev.corrosion.store.sqlite.rewrite.Shapes;
@@ -46,13 +45,13 @@ public final class UserSql implements Rewrite.Schema {
         }
     }
 
-    private record Key(String sql, boolean digits) {}
+    private record Key(String sql, boolean digits, boolean fractions) {}
 
     private final DriverConnection connection;
     private final Map<Key, Rewritten> texts = new HashMap<>();
 
-    /** The results of the statements that need no rewriting, by their {@link Shapes}. */
-    private final Map<Key, ResultDecimals> unchanged = new HashMap<>();
+    /** One of the statements that need no rewriting for each of their {@link Shapes}. */
+    private final Map<Key, Rewritten> unchanged = new HashMap<>();
 
     private final Map<String, List<TableColumn>> tables = BoundedMap.lru(MAX_TABLES);
     private final Map<List<String>, Generation> generations = BoundedMap.lru(MAX_TABLES);
@@ -68,12 +67,25 @@ public final class UserSql implements Rewrite.Schema {
 
     /** Returns what is prepared for a statement. Its result must be read through {@link Rewritten#decimals}. */
     public static Rewritten of(Connection connection, String sql) throws SQLException {
-        return connection instanceof DriverConnection own ? own.userSql().get(sql, true) : Rewritten.unchanged(sql);
+        return connection instanceof DriverConnection own
+                ? own.userSql().get(sql, true, false)
+                : Rewritten.unchanged(sql);
     }
 
-    /** Like {@link #of}, for a query whose result is compared and sorted, and so has only numbers. */
+    /** Like {@link #of(Connection, String)}, for a statement that may write these values of its parameters. */
+    public static Rewritten of(Connection connection, String sql, List<? extends @Nullable Object> values)
+            throws SQLException {
+        Rewritten usual = of(connection, sql);
+        return usual.suits(values)
+                ? usual
+                : ((DriverConnection) connection).userSql().get(sql, true, true);
+    }
+
+    /** Like {@link #of(Connection, String)}, for a query whose result is compared and sorted, and so has only numbers. */
     public static Rewritten ofSubscribed(Connection connection, String sql) throws SQLException {
-        return connection instanceof DriverConnection own ? own.userSql().get(sql, false) : Rewritten.unchanged(sql);
+        return connection instanceof DriverConnection own
+                ? own.userSql().get(sql, false, false)
+                : Rewritten.unchanged(sql);
     }
 
     /** Returns whether statements get another value for a generated column than the one that SQLite has. */
@@ -84,13 +96,25 @@ public final class UserSql implements Rewrite.Schema {
 
     /** Returns a statement of a trigger as the file gets it. */
     public static String inTrigger(Connection connection, String sql, String table) throws SQLException {
-        UserSql known = ((DriverConnection) connection).userSql();
-        known.follow(known.connection.lastChange());
+        UserSql known = current(connection);
         return reading(() -> Rewrite.inTrigger(sql, known, table));
     }
 
+    /** See {@link Rewrite#calculatesDecimals}. */
+    public static boolean calculatesDecimals(Connection connection, String table, String condition)
+            throws SQLException {
+        UserSql known = current(connection);
+        return reading(() -> Rewrite.calculatesDecimals(condition, known, table));
+    }
+
+    private static UserSql current(Connection connection) throws SQLException {
+        UserSql known = ((DriverConnection) connection).userSql();
+        known.follow(known.connection.lastChange());
+        return known;
+    }
+
     /** SQLite is asked for the version of the schema only until this connection sees the last change. */
-    private Rewritten get(String sql, boolean digits) throws SQLException {
+    private Rewritten get(String sql, boolean digits, boolean fractions) throws SQLException {
         if (!Rewrite.mayChange(sql)) {
             return Rewritten.unchanged(sql);
         }
@@ -98,24 +122,24 @@ public final class UserSql implements Rewrite.Schema {
         if (!last.equals(seen) || version < last.version()) {
             follow(last);
         }
-        Key key = new Key(sql, digits);
+        Key key = new Key(sql, digits, fractions);
         Rewritten known = texts.get(key);
         return known == null ? unknown(key) : known;
     }
 
     private Rewritten unknown(Key key) throws SQLException {
         String sql = key.sql();
-        Key shape = new Key(Shapes.of(sql), key.digits());
-        ResultDecimals decimals = unchanged.get(shape);
-        if (decimals != null) {
-            return new Rewritten(sql, decimals, List.of(), true);
+        Key shape = new Key(Shapes.of(sql), key.digits(), key.fractions());
+        Rewritten alike = unchanged.get(shape);
+        if (alike != null) {
+            return new Rewritten(sql, alike.decimals(), List.of(), true, alike.whole());
         }
-        Rewritten rewritten = rewrite(sql, key.digits());
+        Rewritten rewritten = rewrite(key);
         boolean same = rewritten.forAnyValues();
         if (makeRoom(sql.length() + (same ? shape.sql() : rewritten.sql()).length())) {
             texts.put(key, rewritten);
             if (same) {
-                unchanged.put(shape, rewritten.decimals());
+                unchanged.put(shape, rewritten);
             }
         }
         return rewritten;
@@ -159,8 +183,8 @@ public final class UserSql implements Rewrite.Schema {
         characters = 0;
     }
 
-    private Rewritten rewrite(String sql, boolean digits) throws SQLException {
-        Rewritten rewritten = reading(() -> Rewrite.of(sql, this, digits));
+    private Rewritten rewrite(Key key) throws SQLException {
+        Rewritten rewritten = reading(() -> Rewrite.of(key.sql(), this, key.digits(), key.fractions()));
         if (!rewritten.unknown().isEmpty()) {
             requireColumns(rewritten);
         }

@@ -254,6 +254,13 @@ final class Calculations {
         if (WHOLE.contains(name)) {
             return plain(first, type.isDecimal() ? ValueType.decimal(0) : type);
         }
+        if (name.equals("sign") && (type.isDecimal() || type.kind() == Kind.FRACTION)) {
+            return plain(first, ValueType.decimal(0));
+        }
+        if (name.equals("sign") && type.kind() == Kind.REAL) {
+            sql.replace(first, close, "CAST(" + sql.text(first, close) + " AS REAL)");
+            return plain(first, type);
+        }
         if (LIKE_FIRST.contains(name) || name.equals("sum")) {
             return plain(first, type);
         }

@@ -10,6 +10,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Objects;
 import java.util.function.BinaryOperator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.sqlite.Function;
 import org.sqlite.core.Codes;
@@ -45,6 +46,11 @@ public final class DecimalFunctions {
 
     static String call(String calculation, boolean digits, String... arguments) {
         return name(calculation, digits) + "(" + String.join(", ", arguments) + ")";
+    }
+
+    static boolean hasOperator(String sql) {
+        return Stream.of("add", "subtract", "multiply", "divide", "remainder")
+                .anyMatch(name -> sql.contains(PREFIX + name));
     }
 
     public static void install(Connection connection) throws SQLException {

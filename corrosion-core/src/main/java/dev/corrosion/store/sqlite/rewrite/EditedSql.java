@@ -226,7 +226,7 @@ final class EditedSql {
         return text.toString();
     }
 
-    private ParameterNumbers numbers() {
+    ParameterNumbers numbers() {
         if (numbers == null) {
             numbers = ParameterNumbers.ofSqlite(tokens);
         }

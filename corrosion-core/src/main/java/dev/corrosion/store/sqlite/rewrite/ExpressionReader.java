@@ -280,7 +280,8 @@ final class ExpressionReader {
         }
         asNumber(first, column);
         if (column == null) {
-            return calculations.plain(first, ValueType.OTHER);
+            boolean truth = sql.word(first).equals("TRUE") || sql.word(first).equals("FALSE");
+            return calculations.plain(first, truth ? ValueType.INTEGER : ValueType.OTHER);
         }
         return calculations
                 .plain(first, column.type())

@@ -128,6 +128,9 @@ final class GeneratedColumns {
             String cast = "CAST(" + expression + " AS NUMERIC)";
             return decimal.precision() == 0 ? cast : "CAST(round(" + cast + ", " + decimal.scale() + ") AS NUMERIC)";
         }
+        if (ValueType.isWhole(type)) {
+            return "CAST(round(CAST(" + expression + " AS NUMERIC)) AS INTEGER)";
+        }
         Affinity affinity = Affinity.of(type, true);
         return affinity == Affinity.REAL || affinity == Affinity.TEXT
                 ? "CAST(" + expression + " AS " + affinity + ")"

@@ -7,10 +7,13 @@ import dev.corrosion.sql.SqlTokenizer;
 import dev.corrosion.sql.TableColumn;
 import dev.corrosion.store.sqlite.rewrite.QueryReader.Result;
 import dev.corrosion.store.sqlite.rewrite.Scope.Column;
+import java.math.BigDecimal;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Set;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Rewrites one statement. */
@@ -35,11 +38,31 @@ public final class Rewrite {
      *
      * @param unknown names in double quotes that may be no columns
      * @param forAnyValues whether all statements with its {@link Shapes shape} stay unchanged, and have these decimals
+     * @param whole numbers of the parameters that may reach an integer column, and are taken to have no fraction
      */
-    public record Rewritten(String sql, ResultDecimals decimals, List<String> unknown, boolean forAnyValues) {
+    public record Rewritten(
+            String sql, ResultDecimals decimals, List<String> unknown, boolean forAnyValues, BitSet whole) {
 
         public static Rewritten unchanged(String sql) {
-            return new Rewritten(sql, ResultDecimals.NONE, List.of(), false);
+            return new Rewritten(sql, ResultDecimals.NONE, List.of(), false, new BitSet(0));
+        }
+
+        /** Returns false if the statement must be rewritten with {@code fractions} for these values of its parameters. */
+        public boolean suits(List<? extends @Nullable Object> values) {
+            for (int number = whole.nextSetBit(1);
+                    number > 0 && number <= values.size();
+                    number = whole.nextSetBit(number + 1)) {
+                Object value = values.get(number - 1);
+                // A decimal may be bound as its digits.
+                if (value instanceof Double
+                        || value instanceof Float
+                        || value instanceof BigDecimal
+                        || (value instanceof String text
+                                && FRACTION.matcher(text).matches())) {
+                    return false;
+                }
+            }
+            return true;
         }
     }
 
@@ -47,6 +70,8 @@ public final class Rewrite {
     private static final int MAX_DEPTH = 200;
 
     private static final int MAX_VIEW_TOKENS = 1 << 20;
+
+    private static final Pattern FRACTION = Pattern.compile("-?\\d++[.E][-+E\\d]++");
 
     private static final Set<String> WRITES = EditedSql.words("INSERT REPLACE UPDATE DELETE");
 
@@ -59,6 +84,8 @@ public final class Rewrite {
     private final @Nullable String fired;
 
     private final IdentityHashMap<List<Column>, String> tables = new IdentityHashMap<>(4);
+    private final BitSet whole = new BitSet(0);
+    private boolean fractions;
     private boolean subscribed;
     private int depth;
     private int viewTokens;
@@ -79,20 +106,28 @@ public final class Rewrite {
      * Rewrites a statement. One with a wrong syntax is left to SQLite.
      *
      * @param digits whether calculated decimals of the result may be texts, which {@link ResultDecimals} reads
+     * @param fractions whether parameters are rounded for integer columns, which most statements can do without
      * @throws CorrosionException if it has decimals, and is too large to find their calculations
      */
-    public static Rewritten of(String text, Schema schema, boolean digits) {
-        return of(text, schema, digits, null);
+    public static Rewritten of(String text, Schema schema, boolean digits, boolean fractions) {
+        return of(text, schema, digits, fractions, null);
+    }
+
+    /** Returns whether a condition on the rows of a table has an operator that SQLite would not calculate exactly. */
+    public static boolean calculatesDecimals(String condition, Schema schema, String table) {
+        String select = "SELECT 1 FROM " + SqlNames.quote(table) + " WHERE " + condition;
+        return DecimalFunctions.hasOperator(inTrigger(select, schema, table));
     }
 
     /** Rewrites a statement of a trigger on this table or view. */
     public static String inTrigger(String text, Schema schema, String table) {
-        return of(text, schema, false, SqlNames.lower(table)).sql();
+        return of(text, schema, false, false, SqlNames.lower(table)).sql();
     }
 
-    private static Rewritten of(String text, Schema schema, boolean digits, @Nullable String fired) {
+    private static Rewritten of(String text, Schema schema, boolean digits, boolean fractions, @Nullable String fired) {
         List<SqlToken> tokens = SqlTokenizer.tokenize(text);
         Rewrite rewrite = new Rewrite(schema, new EditedSql(text, tokens), fired);
+        rewrite.fractions = fractions;
         try {
             return rewrite.finish(text, rewrite.statement(digits));
         } catch (EditedSql.Unreadable | StackOverflowError e) {
@@ -139,7 +174,8 @@ public final class Rewrite {
                 edited ? sql.text(0, sql.size() - 1) : text,
                 decimals,
                 List.copyOf(unknown),
-                !edited && !sql.dependsOnTexts);
+                !edited && !sql.dependsOnTexts,
+                whole);
     }
 
     Schema schema() {
@@ -179,6 +215,27 @@ public final class Rewrite {
         String type =
                 schema.columns(table).get(source.columns().indexOf(column)).type();
         return new Formula.Declared(type, schema.keys(table).isIndexed(""));
+    }
+
+    /**
+     * Returns whether a value of integers and parameters may be stored as it is, and notes on which parameters that depends.
+     *
+     * @param value null if it comes from a query
+     */
+    boolean assumesWhole(@Nullable Operand value) {
+        SqlToken.Kind only = value != null && value.first() == value.last()
+                ? sql.token(value.first()).kind()
+                : null;
+        if (value != null && only == SqlToken.Kind.PARAMETER) {
+            whole.set(sql.numbers().at(value.first()));
+        } else if (value != null
+                && (only == SqlToken.Kind.NUMBER
+                        || (only != null && sql.word(value.first()).equals("NULL")))) {
+            return true;
+        } else {
+            whole.set(0, sql.numbers().count() + 1);
+        }
+        return !fractions;
     }
 
     boolean isSubscribed() {

@@ -3,13 +3,14 @@ package dev.corrosion.store.sqlite.rewrite;
 import dev.corrosion.sql.Affinity;
 import dev.corrosion.sql.DecimalType;
 import dev.corrosion.sql.Decimals;
+import java.util.regex.Pattern;
 
 /** What is known about the values of an expression. */
 record ValueType(Kind kind, int scale) {
 
     /** In the order in which one prevails over another when a CASE chooses between them. */
     enum Kind {
-        /** A parameter or NULL. */
+        /** A parameter or NULL, and what is calculated from these and integers. */
         ANY,
         INTEGER,
         /** A literal such as 0.1, with which integers are calculated exactly. */
@@ -25,6 +26,13 @@ record ValueType(Kind kind, int scale) {
     static final ValueType INTEGER = new ValueType(Kind.INTEGER, 0);
     static final ValueType OTHER = new ValueType(Kind.OTHER, Decimals.ANY_SCALE);
     static final ValueType REAL = new ValueType(Kind.REAL, Decimals.ANY_SCALE);
+
+    private static final Pattern WHOLE = Pattern.compile("(?i)\\b(?:TINY|SMALL|MEDIUM|BIG)?INT(?:EGER|\\d++)?\\b");
+
+    /** SQLite also takes types such as INTERVAL and FLOATING POINT for INTEGER. */
+    static boolean isWhole(String declared) {
+        return WHOLE.matcher(declared).find();
+    }
 
     static ValueType decimal(int scale) {
         return new ValueType(Kind.DECIMAL, scale);
@@ -64,8 +72,8 @@ record ValueType(Kind kind, int scale) {
         if (both != Kind.DECIMAL && both != Kind.REAL) {
             if (isLiteral() || right.isLiteral()) {
                 both = both == Kind.FRACTION && !unknown ? Kind.DECIMAL : Kind.POINT;
-            } else if (unknown) {
-                both = Kind.OTHER;
+            } else if (unknown && both != Kind.OTHER) {
+                both = Kind.ANY;
             }
         }
         if (both == Kind.INTEGER) {

@@ -16,7 +16,7 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** Reads one INSERT, UPDATE or DELETE, and rounds what it writes to decimal columns. */
+/** Reads one INSERT, UPDATE or DELETE, and rounds what it writes to decimal and integer columns. */
 final class WriteReader {
 
     private static final Set<String> AFTER_SET = words("FROM");
@@ -163,10 +163,7 @@ final class WriteReader {
             for (TableColumn column : declared) {
                 type = SqlNames.same(column.name(), name) ? column.type() : type;
             }
-            targets.add(new Target(
-                    table + "." + name,
-                    DecimalType.of(type),
-                    ValueType.declared(type).equals(ValueType.INTEGER)));
+            targets.add(new Target(table + "." + name, DecimalType.of(type), ValueType.isWhole(type)));
         }
         return targets;
     }
@@ -180,15 +177,19 @@ final class WriteReader {
     }
 
     private void store(Target target, Operand value) {
-        DecimalType type = typeFor(target, value.type());
+        DecimalType type = typeFor(target, value.type(), value);
         if (type != null) {
             sql.replace(value.first(), value.last(), Calculations.stored(source(type, value), type, target.name()));
         }
     }
 
     /** Returns the type to which a value is rounded; null if it is stored as it is. */
-    private static @Nullable DecimalType typeFor(Target target, ValueType value) {
-        return target.integer() && value.isDecimal() ? new DecimalType(0, 0) : target.decimal();
+    private @Nullable DecimalType typeFor(Target target, ValueType type, @Nullable Operand value) {
+        if (!target.integer()) {
+            return target.decimal();
+        }
+        boolean whole = type.kind() == ValueType.Kind.INTEGER || type.kind() == ValueType.Kind.ANY;
+        return whole && rewrite.assumesWhole(value) ? null : new DecimalType(0, 0);
     }
 
     /** A REAL that the user has asked for, as with {@code 1 / 3.0}, is stored as one where no scale is declared. */
@@ -212,7 +213,7 @@ final class WriteReader {
         boolean rounds = false;
         for (int i = 0; i < targets.size(); i++) {
             Column column = known ? columns.get(i) : Scope.UNKNOWN;
-            DecimalType type = typeFor(targets.get(i), column.type());
+            DecimalType type = typeFor(targets.get(i), column.type(), null);
             names.add("c" + i);
             selected.add(
                     type == null
