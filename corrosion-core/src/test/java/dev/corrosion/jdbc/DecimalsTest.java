@@ -4,7 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.corrosion.Statement;
+import dev.corrosion.sql.SkipTriggers;
+import dev.corrosion.store.sqlite.ConnectionFactory;
+import dev.corrosion.store.sqlite.UserSql;
 import java.math.BigDecimal;
+import java.math.MathContext;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -13,7 +17,9 @@ import java.sql.SQLDataException;
 import java.sql.SQLException;
 import java.sql.Types;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Random;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -23,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.sqlite.Function;
 
 /** Decimal columns are stored, calculated and returned as in PostgreSQL. */
 class DecimalsTest {
@@ -119,6 +126,80 @@ class DecimalsTest {
                 .containsExactly("1");
         assertThat(TestNode.query(connection, "SELECT 'account'.'free' / 2 FROM account WHERE id = 3"))
                 .containsExactly("2.5000000000000000");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"%s", "%s * n", "-%s * 1.19 + n", "%1$s * %1$s - 0.5", "n * 0.5 + 0 * %s", "%1$s * n - n * %1$s"
+            })
+    void sqlitesIntegersGiveWhatJavaGives(String calculation) throws SQLException {
+        List<Number> edges = List.of(
+                0,
+                0.1,
+                1.005,
+                0.1 + 0.2,
+                999_999_999.99,
+                1e9,
+                9_999_999_999_999.99,
+                99_999_999_999_999L,
+                Long.MAX_VALUE,
+                1e30);
+        Random random = new Random(1);
+        List<Statement> rows =
+                new ArrayList<>(List.of(SkipTriggers.STATEMENT)); // not rounded, as by an earlier release
+        for (int id = 4; id < 300; id++) {
+            Number value =
+                    id % 2 == 0 ? edges.get(random.nextInt(edges.size())) : (Number) (random.nextInt(100_000) / 100.0);
+            Number n = id % 3 == 0 ? edges.get(random.nextInt(edges.size())) : (Number) random.nextInt(1000);
+            rows.add(Statement.of(
+                    "INSERT INTO account VALUES (?1, ?2 * ?3, ?2 * ?3, ?4, 0)", id, value, random.nextInt(3) - 1, n));
+        }
+        rows.add(Statement.of("INSERT INTO account (id) VALUES (300)"));
+        node.corrosion.write(rows.toArray(Statement[]::new));
+
+        // The column without a scale has the same values, and is calculated in Java.
+        for (String select : List.of(
+                "SELECT %s FROM account ORDER BY id",
+                "SELECT v FROM (SELECT id, %s AS v FROM account) ORDER BY id",
+                "SELECT sum(%s) FROM account GROUP BY id / 5 ORDER BY id / 5",
+                "SELECT avg(%s) FROM account GROUP BY id / 5 ORDER BY id / 5")) {
+            List<String> expected = TestNode.query(connection, select.formatted(calculation.formatted("free")));
+            assertThat(TestNode.query(connection, select.formatted(calculation.formatted("balance"))))
+                    .as(select)
+                    .usingElementComparator(Comparator.nullsFirst(Comparator.comparing(DecimalsTest::significant)))
+                    .containsExactlyElementsOf(expected);
+        }
+    }
+
+    /** A scale hides the last digit of a sum such as 0.1 + 0.2 of an earlier release. */
+    private static BigDecimal significant(String digits) {
+        return new BigDecimal(digits).round(new MathContext(15));
+    }
+
+    @Test
+    void ordinaryRowsNeedNoCallIntoJava() throws SQLException {
+        try (Connection plain = ConnectionFactory.openInMemory()) {
+            TestNode.execute(plain, "CREATE TABLE t (price NUMERIC(19,2), n INTEGER)");
+            TestNode.execute(plain, "INSERT INTO t VALUES (0.1, 3), (-19.99, 7), (5, 0), (NULL, NULL)");
+            for (String name : List.of("decimal_multiply", "decimal_multiply_text", "decimal_sum_text")) {
+                Function.create(
+                        plain,
+                        name,
+                        new Function() {
+                            @Override
+                            protected void xFunc() throws SQLException {
+                                error("called " + name);
+                            }
+                        },
+                        name.contains("sum") ? 1 : 2);
+            }
+            for (String value : List.of("sum(price)", "sum(price * n)", "n * 0.5", "price * n > 1")) {
+                assertThat(TestNode.query(
+                                plain,
+                                UserSql.of(plain, "SELECT " + value + " FROM t").sql()))
+                        .isNotEmpty();
+            }
+        }
     }
 
     @Test

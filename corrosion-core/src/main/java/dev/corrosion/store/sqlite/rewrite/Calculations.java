@@ -86,8 +86,13 @@ final class Calculations {
         ValueType type = left.type().apply(operator, right.type());
         Formula one = left.formula();
         Formula other = right.formula();
-        return operation(first, left, operator, right, type)
+        Operand result = operation(first, left, operator, right, type)
                 .with(one == null || other == null ? null : new Formula.Operation(one, operator, other, type));
+        Units units = Units.of(result);
+        if (units != null) {
+            sql.replace(first, result.last(), units.orElse(result.number(sql)));
+        }
+        return result;
     }
 
     private Operand operation(int first, Operand left, String operator, Operand right, ValueType type) {
@@ -288,7 +293,8 @@ final class Calculations {
             case "nullif" -> own + value + ")";
             // With its own min or max, SQLite takes the other columns from the row that has it.
             case "min", "max" ->
-                own + DecimalFunctions.name(name, true) + "(" + value + sql.text(close, sql.at - 1) + ")";
+                own + DecimalFunctions.name(name, true) + "(" + arguments.get(0).exactOnce(sql)
+                        + sql.text(close, sql.at - 1) + ")";
             default -> null;
         };
     }
@@ -304,21 +310,25 @@ final class Calculations {
             for (int part = 0; part < DecimalFunctions.PARTS; part++) {
                 sums.add("sum(" + DecimalFunctions.PART + "(" + value.exact(sql) + ", " + part + ")" + over);
             }
-            String[] parts = sums.toArray(String[]::new);
-            return name.equals("sum")
-                    ? call(first, type, "of_parts", parts)
-                    : call(
-                            first,
-                            type,
-                            "divide",
-                            DecimalFunctions.call("of_parts", true, parts),
-                            "count(" + value.number(sql) + over);
+            return total(
+                    first, name, type, "count(" + value.number(sql) + over, "of_parts", sums.toArray(String[]::new));
+        }
+        Units units = value.first() == first + 2 && value.last() == last - 1 ? Units.of(value) : null;
+        if (units != null) {
+            return total(first, name, type, units.count(), DecimalFunctions.OF_UNITS, units.sum(value.exact(sql)));
         }
         // Equal decimals may have different texts.
         String argument = sql.word(value.first() - 1).equals("DISTINCT") ? value.number(sql) : value.exact(sql);
         String rest = sql.text(first + 1, value.first() - 1) + " " + argument + " " + sql.text(value.last() + 1, last);
         sql.replace(first, last, DecimalFunctions.name(name, false) + rest);
         return new Operand(first, last, type, DecimalFunctions.name(name, true) + rest, true);
+    }
+
+    /** Returns a {@code sum} or {@code avg}, whose sum a function puts together from SQLite's sums of integers. */
+    private Operand total(int first, String name, ValueType type, String count, String function, String[] parts) {
+        return name.equals("sum")
+                ? call(first, type, function, parts)
+                : call(first, type, "divide", DecimalFunctions.call(function, true, parts), count);
     }
 
     /** Returns SQL that rounds a value for the column which stores it. */

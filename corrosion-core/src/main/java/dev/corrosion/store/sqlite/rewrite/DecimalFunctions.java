@@ -29,6 +29,12 @@ public final class DecimalFunctions {
     /** Returns the whole part of a value for 0, and else that group of the digits after its point. */
     static final String PART = "decimal_part";
 
+    /** Sums up by how much values exceed their {@link Units}. Arguments: the value, its units, and their scale. */
+    static final String REST = "decimal_rest";
+
+    /** A calculation whose arguments are a sum of units, their scale, and the {@link #REST}. */
+    static final String OF_UNITS = "of_units";
+
     static final int PARTS = 3;
     private static final int PART_DIGITS = 12;
     private static final int MAX_SHOWN = 40;
@@ -70,9 +76,11 @@ public final class DecimalFunctions {
             create(connection, name("cast", digits), 3, new Scalar(digits, (call, value) -> call.type()
                     .fit(value, () -> "the type of its CAST")));
             create(connection, name("of_parts", digits), PARTS, new Scalar(digits, DecimalFunctions::ofParts));
+            create(connection, name(OF_UNITS, digits), 3, new Scalar(digits, DecimalFunctions::ofUnits));
             create(connection, name("sum", digits), 1, new Total(digits, BigDecimal::add, false));
             create(connection, name("avg", digits), 1, new Total(digits, BigDecimal::add, true));
         }
+        create(connection, REST, 3, new Rest());
         create(connection, name("min", true), 1, new Total(true, BigDecimal::min, false));
         create(connection, name("max", true), 1, new Total(true, BigDecimal::max, false));
         create(connection, name("abs", true), 1, new Scalar(true, (call, value) -> value.abs()));
@@ -134,6 +142,12 @@ public final class DecimalFunctions {
             sum = sum.add(BigDecimal.valueOf(call.whole(part), part * PART_DIGITS));
         }
         return sum.stripTrailingZeros();
+    }
+
+    private static BigDecimal ofUnits(Scalar call, BigDecimal units) throws SQLException {
+        BigDecimal sum = units.movePointLeft(call.integer(1));
+        BigDecimal rest = required(call.value(2));
+        return rest == null ? sum : sum.add(rest);
     }
 
     private static @Nullable BigDecimal required(@Nullable Object value) {
@@ -244,8 +258,20 @@ public final class DecimalFunctions {
         }
     }
 
+    private static final class Rest extends Total {
+
+        Rest() {
+            super(true, BigDecimal::add, false);
+        }
+
+        @Override
+        BigDecimal term(BigDecimal value) throws SQLException {
+            return value.subtract(BigDecimal.valueOf(value_long(1), value_int(2)));
+        }
+    }
+
     /** The driver copies it for each group. */
-    private static final class Total extends Function.Aggregate {
+    private static class Total extends Function.Aggregate {
         private final boolean digits;
         private final BinaryOperator<BigDecimal> step;
         private final boolean average;
@@ -256,6 +282,10 @@ public final class DecimalFunctions {
             this.step = step;
             this.digits = digits;
             this.average = average;
+        }
+
+        BigDecimal term(BigDecimal value) throws SQLException {
+            return value;
         }
 
         @Override
@@ -269,7 +299,7 @@ public final class DecimalFunctions {
                             default -> value_text(0);
                         });
                 if (value != null) {
-                    sum = count++ == 0 ? value : Decimals.bounded(step.apply(sum, value));
+                    sum = count++ == 0 ? term(value) : Decimals.bounded(step.apply(sum, term(value)));
                 }
             } catch (ArithmeticException e) {
                 error(e.getMessage());

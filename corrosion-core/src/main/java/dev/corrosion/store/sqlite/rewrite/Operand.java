@@ -34,6 +34,12 @@ record Operand(
         return digits == null ? number(sql) : digits;
     }
 
+    /** Like {@link #exact}, but faster for most rows, and too long to become a part of further calculations. */
+    String exactOnce(EditedSql sql) {
+        Units units = Units.of(this);
+        return units == null ? exact(sql) : units.orElse(exact(sql));
+    }
+
     String number(EditedSql sql) {
         return sql.text(first, last);
     }

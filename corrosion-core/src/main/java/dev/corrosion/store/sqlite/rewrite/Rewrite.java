@@ -162,7 +162,7 @@ public final class Rewrite {
         for (Column column : result.columns()) {
             Operand value = column.value();
             if (asDigits && value != null && value.calculated()) {
-                sql.replace(value.first(), value.last(), value.exact(sql));
+                sql.replace(value.first(), value.last(), value.exactOnce(sql));
             }
         }
         return explains ? ResultDecimals.NONE : ResultDecimals.of(result.columns(), asDigits);
