@@ -8,7 +8,8 @@
  * is not used, since it takes too long for each new text.
  *
  * <p>A calculation has two forms. One returns the nearest number, for conditions, sorting and subqueries. The other returns all
- * digits as text, for further calculations, for a column that stores it, and for the result.
+ * digits as text, for further calculations, for a column that stores it, and for the result. Both leave to SQLite the rows that it
+ * can calculate exactly; see {@code Units}. {@code IndexedCalculations} keeps the indexes on calculations in use.
  *
  * <p>Times are texts, and most columns that hold them are declared as TEXT. So the classes {@code Time...} do not go by declared types,
  * but by where a value comes from: SQLite's functions, or a parameter that {@link dev.corrosion.sql.TimeSql} has marked.
