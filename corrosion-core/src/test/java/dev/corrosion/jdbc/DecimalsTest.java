@@ -191,7 +191,8 @@ class DecimalsTest {
                                 error("called " + name);
                             }
                         },
-                        name.contains("sum") ? 1 : 2);
+                        name.contains("sum") ? 1 : 2,
+                        0);
             }
             for (String value : List.of("sum(price)", "sum(price * n)", "n * 0.5", "price * n > 1")) {
                 assertThat(TestNode.query(

@@ -5,6 +5,7 @@ import dev.corrosion.sql.SqlNames;
 import dev.corrosion.sql.SqlToken;
 import dev.corrosion.sql.SqlTokenizer;
 import dev.corrosion.sql.TableColumn;
+import dev.corrosion.sql.UncheckedWrites;
 import dev.corrosion.store.sqlite.rewrite.QueryReader.Result;
 import dev.corrosion.store.sqlite.rewrite.Scope.Column;
 import java.math.BigDecimal;
@@ -86,6 +87,7 @@ public final class Rewrite {
     private final IdentityHashMap<List<Column>, String> tables = new IdentityHashMap<>(4);
     private final BitSet whole = new BitSet(0);
     private boolean fractions;
+    private boolean imports;
     private boolean subscribed;
     private int depth;
     private int viewTokens;
@@ -128,6 +130,7 @@ public final class Rewrite {
         List<SqlToken> tokens = SqlTokenizer.tokenize(text);
         Rewrite rewrite = new Rewrite(schema, new EditedSql(text, tokens), fired);
         rewrite.fractions = fractions;
+        rewrite.imports = UncheckedWrites.isMarked(text);
         try {
             return rewrite.finish(text, rewrite.statement(digits));
         } catch (EditedSql.Unreadable | StackOverflowError e) {
@@ -236,6 +239,11 @@ public final class Rewrite {
             whole.set(0, sql.numbers().count() + 1);
         }
         return !fractions;
+    }
+
+    /** An import must bring back the fractions that earlier releases have stored in integer columns. */
+    boolean roundsIntegers() {
+        return !imports;
     }
 
     boolean isSubscribed() {

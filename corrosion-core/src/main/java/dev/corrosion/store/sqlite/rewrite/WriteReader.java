@@ -163,7 +163,8 @@ final class WriteReader {
             for (TableColumn column : declared) {
                 type = SqlNames.same(column.name(), name) ? column.type() : type;
             }
-            targets.add(new Target(table + "." + name, DecimalType.of(type), ValueType.isWhole(type)));
+            targets.add(new Target(
+                    table + "." + name, DecimalType.of(type), rewrite.roundsIntegers() && ValueType.isWhole(type)));
         }
         return targets;
     }
