@@ -13,10 +13,14 @@ sealed interface Formula {
     /** Bounds the length of the derived SQL, and the rounding errors. */
     int MAX_TOKENS = 100;
 
-    /** @param column is looked up only for a decimal calculation; it gives null for a column of a view or a subquery */
+    /**
+     * The name of a column.
+     *
+     * @param column is looked up only for a decimal calculation; it gives null for a column of a view or a subquery
+     */
     record Name(String sql, ValueType type, Supplier<@Nullable Declared> column) implements Formula {}
 
-    /** @param indexed whether its table has an index on any expression */
+    /** The declared type of a column, and whether its table has an index on any expression. */
     record Declared(String type, boolean indexed) {}
 
     record Literal(String sql, BigDecimal value) implements Formula {}
