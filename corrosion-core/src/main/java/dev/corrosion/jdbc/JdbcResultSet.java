@@ -3,6 +3,7 @@ package dev.corrosion.jdbc;
 import dev.corrosion.JavaValues;
 import dev.corrosion.sql.SqlValues;
 import dev.corrosion.store.sqlite.rewrite.ResultDecimals;
+import dev.corrosion.store.sqlite.rewrite.TimeType;
 import java.lang.reflect.Method;
 import java.sql.ResultSet;
 import java.sql.ResultSetMetaData;
@@ -222,7 +223,12 @@ final class JdbcResultSet extends ProxyHandler {
             @Override
             @Nullable Object call(Object self, Method method, @Nullable Object[] args) throws Throwable {
                 return borrowed.use(driver -> {
-                    Object own = JdbcDecimals.describe(decimals, method.getName(), args);
+                    TimeType time = method.getName().equals("getColumnType") && args[0] instanceof Integer column
+                            ? decimals.time(column - 1)
+                            : null;
+                    Object own = time != null
+                            ? (Object) time.jdbcType()
+                            : JdbcDecimals.describe(decimals, method.getName(), args);
                     return own == null ? Proxies.invoke(metaData, method, args) : own;
                 });
             }

@@ -13,6 +13,7 @@ import dev.corrosion.sql.SqlNames;
 import dev.corrosion.sql.SqlToken;
 import dev.corrosion.sql.SqlTokenizer;
 import dev.corrosion.store.sqlite.SqlErrors;
+import dev.corrosion.store.sqlite.rewrite.OldTimesIndex;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -75,6 +76,12 @@ final class SchemaReader {
             compile(other);
         }
         faults.requireNone();
+        for (Table table : tables) {
+            for (OldTimesIndex index :
+                    OldTimesIndex.of(scratch, table.name(), table.columns().columns())) {
+                others.add(new Other(Kind.INDEX, index.name(), table.name(), index.create(), table.statement()));
+            }
+        }
         for (int i = 0; i < others.size(); i++) {
             Other other = others.get(i);
             if (other.kind() == Kind.TRIGGER) {

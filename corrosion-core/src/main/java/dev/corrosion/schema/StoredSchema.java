@@ -8,6 +8,7 @@ import dev.corrosion.SchemaPlan.Kind;
 import dev.corrosion.SchemaPlan.Step;
 import dev.corrosion.sql.SqlNames;
 import dev.corrosion.store.sqlite.SqlErrors;
+import dev.corrosion.store.sqlite.rewrite.OldTimesIndex;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -76,6 +77,7 @@ public final class StoredSchema {
             for (SchemaMemory.Entry entry : memory.entries()) {
                 if (entry.type().equals(type)
                         && !entry.name().startsWith(SchemaReader.EXPIRY_INDEX)
+                        && !entry.name().startsWith(OldTimesIndex.PREFIX)
                         && present.items().stream()
                                 .filter(item -> item.type().equals(type) && SqlNames.same(item.name(), entry.name()))
                                 .anyMatch(item -> !marked

@@ -41,7 +41,8 @@ final class EarlierBinding {
     static boolean isSame(Evaluation stored, Evaluation query) {
         boolean affected = MARK.matcher(query.sql()).find()
                 || DECIMAL.matcher(query.sql()).find()
-                || query.parameters().stream().anyMatch(EarlierBinding::isTime);
+                || query.parameters().stream()
+                        .anyMatch(value -> isTime(value) || (value instanceof String text && TimeForms.isDay(text)));
         if (!(affected || stored.parameters().stream().anyMatch(EarlierBinding::hasOldTime))
                 || MARK.matcher(stored.sql()).find()) {
             return false;
@@ -101,8 +102,8 @@ final class EarlierBinding {
             return number.scale() > 0 ? (Object) number.doubleValue() : number;
         }
         String form = sortable(text);
-        // One bound stands for all times after the year 9999.
-        return form.startsWith("9999-12-3") || form.matches("\\+\\d{5,}-\\d\\d-.*") ? "9999-12-31" : form;
+        // The earlier release had one bound for all times after the year 9999.
+        return form.startsWith("9999-12-3") || form.matches("Y\\d{10}-\\d\\d-.*") ? "9999-12-31" : form;
     }
 
     /** Converts a time, or those in a JSON text. */

@@ -2,21 +2,31 @@ package dev.corrosion.jdbc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
+import dev.corrosion.JavaValues;
+import dev.corrosion.Row;
+import dev.corrosion.Statement;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Timestamp;
+import java.sql.Types;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.OffsetDateTime;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TimeZone;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.IntPredicate;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -24,7 +34,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import reactor.core.Disposable;
 
 /** Times that are written as one type and compared as another. */
 class MixedTimesTest {
@@ -43,6 +55,9 @@ class MixedTimesTest {
                     made TIMESTAMP DEFAULT CURRENT_TIMESTAMP, day DATE DEFAULT CURRENT_DATE);
                 CREATE INDEX by_at ON t (at);
                 CREATE INDEX by_due ON t (due);
+                CREATE TABLE k (at TIMESTAMP PRIMARY KEY, n INTEGER);
+                CREATE TABLE d (day DATE PRIMARY KEY, n INTEGER, made DATE DEFAULT CURRENT_TIMESTAMP);
+                CREATE VIEW v AS SELECT * FROM t;
                 """);
     }
 
@@ -54,7 +69,9 @@ class MixedTimesTest {
     @BeforeEach
     void empty() throws SQLException {
         connection = node.connect();
-        run("DELETE FROM t");
+        for (String table : List.of("t", "k", "d")) {
+            run("DELETE FROM " + table);
+        }
     }
 
     @AfterEach
@@ -159,6 +176,198 @@ class MixedTimesTest {
     }
 
     @Test
+    void aLiveQueryGivesTheRowsOfTheQuery() throws SQLException {
+        TimeZone.setDefault(TimeZone.getTimeZone("Asia/Tokyo"));
+        List<Statement> queries = new ArrayList<>();
+        for (String condition : List.of("at = ?", "at > ?", "? >= at", "at <> ?", "due = ?", "at BETWEEN ?1 AND ?1")) {
+            queries.add(Statement.of("SELECT id FROM t WHERE " + condition + " ORDER BY id", DAY));
+        }
+        queries.add(Statement.of("SELECT id FROM v WHERE at = ? ORDER BY id", DAY));
+        queries.add(Statement.of("SELECT id FROM t WHERE at > paid ORDER BY id"));
+        queries.add(Statement.of("SELECT id FROM t WHERE at = paid ORDER BY id"));
+        Map<Statement, List<Row>> latest = new ConcurrentHashMap<>();
+        List<Disposable> live = queries.stream()
+                .map(query -> node.corrosion.live(query).subscribe(rows -> latest.put(query, rows)))
+                .toList();
+        await().until(() -> latest.size() == queries.size());
+
+        for (int i = 1; i <= 3; i++) {
+            LocalDateTime time = MIDNIGHT.plusSeconds(i - 2);
+            String insert = "INSERT INTO t (id, at, due, paid) VALUES (?, ?, ?, ?)";
+            run(insert, i, time, DAY.plusDays(i - 2), Timestamp.valueOf(MIDNIGHT));
+            run(insert, i + 3, Timestamp.valueOf(time), DAY.plusDays(i - 2), MIDNIGHT);
+        }
+
+        await().untilAsserted(
+                        () -> assertThat(queries.stream().map(query -> latest.getOrDefault(query, List.of()).stream()
+                                        .map(row -> String.valueOf(row.get(0)))
+                                        .collect(Collectors.joining())))
+                                .containsExactly("25", "36", "1245", "1346", "25", "25", "25", "36", "25"));
+        live.forEach(Disposable::dispose);
+    }
+
+    /** Each list has times in their order, and all but the first two are after the year 9999. */
+    static List<List<Object>> distantTimes() {
+        LocalDateTime last = LocalDateTime.of(9999, 12, 31, 0, 0);
+        List<LocalDateTime> times = List.of(
+                MIDNIGHT,
+                last,
+                last.plusDays(3),
+                last.plusYears(89_999),
+                last.plusYears(90_001),
+                LocalDate.MAX.atTime(1, 2, 3, 4_000_000).minusDays(3));
+        List<List<Object>> all = new ArrayList<>();
+        for (Object max : List.of(LocalDate.MAX, LocalDateTime.MAX, Instant.MAX, OffsetDateTime.MAX)) {
+            List<Object> ofType = new ArrayList<>();
+            for (LocalDateTime time : times) {
+                OffsetDateTime offset = time.atOffset(ZoneOffset.ofHours(2));
+                ofType.add(
+                        max instanceof LocalDate
+                                ? time.toLocalDate()
+                                : max instanceof Instant
+                                        ? offset.toInstant()
+                                        : max instanceof OffsetDateTime ? offset : time);
+            }
+            ofType.add(max);
+            all.add(ofType);
+        }
+        return all;
+    }
+
+    @ParameterizedTest
+    @MethodSource("distantTimes")
+    void timesAfterTheYear9999CompareByValueInBothForms(List<Object> times) throws SQLException {
+        TimeZone.setDefault(TimeZone.getTimeZone("Asia/Tokyo"));
+        int count = times.size();
+        List<String> columns = times.get(0) instanceof LocalDate ? List.of("due", "day", "at") : List.of("at", "paid");
+        String insert = "INSERT INTO t (id, " + String.join(", ", columns) + ") VALUES (?1"
+                + ", ?2".repeat(columns.size()) + ")";
+        for (int i = 0; i < count; i++) {
+            run(insert, i, times.get(i));
+        }
+        assertThat(run("SELECT id FROM t ORDER BY " + columns.get(0))).isSorted();
+        for (int i = 0; i < count; i++) {
+            run(insert, count + i, times.get(i).toString());
+        }
+
+        for (String column : columns) {
+            for (int i = 0; i < count; i++) {
+                int bound = i;
+                Map<String, IntPredicate> tests = Map.of(
+                        "< ?", n -> n < bound,
+                        "<= ?", n -> n <= bound,
+                        "= ?", n -> n == bound,
+                        "<> ?", n -> n != bound,
+                        "IN (?)", n -> n == bound,
+                        ">= ?", n -> n >= bound,
+                        "> ?", n -> n > bound);
+                for (Map.Entry<String, IntPredicate> test : tests.entrySet()) {
+                    assertThat(ids(column + " " + test.getKey(), times.get(i)))
+                            .as("%s %s with %s", column, test.getKey(), times.get(i))
+                            .isEqualTo(ids(count, test.getValue()));
+                }
+            }
+            for (String time : List.of("datetime('2030-01-01')", "CURRENT_TIMESTAMP", "CURRENT_DATE")) {
+                assertThat(ids(column + " > " + time))
+                        .as("%s > %s", column, time)
+                        .isEqualTo(ids(count, n -> n > 0));
+            }
+            assertThat(ids(column + " < CURRENT_TIMESTAMP")).isEqualTo(ids(count, n -> n == 0));
+        }
+        List<String> texts = run("SELECT " + columns.get(0) + " FROM t ORDER BY id");
+        for (int i = 0; i < texts.size(); i++) {
+            Object time = times.get(i % count);
+            Object read = JavaValues.read(texts.get(i), time.getClass());
+            assertThat(read instanceof OffsetDateTime offset ? offset.toInstant() : read)
+                    .isEqualTo(time instanceof OffsetDateTime offset ? offset.toInstant() : time);
+        }
+        assertThat(run("SELECT count(DISTINCT sortable_time(" + columns.get(0) + ")) FROM t"))
+                .containsExactly(String.valueOf(count));
+    }
+
+    private static String ids(int count, IntPredicate wanted) {
+        return IntStream.range(0, 2 * count)
+                .filter(id -> wanted.test(id % count))
+                .mapToObj(String::valueOf)
+                .collect(Collectors.joining());
+    }
+
+    @ParameterizedTest
+    @MethodSource("distantTimes")
+    void anOldKeyAfterTheYear9999StaysTheSameKey(List<Object> times) throws SQLException {
+        String table = times.get(0) instanceof LocalDate ? "d (day, n)" : "k (at, n)";
+        for (Object time : times) {
+            run("INSERT INTO " + table + " VALUES (?, 0)", time.toString());
+
+            assertThat(run("INSERT INTO " + table + " VALUES (?, 0) ON CONFLICT DO UPDATE SET n = 1 RETURNING n", time))
+                    .containsExactly("1");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "SELECT ? + 1",
+                "SELECT id FROM t WHERE due < ? - 1",
+                "SELECT id FROM t WHERE at < 1 + coalesce(?, at)",
+                "SELECT CAST(? AS DATE) + 1"
+            })
+    void arithmeticWithATimeAsAParameterIsRefused(String sql) {
+        for (Object time : List.of(DAY, MIDNIGHT)) {
+            assertThatThrownBy(() -> run(sql, time)).hasMessageContaining("date(x, '+1 day')");
+        }
+    }
+
+    @Test
+    void aDateColumnKeepsOnlyTheDay() throws SQLException {
+        TimeZone.setDefault(TimeZone.getTimeZone("Asia/Tokyo"));
+        LocalDateTime early = MIDNIGHT.plusHours(1);
+        for (Object time : List.of(early, Timestamp.valueOf(early), early.atOffset(ZoneOffset.ofHours(9)))) {
+            for (String write : List.of(
+                    "REPLACE INTO t (id, due) VALUES (1, ?)",
+                    "REPLACE INTO t (id, due) SELECT 1, ?",
+                    "REPLACE INTO t (id, due) SELECT * FROM (VALUES (1, ?))",
+                    "UPDATE t SET due = coalesce(?, due)",
+                    "UPDATE t SET (paid, due) = (SELECT ?1, ?1)",
+                    "UPDATE t SET due = paid WHERE paid = ?",
+                    "REPLACE INTO t (id, due) SELECT id, paid FROM t WHERE paid = ?")) {
+                assertThat(run(write + " RETURNING due", time))
+                        .as("%s with %s", write, time)
+                        .containsExactly("2026-03-01");
+            }
+        }
+        assertThat(run("INSERT INTO d (day) VALUES (CURRENT_TIMESTAMP) RETURNING (day = made) || (day = CURRENT_DATE)"))
+                .containsExactly("11");
+    }
+
+    @Test
+    void anOldTimeInADateColumnStays() throws SQLException {
+        LocalDateTime noon = DAY.atTime(12, 0);
+        run("INSERT INTO d VALUES (?1, 0, ?1)", noon.toString());
+        run(
+                "INSERT INTO d VALUES (?, 0, NULL) ON CONFLICT DO UPDATE SET n = 1, made = coalesce(excluded.made, made)",
+                noon);
+
+        assertThat(run("SELECT day || n || made FROM d")).containsExactly(noon + "1" + noon);
+    }
+
+    @Test
+    void aCalculatedTimeHasItsTypeInTheMetadata() throws SQLException {
+        run("INSERT INTO t (id, at, due) VALUES (1, ?, ?)", MIDNIGHT, DAY);
+        try (PreparedStatement query = connection.prepareStatement(
+                        "SELECT max(due), coalesce(NULL, due), CAST(at AS DATE), CURRENT_DATE, min(at), (SELECT at FROM v),"
+                                + " CURRENT_TIMESTAMP, due || '' FROM t");
+                ResultSet rows = query.executeQuery()) {
+            rows.next();
+            for (int i = 1; i <= 8; i++) {
+                assertThat(rows.getMetaData().getColumnType(i))
+                        .as(rows.getMetaData().getColumnLabel(i))
+                        .isEqualTo(i <= 4 ? Types.DATE : i <= 7 ? Types.TIMESTAMP : Types.VARCHAR);
+            }
+        }
+    }
+
+    @Test
     void arithmeticWithANumberAsTextWorks() throws SQLException {
         run("INSERT INTO t (id) VALUES (1)");
 
@@ -171,6 +380,11 @@ class MixedTimesTest {
             strings = {
                 "SELECT max(due) - min(due) FROM t",
                 "SELECT date(due) + 1 FROM t",
+                "SELECT due + 1 FROM t",
+                "SELECT (due) + 1 FROM t",
+                "SELECT 1 + CASE WHEN id THEN due END FROM t",
+                "SELECT nullif(due, '') - 1 FROM t",
+                "SELECT CAST(due AS DATE) + 1 FROM t",
                 "SELECT coalesce(paid, due) + 1 FROM t",
                 "SELECT lag(due, 0) OVER (ORDER BY id) - 1 FROM t",
                 "SELECT (SELECT due FROM t) + 1",

@@ -368,6 +368,22 @@ class TimesTest {
                 .containsExactly("3");
     }
 
+    /** The first condition fails for the rows an hour outside the range. */
+    @Test
+    void aRangeReadsBeyondItsBoundsOnlyIfRowsNearThemHaveOffsets() throws SQLException {
+        TimeZone.setDefault(TimeZone.getTimeZone("UTC"));
+        run("INSERT INTO t (id, at) VALUES (0, ?), (1, ?), (2, ?)", NOON.minusSeconds(3600), NOON, NOON.toString());
+        run("INSERT INTO t (id, at) VALUES (3, ?), (6, '2026-02-01T12:00+02:00')", NOON.plusSeconds(3600));
+        String query = "SELECT id FROM t WHERE json(iif(id % 3, 1, 'x')) AND at ";
+
+        for (Object noon : List.of(NOON.atOffset(ZoneOffset.ofHours(2)), NOON.atZone(ZoneId.of("Asia/Tokyo")))) {
+            assertThat(run(query + "BETWEEN ?1 AND ?1", noon)).containsExactly("1", "2");
+            assertThat(run(query + "= ?", noon)).containsExactly("1", "2");
+        }
+        assertThat(run(query + "BETWEEN datetime(?1) AND datetime(?1)", NOON.toString()))
+                .containsExactly("1", "2");
+    }
+
     /** The first condition fails for the row before the range. */
     @Test
     void aPollerThatSortsWithoutTheZoneNarrowsItsIndex() throws SQLException {

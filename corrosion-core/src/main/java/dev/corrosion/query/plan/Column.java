@@ -1,6 +1,8 @@
 package dev.corrosion.query.plan;
 
 import dev.corrosion.sql.Affinity;
+import dev.corrosion.store.sqlite.rewrite.TimeType;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Column of a table.
@@ -9,5 +11,11 @@ import dev.corrosion.sql.Affinity;
  * @param affinity affinity of the declared type
  * @param hidden whether it is excluded from {@code *}
  * @param generated whether it is computed from other columns
+ * @param time null unless it is declared with a type of times
  */
-public record Column(String name, Affinity affinity, boolean hidden, boolean generated) {}
+public record Column(
+        String name,
+        Affinity affinity,
+        boolean hidden,
+        boolean generated,
+        @Nullable TimeType time) {}

@@ -4,6 +4,7 @@ import dev.corrosion.sql.Affinity;
 import dev.corrosion.sql.PlainSql;
 import dev.corrosion.sql.SqlNames;
 import dev.corrosion.sql.TableColumn;
+import dev.corrosion.store.sqlite.rewrite.TimeType;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -147,7 +148,12 @@ public final class DatabaseSchema {
         List<Column> columns = new ArrayList<>();
         for (TableColumn column : declared) {
             boolean hidden = column.kind() == TableColumn.Kind.HIDDEN;
-            columns.add(new Column(column.name(), Affinity.of(column.type(), strict), hidden, column.generated()));
+            columns.add(new Column(
+                    column.name(),
+                    Affinity.of(column.type(), strict),
+                    hidden,
+                    column.generated(),
+                    TimeType.of(column.type())));
         }
         return new Table(name, List.copyOf(columns), key(connection, name, TableColumn.primaryKey(declared)));
     }

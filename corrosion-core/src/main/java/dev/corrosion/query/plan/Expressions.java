@@ -15,15 +15,20 @@ import dev.corrosion.sql.SqlNames;
 import dev.corrosion.sql.SqlToken;
 import dev.corrosion.sql.SqlToken.Kind;
 import dev.corrosion.sql.SqlTokenizer;
+import dev.corrosion.sql.TimeSql;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Analyses expressions in the syntax tree of a query. */
 public final class Expressions {
+
+    private static final Pattern DATE = Pattern.compile("coalesce\\((\\?\\d+)," + TimeSql.DATE + "\\)");
 
     private Expressions() {}
 
@@ -141,9 +146,16 @@ public final class Expressions {
      */
     record ResolvedColumn(int source, Column column) {}
 
-    /** Returns whether an unwrapped expression is a parameter, or a literal with an optional minus. */
+    /** Returns the parameter of an unwrapped expression that marks it as a {@linkplain TimeSql#DATE date}; otherwise null. */
+    public static @Nullable String markedDate(ParserRuleContext value) {
+        Matcher mark = value.getChild(0) instanceof Function_callContext call ? DATE.matcher(call.getText()) : null;
+        return mark != null && mark.matches() ? mark.group(1) : null;
+    }
+
+    /** Returns whether an unwrapped expression is a parameter, which may be marked, or a literal with an optional minus. */
     public static boolean isConstant(ParserRuleContext value) {
         return value instanceof Primary_parameterContext
+                || markedDate(value) != null
                 || value instanceof Primary_literalContext
                 || (value instanceof Relation_signContext sign
                         && sign.MINUS() != null

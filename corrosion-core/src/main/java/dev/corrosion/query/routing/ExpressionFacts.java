@@ -265,7 +265,10 @@ final class ExpressionFacts {
                             Expressions.columnName(name));
         }
         if (Expressions.isConstant(at)) {
-            return constant(at.getText());
+            String date = Expressions.markedDate(at);
+            return date == null
+                    ? constant(at.getText())
+                    : new Operand.Constants(constant(date).values(), true);
         }
         if (at instanceof Primary_subqueryContext scalar && scalar.EXISTS_() == null) {
             Relation relation = subqueries.select(scalar.subquery(), true);
@@ -275,7 +278,7 @@ final class ExpressionFacts {
         return Operand.unknown();
     }
 
-    private Operand constant(String text) throws SQLException {
+    private Operand.Constants constant(String text) throws SQLException {
         return new Operand.Constants(
                 text.startsWith("?")
                         ? List.of(new Equality.Constant(null, Integer.parseInt(text.substring(1))))

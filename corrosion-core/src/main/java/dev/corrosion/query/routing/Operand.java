@@ -3,6 +3,7 @@ package dev.corrosion.query.routing;
 import dev.corrosion.query.plan.Collation;
 import dev.corrosion.query.plan.Column;
 import dev.corrosion.sql.Affinity;
+import dev.corrosion.store.sqlite.rewrite.TimeType;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
@@ -16,8 +17,17 @@ sealed interface Operand {
 
     record Unknown() implements Operand {}
 
-    /** One of these parameters or literals. */
-    record Constants(List<Equality.Constant> values) implements Operand {}
+    /**
+     * One of these parameters or literals.
+     *
+     * @param date whether it is a date, which equals other texts in a column of dates with times
+     */
+    record Constants(List<Equality.Constant> values, boolean date) implements Operand {
+
+        Constants(List<Equality.Constant> values) {
+            this(values, false);
+        }
+    }
 
     /**
      * The value of a table's column.
@@ -33,9 +43,11 @@ sealed interface Operand {
 
     record Origin(TableUse use, Column column, Collation collation) {
 
-        /** Returns whether SQLite compares both columns by one collation, and converts no value. */
+        /** Returns whether SQLite compares both columns by one collation, and converts no value. Equal times may have different texts. */
         boolean comparesWith(Origin other) {
-            return collation == other.collation && kind() == other.kind();
+            return collation == other.collation
+                    && kind() == other.kind()
+                    && (column.time() == null || other.column.time() == null);
         }
 
         private Affinity kind() {
@@ -77,7 +89,8 @@ sealed interface Operand {
         }
         Facts facts = stored.unlessNull;
         for (Origin origin : stored.origins) {
-            if (other instanceof Constants constants) {
+            if (other instanceof Constants constants
+                    && !(constants.date && origin.column.time() == TimeType.TIMESTAMP)) {
                 facts = facts.and(Facts.of(
                         new Facts.Equal(origin.use, new Equality(origin.column, origin.collation, constants.values))));
             } else if (other instanceof Stored joined && origin.comparesWith(joined.origins.get(0))) {

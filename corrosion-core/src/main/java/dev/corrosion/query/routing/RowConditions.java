@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 final class RowConditions {
 
     /** Compares a parameter without converting it. */
-    private static final Column UNTYPED = new Column("", Affinity.BLOB, false, false);
+    private static final Column UNTYPED = new Column("", Affinity.BLOB, false, false, null);
 
     private final Connection connection;
     private final ReadSet readSet;

@@ -167,9 +167,10 @@ final class Comparison {
         };
         compare("JdbcClient " + one.statement(), values.values(), one.rule(), client);
         String sql = Case.whole(one.statement(), "thing");
-        // Hibernate guesses the Java types of a native query from the result, which tells only those of numbers and
-        // texts. It passes an enum as its ordinal.
-        if (List.of(String.class, BigDecimal.class, Double.class).containsAll(types)
+        // Hibernate guesses the Java types of a native query from the result, which does not tell an instant from a
+        // local time. It passes an enum as its ordinal.
+        if (List.of(String.class, BigDecimal.class, Double.class, LocalDate.class, LocalDateTime.class, LocalTime.class)
+                        .containsAll(types)
                 && !sql.matches(".*(::|:colour).*")) {
             compare("JPA native " + one.statement(), values.values(), one.rule(), database -> {
                 Query query = database.entities.createNativeQuery(

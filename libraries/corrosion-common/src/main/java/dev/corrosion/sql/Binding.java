@@ -112,7 +112,9 @@ final class Binding {
             for (current = 1; current <= values.size(); current++) {
                 given.add(conversion.plain(values.get(current - 1)));
             }
-            if (given.stream().anyMatch(value -> value instanceof BigDecimal || TimeForms.isTime(value))) {
+            if (given.stream()
+                    .anyMatch(value ->
+                            value instanceof BigDecimal || value instanceof LocalDate || TimeForms.isTime(value))) {
                 labels = ResultLabels.of(sql, uses);
             }
             String text = copy(new Span(0, tokens.size() - 1));
@@ -208,6 +210,9 @@ final class Binding {
             rewritten = true;
             return DecimalParameter.of(decimal, place, tokens, this::add);
         }
+        if (place.arithmetic() && value != null && (value instanceof LocalDate || TimeForms.isTime(value))) {
+            throw new IllegalArgumentException(TimeSql.noNumber(value));
+        }
         if (value != null && TimeForms.isTime(value)) {
             rewritten = true;
             // A subscription is analysed as it is written, so the node must not replace a part.
@@ -215,15 +220,7 @@ final class Binding {
                     ? TimeSql.written(shared(Objects.requireNonNull(stored(value, use))), value)
                     : shared(timeForm.apply(value));
         }
-        if (value instanceof LocalDate day && use == Use.RANGE && day.getYear() > 9999) {
-            value = "9999-12-32"; // with its plus, it would sort first
-        }
-        if (value instanceof LocalDate day
-                && binaryUuids
-                && form == Form.USUAL
-                && (use == Use.RANGE || use == Use.EQUALITY)
-                && day.getYear() > 0
-                && day.getYear() <= 9999) {
+        if (value instanceof LocalDate day && form == Form.USUAL && (use == Use.RANGE || use == Use.EQUALITY)) {
             rewritten = true;
             return "coalesce(" + shared(day.toString()) + ", " + TimeSql.DATE + ")";
         }

@@ -5,8 +5,6 @@ import dev.corrosion.sql.ValuePath.Use;
 import java.time.DayOfWeek;
 import java.time.Month;
 import java.time.Period;
-import java.time.ZoneOffset;
-import java.time.temporal.TemporalAccessor;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -42,12 +40,6 @@ final class BindingWarnings {
     private static @Nullable String problem(Object value, String stored, Use use) {
         if (!ParameterValues.isStandard(value)) {
             return jsonProblem(stored, use);
-        }
-        if ((use == Use.STORED || use == Use.RANGE)
-                && value instanceof TemporalAccessor
-                && !(value instanceof ZoneOffset)
-                && stored.startsWith("+")) {
-            return "is after the year 9999, so its text sorts before all other dates. Use a date up to 9999-12-31, or NULL";
         }
         return use == Use.RANGE ? orderProblem(value) : null;
     }

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 final class JsonTimes {
 
     private static final Pattern STRING = Pattern.compile("\"((?:[^\"\\\\]++|\\\\.)*+)\"(\\s*+:)?");
-    private static final Pattern LIKE_TIME = Pattern.compile("PT-?\\d.*|(?:[\\d+-]+T)?\\d\\d:\\d\\d.*");
+    private static final Pattern LIKE_TIME = Pattern.compile("PT-?\\d.*|(?:[\\d+-]+T)?\\d\\d:\\d\\d.*|\\+\\d+-.*");
     private static final List<String> BEFORE_LIST = List.of("IN", "(", "SELECT", "VALUE", "FROM", "JSON_EACH", "(");
 
     private final ParameterValues conversion;

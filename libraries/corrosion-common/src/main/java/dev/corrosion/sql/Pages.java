@@ -6,6 +6,7 @@ import dev.corrosion.sql.ParameterUses.Comparison;
 import dev.corrosion.sql.ValuePath.Place;
 import dev.corrosion.values.internal.TimeForms;
 import java.math.BigDecimal;
+import java.time.LocalDate;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -44,6 +45,7 @@ final class Pages {
                 && row.stream()
                         .map(binding::value)
                         .anyMatch(value -> TimeForms.isTime(value)
+                                || value instanceof LocalDate
                                 || value instanceof BigDecimal
                                 || (!comparison.isRange() && binding.needsTwoForms(value)));
         SortedSelect query = matters ? query(comparison) : null;

@@ -3,6 +3,7 @@ package dev.corrosion.sql;
 import dev.corrosion.values.internal.TimeForms;
 import dev.corrosion.values.internal.TimeForms.Stamp;
 import java.time.Instant;
+import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.LocalTime;
 import java.time.OffsetDateTime;
@@ -23,7 +24,10 @@ public final class StoredTimes {
     private static final int MILLIS = SECONDS + 4;
 
     private static final Instant FIRST = Instant.parse("0000-01-02T00:00:00Z");
-    private static final Instant LAST = Instant.parse("9999-12-31T23:59:59.999999999Z");
+    private static final Instant LAST = LocalDate.MAX.atStartOfDay().toInstant(ZoneOffset.UTC);
+
+    /** No earlier time is after the year 9999 in any zone. */
+    static final OffsetDateTime LATE = OffsetDateTime.parse("9999-12-30T00:00Z");
 
     /** The offsets that zones have today. */
     private static final List<ZoneOffset> OFFSETS = DoubleStream.concat(
@@ -69,6 +73,8 @@ public final class StoredTimes {
             addShort(forms, SECONDS, ' ', "");
             addShort(forms, MILLIS, ' ', "");
             addDay(forms, local);
+        } else if (time instanceof LocalDate day) {
+            all(day.atStartOfDay()).forEach(form -> add(forms, form));
         } else if (instant != null) {
             addShort(forms, SECONDS, 'T', "Z");
             addShort(forms, MINUTES, 'T', "Z");
@@ -96,7 +102,7 @@ public final class StoredTimes {
 
     private static void addDay(List<String> forms, LocalDateTime time) {
         if (time.toLocalTime().equals(LocalTime.MIDNIGHT)) {
-            add(forms, time.toLocalDate().toString());
+            own(time.toLocalDate()).forEach(form -> add(forms, form));
         }
     }
 
@@ -112,7 +118,14 @@ public final class StoredTimes {
     }
 
     static LocalDateTime local(Stamp time) {
-        return LocalDateTime.ofInstant(time.instant(), ZoneId.systemDefault());
+        return local(time.instant());
+    }
+
+    /** Returns the time in the zone of this process, or the last one that there is. */
+    public static LocalDateTime local(Instant time) {
+        return time.isAfter(zoned(LocalDateTime.MAX).toInstant())
+                ? LocalDateTime.MAX
+                : LocalDateTime.ofInstant(time, ZoneId.systemDefault());
     }
 
     /** Returns whether a time compares with all rows as its instant does. */
@@ -120,13 +133,28 @@ public final class StoredTimes {
         return ZoneId.systemDefault().getRules().getOffset(time.instant()).equals(ZoneOffset.UTC);
     }
 
-    /** Returns the form of a bound. A year after 9999 begins with a plus and would sort first, so the end of 9999 stands for it. */
-    static String bound(Object time) {
-        String form = TimeForms.sortable(time);
-        if (!form.startsWith("+")) {
-            return form;
-        }
-        return TimeForms.sortable(time instanceof LocalDateTime ? LocalDateTime.ofInstant(LAST, ZoneOffset.UTC) : LAST);
+    /** Returns the form of an instant for a date and time, or for the midnight of a date, in the zone of this process. */
+    static String asInstant(Object time) {
+        return TimeForms.sortable(dateTime(time) instanceof LocalDateTime local ? zoned(local) : time);
+    }
+
+    /** Returns the form of the instant that a row without a zone has in UTC, if it reads as this time. */
+    static String asIfInUtc(Object time) {
+        Object local = time instanceof Stamp stamp ? local(stamp) : dateTime(time);
+        return TimeForms.sortable(local) + (local instanceof LocalDateTime ? "Z" : "");
+    }
+
+    private static Object dateTime(Object time) {
+        return time instanceof LocalDate day ? day.atStartOfDay() : time;
+    }
+
+    /** Returns whether a time is after the year 9999, as an instant or as a local time. */
+    static boolean isDistant(Object time) {
+        Instant instant = TimeForms.instant(time);
+        boolean late = instant == null
+                ? dateTime(time) instanceof LocalDateTime local && local.getYear() >= LATE.getYear()
+                : instant.isAfter(LATE.toInstant());
+        return late && (asInstant(time).startsWith("Y") || asIfInUtc(time).startsWith("Y"));
     }
 
     /** Returns whether old rows of this type have their own offsets. */

@@ -40,6 +40,9 @@ public final class TimeSql {
     /** Marks such a text if an index may be searched from a nearer time, which precedes the mark. */
     public static final String BOUND = "'corrosion:bound'";
 
+    /** Like {@link #BOUND}, but the nearer time holds only for the rows that have no offset. */
+    public static final String BOUND_WITHOUT_OFFSETS = "'corrosion:offsets'";
+
     /** Follows a condition that gives its first column one value, although it allows several texts. */
     public static final String ONE_VALUE = " /* one time */";
 
@@ -58,6 +61,13 @@ public final class TimeSql {
     }
 
     private TimeSql() {}
+
+    /** Returns why a calculation with a time is refused. */
+    public static String noNumber(Object time) {
+        return "an operator such as + or - would calculate with the first digits of the time '" + time
+                + "'; write datetime(x, '+1 day') or date(x, '+1 day') for a later time, and"
+                + " unixepoch(x, 'subsec') - unixepoch(y, 'subsec') for the seconds between two";
+    }
 
     /** @param old SQL for the old form of the time */
     static String written(String old, Object time) {
@@ -89,7 +99,7 @@ public final class TimeSql {
             // Each form is a start of the sortable one, so the shortest and the longest enclose the others.
             return left + is + right.as(is.equals(" < ") || is.equals(" >= ") ? Object::toString : TimeForms::sortable);
         }
-        String bound = right.as(StoredTimes::bound);
+        String bound = right.as(TimeForms::sortable);
         // Unless the operand is only the value, it may also give another one, in any form.
         boolean alone = ALONE.matcher(bound).matches();
         if (time instanceof OffsetTime) {
@@ -107,39 +117,65 @@ public final class TimeSql {
                     + is
                     + (alone ? bound : duration(bound));
         }
+        if (StoredTimes.isDistant(time)) {
+            return withDistant(left, operator, right, alone);
+        }
         if (time instanceof LocalDateTime) {
-            String zoned = right.as(other ->
-                    StoredTimes.bound(other instanceof LocalDateTime local ? StoredTimes.zoned(local) : other));
+            String zoned = right.as(StoredTimes::asInstant);
             String exact = "iif(" + isLocal(left) + ", " + local(left) + is + (alone ? bound : local(bound)) + ", "
                     + instant(left) + is + zoned + ")";
             return withinBoth(left, operator, bound, zoned, exact);
         }
         if (time instanceof Stamp stamp && !StoredTimes.isInUtc(stamp)) {
             String local =
-                    right.as(other -> StoredTimes.bound(other instanceof Stamp own ? StoredTimes.local(own) : other));
+                    right.as(other -> TimeForms.sortable(other instanceof Stamp own ? StoredTimes.local(own) : other));
             String exact = "iif(" + isLocalWithoutSpace(left) + ", " + local(left) + is + (alone ? local : local(local))
                     + ", " + instant(left) + is + (alone ? bound : instant(bound)) + ")";
             return withinBoth(left, operator, local, bound, exact);
         }
         String exact = instant(left) + is + (alone ? bound : instant(bound));
-        return within(left, operator, bound, bound, !StoredTimes.hasOffset(time), exact);
+        return marked(left, operator, bound, bound, StoredTimes.hasOffset(time) ? BOUND_WITHOUT_OFFSETS : BOUND, exact);
+    }
+
+    /** Compares with a time after the year 9999. */
+    private static String withDistant(String left, String operator, Time right, boolean alone) {
+        String local = right.as(StoredTimes::asIfInUtc);
+        String instant = right.as(StoredTimes::asInstant);
+        String bound =
+                local.equals(instant) ? instant : "iif(" + left + " GLOB '*T*[-+Z]*', " + instant + ", " + local + ")";
+        String exact = distant(left) + " " + operator + " " + (alone ? bound : distant(bound));
+        String late = "'" + StoredTimes.LATE.toLocalDate() + "'";
+        return switch (alone ? operator : "") {
+            case "<", "<=" ->
+                left + " < 'Z' AND (" + left + " < " + late + " AND " + left + " >= '-' OR " + exact + ")";
+            case ">", ">=", "=", "==" -> "(" + left + " >= " + late + " OR " + isOldDistant(left) + ") AND " + exact;
+            default -> exact;
+        };
+    }
+
+    /** Like {@link #instant}, but also orders the years after 9999. SQLite calculates with a year that has the same calendar. */
+    private static String distant(String operand) {
+        String year = "CAST(substr(@, 2) AS INT)";
+        String near = instant("((2000 + " + year + " % 400) || substr(@, instr(@, '-')))");
+        return ("iif(@ GLOB '[+Y]*', printf('Y%010d', " + year + " / 400 * 400 - 2000 + CAST(" + near
+                        + " AS INT)) || substr(" + near + ", 5), " + instant("@") + ")")
+                .replace("@", operand);
+    }
+
+    /** Returns SQL that is true for a time after the year 9999 in its old form, which sorts before all other times. */
+    public static String isOldDistant(String operand) {
+        return operand + " < ',' AND " + operand + " >= '+'";
     }
 
     private static String withinBoth(String left, String operator, String local, String instant, String exact) {
         String both = "(" + local + ", " + instant + ")";
-        return within(left, operator, "min" + both, "max" + both, true, exact);
+        return marked(left, operator, "min" + both, "max" + both, BOUND, exact);
     }
 
-    /**
-     * Adds to an exact comparison the range of texts that an index needs. Rows far from the time are decided by that alone.
-     *
-     * @param low the earliest sortable form that rows are compared with
-     * @param high the latest
-     * @param near see {@link #BOUND}
-     */
-    public static String within(String left, String operator, String low, String high, boolean near, String exact) {
-        String lower = dayBefore(low) + (near ? low : earliest(low)) + ", " + BOUND + ")";
-        return within(left, operator, low, high, lower, near, exact);
+    /** Like {@link #within}, with bounds that the node may narrow. */
+    private static String marked(String left, String operator, String low, String high, String mark, String exact) {
+        String lower = dayBefore(low) + low + ", " + mark + ")";
+        return within(left, operator, low, high, left + " >= " + lower, after(high) + high + ", " + mark + ")", exact);
     }
 
     /** Returns a text that precedes those of a time with any offset, if they have a T. */
@@ -147,22 +183,35 @@ public final class TimeSql {
         return "coalesce(strftime(" + MINUTE + ", " + time + ", '-" + REACH + "'), '')";
     }
 
+    /** Returns a text that follows those of a time with any offset. */
+    public static String latest(String time) {
+        return after(time) + DAY + ")";
+    }
+
     private static String dayBefore(String time) {
         return "coalesce(date(" + time + ", '-18 hours'), '', ";
     }
 
-    /** Like the other {@code within}, with the text from which an index is read. */
+    private static String after(String time) {
+        return "coalesce(strftime(" + MINUTE + ", " + time + ", '+" + REACH + "'), 'Z', ";
+    }
+
+    /**
+     * Adds to an exact comparison the range of texts that an index needs. Rows far from the time are decided by that alone.
+     *
+     * @param low the earliest sortable form that rows are compared with
+     * @param high the latest
+     * @param start the condition with which an index is entered
+     * @param end the text before which an index is left
+     */
     public static String within(
-            String left, String operator, String low, String high, String lower, boolean near, String exact) {
-        String before = dayBefore(low);
-        String after = "coalesce(strftime(" + MINUTE + ", " + high + ", '+" + REACH + "'), 'A', ";
-        String from = left + " >= " + lower + " AND ";
-        String to = left + " < " + after + (near ? high + ", " + BOUND : DAY) + ") AND ";
+            String left, String operator, String low, String high, String start, String end, String exact) {
+        String to = left + " < " + end + " AND ";
         return switch (operator) {
-            case ">", ">=" -> from + "(" + left + " >= " + after + DAY + ") OR " + exact + ")";
+            case ">", ">=" -> start + " AND (" + left + " >= " + latest(high) + " OR " + exact + ")";
             case "<", "<=" ->
-                to + "(" + left + " < " + before + DAY + ") AND " + left + " >= '0000-' OR " + exact + ")";
-            case "=", "==" -> left + " >= " + lower + ONE_VALUE + " AND " + to + exact;
+                to + "(" + left + " < " + dayBefore(low) + DAY + ") AND " + left + " >= '0000-' OR " + exact + ")";
+            case "=", "==" -> start + ONE_VALUE + " AND " + to + exact;
             default -> exact;
         };
     }
@@ -173,15 +222,21 @@ public final class TimeSql {
      */
     public static String instant(String operand) {
         // With INSTANT_FORMAT, the node would take this for a time of the user, and compare it by value once more.
-        return ("CASE WHEN substr(@, 30) = 'Z' THEN @ WHEN @ GLOB '????-??-??T??:??*Z' THEN rtrim(@, 'Z') || substr('"
+        return ("CASE WHEN " + isSortableInstant("@")
+                        + " THEN @ WHEN @ GLOB '????-??-??T??:??*Z' THEN rtrim(@, 'Z') || substr('"
                         + TimeForms.ZEROS + "Z', min(length(@), 30)) WHEN @ < '' THEN strftime('%Y-%m-%dT%H:%M:%f'"
                         + ", @ / 1000.0, 'unixepoch') || '000000Z' ELSE coalesce(strftime('%Y-%m-%dT%H:%M:%S', substr(@, 1,"
                         + " instr(@ || '[', '[') - 1)) || " + fraction(20)
                         // SQLite reads offsets only up to 14 hours.
                         + " || 'Z', iif(@ GLOB '*T*[-+]1[5-8]:??', strftime('%Y-%m-%dT%H:%M:%S', substr(@, 1, min(19,"
                         + " length(@) - 6)), iif(substr(@, -6, 1) = '-', '+', '-') || substr(@, -5)) || " + fraction(20)
-                        + " || 'Z', NULL), replace(@, '+', 'A')) END")
+                        + " || 'Z', NULL), replace(@, '+', 'Y')) END")
                 .replace("@", operand);
+    }
+
+    /** Returns SQL that is true for the sortable form of an instant up to the year 9999. An old distant one may be as long. */
+    public static String isSortableInstant(String operand) {
+        return "substr(" + operand + ", 30) = 'Z' AND " + operand + " >= '-'";
     }
 
     /** Returns the form of a local date and time for a text that {@link #isLocal}. */

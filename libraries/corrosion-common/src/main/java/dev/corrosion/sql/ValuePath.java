@@ -28,8 +28,9 @@ final class ValuePath {
      * @param calculated whether an operator or a function on the way needs a number
      * @param optional whether the operand may take another value instead, although the parameter is not NULL
      * @param withinIn whether it stands somewhere in the parentheses of an IN, uncompared and outside of JSON functions
+     * @param arithmetic whether it is an operand of an arithmetic operator
      */
-    record Place(Use use, Span operand, boolean calculated, boolean optional, boolean withinIn) {}
+    record Place(Use use, Span operand, boolean calculated, boolean optional, boolean withinIn, boolean arithmetic) {}
 
     /** Levels of parentheses through which a value is followed. */
     private static final int MAX_DEPTH = 64;
@@ -65,6 +66,7 @@ final class ValuePath {
 
     private boolean calculated;
     private boolean optional;
+    private boolean arithmetic;
 
     private ValuePath(Operands tokens, int parameter, boolean inserts) {
         this.tokens = tokens;
@@ -83,7 +85,12 @@ final class ValuePath {
         }
         boolean compared = use == Use.EQUALITY || use == Use.RANGE;
         return new Place(
-                use, path.operand, path.calculated, path.optional, (!compared || path.calculated) && path.isWithinIn());
+                use,
+                path.operand,
+                path.calculated,
+                path.optional,
+                (!compared || path.calculated) && path.isWithinIn(),
+                path.arithmetic);
     }
 
     /** Returns whether a token that is no parameter cannot bring a text into its expression. */
@@ -103,6 +110,7 @@ final class ValuePath {
         if (Operands.TIGHTER.contains(tokens.word(before)) || Operands.TIGHTER.contains(tokens.word(after))) {
             Span sum = tokens.arithmetic(at);
             calculated = true;
+            arithmetic |= sum != null && !tokens.is(before, ".") && !tokens.is(after, ".");
             return sum == null ? Use.OTHER : pass(sum);
         }
         int next = tokens.is(after, "NOT") ? after + 1 : after;

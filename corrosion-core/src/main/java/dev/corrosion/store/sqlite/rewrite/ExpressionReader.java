@@ -270,7 +270,7 @@ final class ExpressionReader {
             return generated;
         }
         asNumber(first, column);
-        return calculations.plain(first, column == null ? ValueType.OTHER : column.type());
+        return calculations.plain(first, column == null ? times.typeOfKeyword(first) : column.type());
     }
 
     private Operand function(Scope scope, int first, String name) {
@@ -295,7 +295,7 @@ final class ExpressionReader {
         if (arguments.size() == 1 && (name.equals("upper") || name.equals("lower"))) {
             CaseFilters.add(sql, first, arguments.get(0));
         }
-        return calculations.function(first, name, arguments, close, window);
+        return TimeValues.typed(name, calculations.function(first, name, arguments, close, window));
     }
 
     /** Reads the name or the definition of a window. */

@@ -4,17 +4,20 @@ import dev.corrosion.Row;
 import dev.corrosion.sql.Decimals;
 import dev.corrosion.store.sqlite.rewrite.Scope.Column;
 import java.math.BigDecimal;
+import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
-/** Which columns of a result are decimals, with their scales. Columns count from 0. Immutable. */
+/** Which columns of a result are decimals, with their scales, and which are times. Columns count from 0. Immutable. */
 public final class ResultDecimals {
 
     public static final ResultDecimals NONE = new ResultDecimals(0);
 
     private final int[] scales;
+    private final @Nullable TimeType[] times;
     private final BitSet decimals = new BitSet();
 
     /** Columns in which SQLite returns a decimal as a text. */
@@ -25,6 +28,7 @@ public final class ResultDecimals {
 
     private ResultDecimals(int columns) {
         scales = new int[columns];
+        times = new TimeType[columns];
     }
 
     static ResultDecimals of(List<Column> columns, boolean asDigits) {
@@ -32,10 +36,16 @@ public final class ResultDecimals {
         for (int i = 0; i < columns.size() && !columns.get(i).equals(Scope.UNKNOWN); i++) {
             Operand value = columns.get(i).value();
             result.scales[i] = columns.get(i).type().scale();
+            result.times[i] = columns.get(i).type().time();
             result.decimals.set(i, columns.get(i).type().isDecimal());
             result.digits.set(i, asDigits && value != null && value.calculated());
         }
-        return result.isEmpty() ? NONE : result;
+        return result.isEmpty() && Arrays.stream(result.times).allMatch(Objects::isNull) ? NONE : result;
+    }
+
+    /** Returns the type of a column of times; otherwise null. SQLite knows it only for a column of a table. */
+    public @Nullable TimeType time(int column) {
+        return column >= 0 && column < times.length ? times[column] : null;
     }
 
     public boolean isEmpty() {

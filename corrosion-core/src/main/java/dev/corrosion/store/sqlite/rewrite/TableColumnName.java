@@ -5,7 +5,6 @@ import dev.corrosion.sql.SqlToken;
 import dev.corrosion.sql.TableColumn;
 import dev.corrosion.store.sqlite.rewrite.Scope.Column;
 import dev.corrosion.store.sqlite.rewrite.Scope.Source;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,9 +13,6 @@ import org.jspecify.annotations.Nullable;
  * @param table null if the source is a view or a subquery
  */
 record TableColumnName(Source source, @Nullable String table, Column column) {
-
-    private static final Pattern TIME_TYPE = Pattern.compile("(?i)(?:DATE|TIME|DATETIME|TIMESTAMP)(?:TZ)?\\b.*");
-    private static final Pattern DATE_TIME_TYPE = Pattern.compile("(?i)DATETIME|TIMESTAMP");
 
     /** Returns null if these tokens are something else. */
     static @Nullable TableColumnName at(EditedSql sql, Rewrite rewrite, Scope scope, int first, int last) {
@@ -32,16 +28,9 @@ record TableColumnName(Source source, @Nullable String table, Column column) {
         return column == null || source == null ? null : new TableColumnName(source, rewrite.tableOf(source), column);
     }
 
-    /** Returns whether it is declared with a type of dates or times. */
-    boolean isTime(Rewrite rewrite) {
-        TableColumn declared = column.type().equals(ValueType.OTHER) ? declared(rewrite) : null;
-        return declared != null && TIME_TYPE.matcher(declared.type()).matches();
-    }
-
-    /** Returns whether it is declared with a type of dates with times. */
-    boolean isDateTime(Rewrite rewrite) {
-        TableColumn declared = isTime(rewrite) ? declared(rewrite) : null;
-        return declared != null && DATE_TIME_TYPE.matcher(declared.type()).lookingAt();
+    /** Returns whether it belongs to a table, and is declared with a type of dates or times. */
+    boolean isTime() {
+        return table != null && column.type().time() != null;
     }
 
     boolean isKey(Rewrite rewrite) {

@@ -18,7 +18,7 @@ import java.util.Map;
 public record TableKeys(List<Index> indexes, List<Key> keys) {
 
     /** An index with its columns, among which an expression has the empty name. */
-    public record Index(List<String> columns, boolean partial) {}
+    public record Index(String name, List<String> columns, boolean partial) {}
 
     /** Columns that name a row of a table, and the columns of that table in the same order. */
     public record Key(List<String> columns, String table, List<String> referred) {}
@@ -31,7 +31,9 @@ public record TableKeys(List<Index> indexes, List<Key> keys) {
                         + " ORDER BY l.seq, c.seqno",
                 row -> {
                     boolean partial = row.getBoolean(2);
-                    indexes.computeIfAbsent(row.getString(1), name -> new Index(new ArrayList<>(), partial))
+                    indexes.computeIfAbsent(
+                                    row.getString(1),
+                                    name -> new Index(SqlNames.lower(name), new ArrayList<>(), partial))
                             .columns()
                             .add(SqlNames.lower(row.getString(3)));
                 },
@@ -60,6 +62,10 @@ public record TableKeys(List<Index> indexes, List<Key> keys) {
         return TableColumn.primaryKey(TableColumn.read(connection, table)).stream()
                 .map(column -> SqlNames.lower(column.name()))
                 .toList();
+    }
+
+    boolean has(String index) {
+        return indexes.stream().anyMatch(one -> one.name().equals(index));
     }
 
     boolean isIndexed(String column) {

@@ -104,9 +104,8 @@ final class TimeComparisons {
     /** Returns null if SQLite's comparison is right. */
     private @Nullable String compare(Scope scope, Side left, String operator, Side right) {
         String mark = sql.token(Math.max(right.first(), right.last() - 1)).text();
-        if (mark.equals(TimeSql.BOUND)) {
-            return new TimeRanges(sql, rewrite, scope)
-                    .narrowed(left.first(), left.last(), operator, right.first(), right.last());
+        if (mark.equals(TimeSql.BOUND) || mark.equals(TimeSql.BOUND_WITHOUT_OFFSETS)) {
+            return ranges(scope, left).marked(operator, right.first(), right.last());
         }
         int leftRank = rank(left);
         int rightRank = rank(right);
@@ -126,6 +125,10 @@ final class TimeComparisons {
                 : withTime(scope, left, operator, right);
     }
 
+    private TimeRanges ranges(Scope scope, Side side) {
+        return new TimeRanges(sql, rewrite, scope, side.first(), side.last());
+    }
+
     /** Of two times, the one whose kind is known decides. */
     private int rank(Side side) {
         int rank = 0;
@@ -143,12 +146,20 @@ final class TimeComparisons {
             return withToday(scope, other, operator, text(side));
         }
         TableColumnName column = TableColumnName.at(sql, rewrite, scope, other.first(), other.last());
-        if (column == null || !column.isDateTime(rewrite)) {
+        if (column == null || column.column().type().kind() != ValueType.Kind.OTHER) {
             return null;
         }
         String compared = text(other);
         String date = text(side);
         String is = " " + operator + " ";
+        String distant = TimeSql.isOldDistant(compared);
+        if (column.column().type().time() != TimeType.TIMESTAMP) {
+            return switch (operator) {
+                case ">", ">=" -> ranges(scope, other).exactlyFrom(operator, date);
+                case "<", "<=" -> compared + is + date + " AND NOT (" + distant + ")";
+                default -> null;
+            };
+        }
         String minute = "substr(" + TimeRoutines.ZONED + "(" + date + "), 1, 16)";
         // Only the texts between the local midnight and its instant need a closer look.
         String low = "min(" + date + ", " + minute + ")";
@@ -156,8 +167,11 @@ final class TimeComparisons {
         String exact = "iif(" + TimeSql.isLocal(compared) + ", " + TimeSql.local(compared) + is + TimeRoutines.LOCAL
                 + "(" + date + "), " + TimeSql.instant(compared) + is + TimeRoutines.ZONED + "(" + date + "))";
         return switch (operator) {
-            case ">", ">=" -> compared + " >= " + low + " AND (" + compared + " > " + high + " OR " + exact + ")";
-            case "<", "<=" -> compared + " < " + high + " AND (" + compared + " < " + low + " OR " + exact + ")";
+            case ">", ">=" ->
+                ranges(scope, other).from(low) + " AND (" + compared + " > " + high + " OR " + exact + ")";
+            case "<", "<=" ->
+                compared + " < " + high + " AND (" + compared + " < " + low + " AND NOT (" + distant + ") OR " + exact
+                        + ")";
             case "=", "==" -> compared + " BETWEEN " + low + " AND " + high + " AND " + exact;
             default -> exact;
         };
@@ -195,8 +209,9 @@ final class TimeComparisons {
         boolean ranged = column != null
                 && column.mayHaveIndex(rewrite)
                 && !column.column().type().equals(ValueType.INTEGER);
+        TimeRanges ranges = ranges(scope, other);
         if (rank(side) == 1) {
-            return ofAnyKind(compared, operator, value, only != null, ranged);
+            return ofAnyKind(compared, operator, value, only != null, ranged ? ranges : null);
         }
         String written = text(side);
         if (only != null
@@ -220,22 +235,14 @@ final class TimeComparisons {
         }
         String both = "(" + instant + ", " + local + ")";
         String exact = ofDateTimes(compared, is, instant, local);
-        if (!ranged || column == null) {
+        if (!ranged) {
             return exact;
         }
-        TimeRanges ranges = new TimeRanges(sql, rewrite, scope);
-        if (only == null || !times.isLikeInstant(only)) {
-            // The local time is within the reach of offsets too.
-            String lower = ranges.narrowed(column, ">", TimeSql.earliest(instant), isConstant(side));
-            return TimeSql.within(compared, operator, instant, instant, lower, false, exact);
-        }
-        String from = operator.matches("[>=]=?")
-                ? compared + " >= " + ranges.narrowed(column, ">", "min" + both, isConstant(side)) + " AND "
-                : "";
-        String to = operator.matches("[<=]=?")
-                ? compared + " < " + ranges.narrowed(column, "<", "max" + both, true) + " AND "
-                : "";
-        return from + to + exact;
+        // The local time is within the reach of offsets too.
+        String withOffsets = only != null && times.isLikeInstant(only) ? null : instant;
+        String start = ranges.start(new TimeRanges.Bound("min" + both, withOffsets, isConstant(side)));
+        String end = ranges.end(new TimeRanges.Bound("max" + both, withOffsets, isConstant(side)));
+        return TimeSql.within(compared, operator, instant, instant, start, end, exact);
     }
 
     private boolean has(Side side, String word) {
@@ -254,12 +261,13 @@ final class TimeComparisons {
     /** A row without a zone is a local time, unless it has the space with which SQLite writes UTC. */
     private static String ofDateTimes(String other, String is, String instant, String local) {
         // Most rows are sortable instants, and the first test is the cheapest.
-        return "CASE WHEN substr(" + other + ", 30) = 'Z' THEN " + other + is + instant + " WHEN "
+        return "CASE WHEN " + TimeSql.isSortableInstant(other) + " THEN " + other + is + instant + " WHEN "
                 + TimeSql.isLocalWithoutSpace(other) + " THEN " + TimeSql.local(other) + is + local + " ELSE "
                 + TimeSql.instant(other) + is + instant + " END";
     }
 
-    private static String ofAnyKind(String other, String operator, String value, boolean alone, boolean ranged) {
+    private static String ofAnyKind(
+            String other, String operator, String value, boolean alone, @Nullable TimeRanges ranges) {
         Object time = alone && value.matches("'[^']*'") ? TimeForms.parse(SqlNames.textOf(value)) : null;
         if (time != null) {
             return TimeSql.compare(other, operator, time, form -> SqlNames.literal(form.apply(time)));
@@ -270,8 +278,9 @@ final class TimeComparisons {
         String is = " " + operator + " ";
         String hasDate = "substr(" + value + ", 5, 1) = '-'";
         String day = "coalesce(date(iif(" + hasDate + ", substr(" + value + ", 1, 10), NULL), ";
-        String from = ranged && operator.matches("[>=]=?") ? other + " >= " + day + "'-2 days'), '') AND " : "";
-        String to = ranged && operator.matches("[<=]=?") ? other + " < " + day + "'+3 days'), 'z') AND " : "";
+        String from =
+                ranges != null && operator.matches("[>=]=?") ? ranges.from(day + "'-2 days'), '')") + " AND " : "";
+        String to = ranges != null && operator.matches("[<=]=?") ? other + " < " + day + "'+3 days'), 'z') AND " : "";
         return from + to + "iif(" + hasDate + ", "
                 + ofDateTimes(other, is, TimeRoutines.ZONED + "(" + value + ")", TimeRoutines.LOCAL + "(" + value + ")")
                 + ", " + TimeRoutines.SORTABLE + "(" + other + ")" + is + TimeRoutines.SORTABLE + "(" + value + "))";
@@ -285,10 +294,10 @@ final class TimeComparisons {
                     : withJson(scope, left, operator, right);
         }
         TableColumnName second = TableColumnName.at(sql, rewrite, scope, right.first(), right.last());
-        TableColumnName first = second == null || !second.isTime(rewrite)
+        TableColumnName first = second == null || !second.isTime()
                 ? null
                 : TableColumnName.at(sql, rewrite, scope, left.first(), left.last());
-        if (first == null || second == null || !first.isTime(rewrite) || rewrite.isSubscribed()) {
+        if (first == null || second == null || !first.isTime()) {
             return null;
         }
         String one = text(left);
@@ -299,7 +308,8 @@ final class TimeComparisons {
             String is = " " + operator + " ";
             // Most rows have the same form in both, and without an offset.
             return "iif(length(" + one + ") = length(" + other + ") AND substr(" + one + ", -1) = substr(" + other
-                    + ", -1) AND substr(" + one + ", -1) = 'Z' OR " + one + " < '', " + one + is + other + ", "
+                    + ", -1) AND substr(" + one + ", -1) = 'Z' AND min(" + one + ", " + other + ") >= '-' OR " + one
+                    + " < '', " + one + is + other + ", "
                     + "iif(" + TimeSql.isLocal(one) + " AND " + TimeSql.isLocal(other) + ", " + TimeSql.local(one) + is
                     + TimeSql.local(other) + ", "
                     + TimeRoutines.ZONED + "(" + one + ")" + is + TimeRoutines.ZONED + "(" + other + ")))";
@@ -320,7 +330,7 @@ final class TimeComparisons {
     /** A document has its times as Jackson has written them. Between two tables, only a column of a type for times is affected. */
     private @Nullable String withJson(Scope scope, Side other, String operator, Side json) {
         TableColumnName column = TableColumnName.at(sql, rewrite, scope, other.first(), other.last());
-        if (column == null || !column.column().type().equals(ValueType.OTHER)) {
+        if (column == null || column.column().type().kind() != ValueType.Kind.OTHER) {
             return null;
         }
         int name = json.first() + (sql.word(json.first()).equals("JSON_EXTRACT") ? 2 : 0);
@@ -334,24 +344,17 @@ final class TimeComparisons {
             return "iif(" + compared + " GLOB '[0-9P][0-9T-]*[:S]*', " + TimeRoutines.SORTABLE + "(" + compared + ")"
                     + is + sortable + ", " + compared + is + value + ")";
         }
-        return operator.startsWith("=") && column.isTime(rewrite) && !rewrite.isSubscribed()
-                ? compared + " IN (" + value + ", " + sortable + ")"
-                : null;
+        return operator.startsWith("=") && column.isTime() ? compared + " IN (" + value + ", " + sortable + ")" : null;
     }
 
     /** Refuses a sum or difference with the text of a time, for which SQLite would take its year. Milliseconds stay numbers. */
     void added(Scope scope, Operand value) {
         TableColumnName column = TableColumnName.at(sql, rewrite, scope, value.first(), value.last());
-        boolean clock =
-                value.first() == value.last() && sql.word(value.first()).matches("CURRENT_(DATE|TIME|TIMESTAMP)");
         boolean passedOn = value.type().equals(ValueType.OTHER)
                 && ((column != null && column.table() == null)
                         || (sql.word(value.first() + 1).equals("(") && PASSING_ON.contains(sql.word(value.first())))
                         || sql.word(value.first() + 1).equals("SELECT"));
-        if (clock
-                || passedOn
-                || (column != null && column.isTime(rewrite))
-                || times.only(value.first(), value.last()) != null) {
+        if (value.type().time() != null || passedOn || times.only(value.first(), value.last()) != null) {
             sql.replace(value.first(), value.last(), TimeRoutines.NUMBER + "(" + value.number(sql) + ")");
         }
     }

@@ -1,13 +1,13 @@
 package dev.corrosion.store.sqlite.rewrite;
 
 import dev.corrosion.sql.StoredTimes;
+import dev.corrosion.sql.TimeSql;
 import dev.corrosion.values.internal.TimeForms;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.LocalDateTime;
-import java.time.ZoneId;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -24,6 +24,9 @@ public final class TimeRoutines {
      * With a second argument, the sortable form is that of the second.
      */
     static final String WRITTEN = "corrosion_time";
+
+    /** Returns the day of a time, as {@link #LOCAL} has it. An earlier release would write another key, so nothing is cut while it is a member. */
+    static final String WRITTEN_DAY = "corrosion_day";
 
     /** Returns the sortable form. Users convert a column with it. */
     static final String SORTABLE = "sortable_time";
@@ -46,7 +49,8 @@ public final class TimeRoutines {
     /** Refuses the text of a time. */
     static final String NUMBER = "time_as_number";
 
-    private static final int DATE_LENGTH = 10;
+    /** What follows the day in the sortable form of midnight. */
+    private static final String MIDNIGHT = TimeForms.ZEROS.substring(TimeForms.ZEROS.indexOf('T'));
 
     /** The URLs of nodes that have a member of an earlier release. Connections are opened before the members are known. */
     private static final Set<String> HELD_BACK = ConcurrentHashMap.newKeySet();
@@ -68,15 +72,16 @@ public final class TimeRoutines {
         create(connection, SORTABLE, TimeForms::converted);
         create(connection, INSTANT, text -> {
             String form = dateTime(text);
-            return form.length() == TimeForms.ZEROS.length() ? form + "Z" : form;
+            return isLocal(form) ? form + "Z" : form;
         });
         create(connection, LOCAL, TimeRoutines::local);
         create(connection, ZONED, text -> {
             String form = dateTime(text);
-            return form.length() == TimeForms.ZEROS.length() && TimeForms.parse(form) instanceof LocalDateTime local
+            return isLocal(form) && TimeForms.parse(form) instanceof LocalDateTime local
                     ? TimeForms.sortable(StoredTimes.zoned(local))
                     : form;
         });
+        create(connection, WRITTEN_DAY, text -> HELD_BACK.contains(url) ? text : day(text));
         create(connection, OTHER, TimeRoutines::other);
         create(connection, FORMS, text -> {
             Object time = TimeForms.parse(text);
@@ -84,24 +89,32 @@ public final class TimeRoutines {
             return time == null ? "[]" : "[\"" + text + "\",\"" + String.join("\",\"", forms) + "\"]";
         });
         create(connection, NUMBER, text -> {
-            if (TimeForms.parse(dateTime(text)) == null) {
-                return text;
+            if (TimeForms.isDay(text) || TimeForms.parse(text) != null) {
+                throw new DateTimeException(TimeSql.noNumber(text));
             }
-            throw new DateTimeException("+ and - would calculate with the first digits of the time '" + text
-                    + "'; write datetime(x, '+1 day') or date(x, '+1 day') for a later time, and"
-                    + " unixepoch(x, 'subsec') - unixepoch(y, 'subsec') for the seconds between two");
+            return text;
         });
     }
 
     private static String dateTime(String text) {
-        boolean day = text.length() == DATE_LENGTH && text.charAt(4) == '-';
-        return TimeForms.converted(day ? text + TimeForms.ZEROS.substring(DATE_LENGTH) : text);
+        return TimeForms.converted(TimeForms.isDay(text) ? text + MIDNIGHT : text);
+    }
+
+    /** Returns whether a sortable form is that of a date and time without a zone. */
+    private static boolean isLocal(String form) {
+        int day = form.length() - MIDNIGHT.length();
+        return form.startsWith("T", day) && TimeForms.isDay(form.substring(0, day));
+    }
+
+    private static String day(String text) {
+        String form = local(text);
+        return isLocal(form) ? form.substring(0, form.length() - MIDNIGHT.length()) : text;
     }
 
     private static String local(String text) {
         String form = dateTime(text.replace(' ', 'T'));
         return form.endsWith("Z") && TimeForms.parse(form) instanceof Instant instant
-                ? TimeForms.sortable(LocalDateTime.ofInstant(instant, ZoneId.systemDefault()))
+                ? TimeForms.sortable(StoredTimes.local(instant))
                 : form;
     }
 

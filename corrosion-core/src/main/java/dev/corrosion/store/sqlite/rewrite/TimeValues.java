@@ -13,6 +13,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,6 +40,7 @@ final class TimeValues {
 
     private static final String NOW = "(datetime('subsec') || 'Z')";
     private static final Set<String> CHOICES = words("coalesce ifnull nullif min max iif if");
+    private static final Set<String> OF_MILLISECONDS = words("sum abs ceil ceiling floor trunc");
     private static final Set<String> ISO_FORMATS =
             Set.of("'%Y-%m-%dT%H:%M:%fZ'", "'%Y-%m-%dT%H:%M:%SZ'", TimeSql.INSTANT_FORMAT);
 
@@ -108,15 +110,16 @@ final class TimeValues {
         return text.append(sql.text(next, last)).toString().strip();
     }
 
-    /** Returns an expression as a column stores it. */
-    String stored(Operand value) {
+    /** Returns an expression as a column stores it, which may convert each of its times further. */
+    String stored(Operand value, UnaryOperator<String> column) {
         return text(value.first(), value.last(), time -> {
             String text = sql.text(time.first(), time.last());
-            return switch (time.kind()) {
-                case SQLITE -> TimeRoutines.WRITTEN + "(" + text + ", " + time.value() + ")";
-                case OF_DAY, CALCULATED -> TimeRoutines.WRITTEN + "(" + text + ")";
-                case WRITTEN -> text;
-            };
+            return column.apply(
+                    switch (time.kind()) {
+                        case SQLITE -> TimeRoutines.WRITTEN + "(" + text + ", " + time.value() + ")";
+                        case OF_DAY, CALCULATED -> TimeRoutines.WRITTEN + "(" + text + ")";
+                        case WRITTEN -> text;
+                    });
         });
     }
 
@@ -135,6 +138,22 @@ final class TimeValues {
             }
             default -> {}
         }
+    }
+
+    /** Returns the type of a name that is no column. */
+    ValueType typeOfKeyword(int token) {
+        String word = sql.word(token);
+        return ValueType.of(word.startsWith("CURRENT_") ? TimeType.of(word.substring("CURRENT_".length())) : null);
+    }
+
+    /** Corrects the type of a call, which is otherwise that of its argument or unknown. */
+    static Operand typed(String function, Operand call) {
+        if (function.equals("date")) {
+            return new Operand(call.first(), call.last(), ValueType.of(TimeType.DATE));
+        }
+        return call.type().time() != null && OF_MILLISECONDS.contains(function)
+                ? new Operand(call.first(), call.last(), ValueType.OTHER)
+                : call;
     }
 
     /**

@@ -75,7 +75,9 @@ final class TimeWrites {
                 ExpressionReader reader = new QueryReader(text, rewrite, List.of()).expressions;
                 Operand read = reader.read(new Scope(null));
                 if (!reader.times.of(read).isEmpty() || reader.times.isDate(read.first(), read.last())) {
-                    defaults.put(SqlNames.quote(column.name()), reader.times.stored(read));
+                    defaults.put(
+                            SqlNames.quote(column.name()),
+                            reader.times.stored(read, time -> inColumn(column.name(), time)));
                 }
             }
         }
@@ -113,7 +115,9 @@ final class TimeWrites {
     /** The function gives the value of a column that is not among the names. */
     private void store(List<String> names, List<Operand> values, Function<String, String> absent) {
         if (names.size() != values.size()
-                || values.stream().allMatch(value -> times.of(value).isEmpty())) {
+                || values.stream()
+                        .allMatch(value ->
+                                times.of(value).isEmpty() && value.type().time() != TimeType.TIMESTAMP)) {
             return;
         }
         List<String> lower = names.stream().map(SqlNames::lower).toList();
@@ -130,13 +134,25 @@ final class TimeWrites {
         Map<Operand, String> stored = new HashMap<>();
         for (int i = 0; i < names.size(); i++) {
             Operand value = values.get(i);
+            String name = lower.get(i);
             if (!times.of(value).isEmpty()) {
-                stored.put(
-                        value,
-                        isWritten(value) ? asInKey(lower.get(i), times.stored(value), test) : times.stored(value));
+                String text = times.stored(value, time -> inColumn(name, time));
+                stored.put(value, isWritten(value) ? asInKey(name, text, test) : text);
+            } else if (value.type().time() == TimeType.TIMESTAMP && isDate(name)) {
+                stored.put(value, inColumn(name, value.number(sql)));
             }
         }
         stored.forEach((value, text) -> sql.replace(value.first(), value.last(), text));
+    }
+
+    private boolean isDate(String name) {
+        return rewrite.schema().columns(table).stream()
+                .anyMatch(column -> SqlNames.same(column.name(), name) && TimeType.of(column.type()) == TimeType.DATE);
+    }
+
+    /** A DATE column keeps only the day. Texts and what comes from such a column stay, since an old row may have a time there. */
+    private String inColumn(String name, String time) {
+        return isDate(name) ? TimeRoutines.WRITTEN_DAY + "(" + time + ")" : time;
     }
 
     private boolean isWritten(Operand value) {
@@ -146,8 +162,22 @@ final class TimeWrites {
     /** Called for a column of a query whose rows are written. */
     void selected(@Nullable Operand value) {
         if (value != null && !times.of(value).isEmpty()) {
-            sql.replace(value.first(), value.last(), times.stored(value));
+            sql.replace(value.first(), value.last(), times.stored(value, time -> time));
         }
+    }
+
+    /**
+     * Returns what a column of the table stores for one of such a query, which begins with this token.
+     *
+     * @param given the name by which the column of the query is selected
+     */
+    String fromQuery(String name, String given, Scope.Column column, int first) {
+        Operand value = column.value();
+        boolean time = column.type().time() == TimeType.TIMESTAMP
+                || (value == null
+                        ? !times.writtenSince(first).isEmpty()
+                        : !times.of(value).isEmpty());
+        return time ? inColumn(name, given) : given;
     }
 
     /** Called after the query of an INSERT. A time may reach a key through any of its subqueries. */
@@ -161,7 +191,7 @@ final class TimeWrites {
         List<String> given =
                 IntStream.range(0, names.size()).mapToObj(i -> "c" + i).toList();
         Function<String, String> test = column -> lower.contains(column)
-                ? " IN " + candidates(given.get(lower.indexOf(column)), all)
+                ? " IN " + candidates(column, given.get(lower.indexOf(column)), all)
                 : " = " + defaultOf(column);
         List<String> selected = new ArrayList<>();
         for (int i = 0; i < names.size(); i++) {
@@ -176,15 +206,15 @@ final class TimeWrites {
     }
 
     /** The sortable form does not tell the offset of an old one, but the parameter from which it comes does. */
-    private static String candidates(String value, List<Time> written) {
+    private String candidates(String column, String value, List<Time> written) {
         StringJoiner list = new StringJoiner(", ", "(", ")").add(value).add(TimeRoutines.OTHER + "(" + value + ")");
         written.stream()
                 .map(Time::value)
                 .filter(time -> time.matches("\\?\\d+"))
                 .distinct()
                 .limit(MAX_CANDIDATES)
-                .forEach(time -> list.add(
-                        "iif(" + TimeRoutines.WRITTEN + "(" + time + ") = " + value + ", " + time + ", NULL)"));
+                .forEach(time -> list.add("iif(" + inColumn(column, TimeRoutines.WRITTEN + "(" + time + ")") + " = "
+                        + value + ", " + time + ", NULL)"));
         return list.toString();
     }
 

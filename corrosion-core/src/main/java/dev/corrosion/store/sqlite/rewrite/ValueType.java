@@ -3,9 +3,14 @@ package dev.corrosion.store.sqlite.rewrite;
 import dev.corrosion.sql.Affinity;
 import dev.corrosion.sql.DecimalType;
 import dev.corrosion.sql.Decimals;
+import org.jspecify.annotations.Nullable;
 
-/** What is known about the values of an expression. */
-record ValueType(Kind kind, int scale) {
+/**
+ * What is known about the values of an expression.
+ *
+ * @param time null unless the kind is {@code OTHER}, and all values have a type of times
+ */
+record ValueType(Kind kind, int scale, @Nullable TimeType time) {
 
     /** In the order in which one prevails over another when a CASE chooses between them. */
     enum Kind {
@@ -26,6 +31,14 @@ record ValueType(Kind kind, int scale) {
     static final ValueType OTHER = new ValueType(Kind.OTHER, Decimals.ANY_SCALE);
     static final ValueType REAL = new ValueType(Kind.REAL, Decimals.ANY_SCALE);
 
+    ValueType(Kind kind, int scale) {
+        this(kind, scale, null);
+    }
+
+    static ValueType of(@Nullable TimeType time) {
+        return time == null ? OTHER : new ValueType(Kind.OTHER, Decimals.ANY_SCALE, time);
+    }
+
     static ValueType decimal(int scale) {
         return new ValueType(Kind.DECIMAL, scale);
     }
@@ -36,7 +49,7 @@ record ValueType(Kind kind, int scale) {
             return decimal(decimal.scale());
         }
         Affinity affinity = Affinity.of(type, false);
-        return affinity == Affinity.INTEGER ? INTEGER : affinity == Affinity.REAL ? REAL : OTHER;
+        return affinity == Affinity.INTEGER ? INTEGER : affinity == Affinity.REAL ? REAL : of(TimeType.of(type));
     }
 
     boolean isDecimal() {
@@ -50,6 +63,10 @@ record ValueType(Kind kind, int scale) {
     /** Returns the type of a value that has either of two. */
     ValueType or(ValueType other) {
         Kind both = kind.compareTo(other.kind) > 0 ? kind : other.kind;
+        if (both == Kind.OTHER) {
+            return of(
+                    kind == Kind.ANY ? other.time : other.kind == Kind.ANY ? time : TimeType.either(time, other.time));
+        }
         if (both == Kind.DECIMAL) {
             boolean unknown = (isDecimal() && !hasScale()) || (other.isDecimal() && !other.hasScale());
             return decimal(unknown ? Decimals.ANY_SCALE : Math.max(scale, other.scale));

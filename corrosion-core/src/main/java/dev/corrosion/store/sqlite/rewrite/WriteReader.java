@@ -112,7 +112,7 @@ final class WriteReader {
             }
             sql.expect("(");
             if (queries.begins()) {
-                query(scope, targets);
+                query(scope, names, targets);
             } else {
                 row(scope, targets, values -> times.assigned(names, values));
             }
@@ -139,7 +139,7 @@ final class WriteReader {
             } while (sql.take(","));
         } else {
             int first = sql.at;
-            query(scope, targets);
+            query(scope, names, targets);
             times.insertedQuery(names, first);
         }
     }
@@ -198,7 +198,7 @@ final class WriteReader {
         return real ? value.number(sql) : value.exact(sql);
     }
 
-    private void query(Scope scope, List<Target> targets) {
+    private void query(Scope scope, List<String> written, List<Target> targets) {
         int first = sql.at;
         Result result = queries.read(scope);
         List<Column> columns = result.columns();
@@ -214,11 +214,12 @@ final class WriteReader {
             Column column = known ? columns.get(i) : Scope.UNKNOWN;
             DecimalType type = typeFor(targets.get(i), column.type());
             names.add("c" + i);
+            String time = times.fromQuery(written.get(i), "c" + i, column, first);
             selected.add(
                     type == null
-                            ? "c" + i
+                            ? time
                             : Calculations.stored("c" + i, type, targets.get(i).name()));
-            rounds |= type != null;
+            rounds |= type != null || !time.equals("c" + i);
             Operand value = column.value();
             if (type != null && value != null && value.digits() != null && result.mayHaveDigits()) {
                 sql.replace(value.first(), value.last(), source(type, value));

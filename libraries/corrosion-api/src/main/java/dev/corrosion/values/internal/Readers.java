@@ -122,9 +122,13 @@ public final class Readers {
         if (value instanceof Number millis) {
             return Instant.ofEpochMilli(millis.longValue()).atZone(ZoneOffset.UTC);
         }
-        String text = text(value);
-        if (text.length() <= DATE_LENGTH) {
+        String text = TimeForms.iso(text(value));
+        if (text.length() <= DATE_LENGTH || TimeForms.isDay(text)) {
             return LocalDate.parse(text).atStartOfDay();
+        }
+        Instant outermost = TimeForms.outermost(text);
+        if (outermost != null) { // as of OffsetDateTime.MAX, which has no date in UTC
+            return outermost.atZone(outermost.isAfter(Instant.EPOCH) ? ZoneOffset.MIN : ZoneOffset.MAX);
         }
         Object usual = TimeForms.quickly(text);
         if (usual != null) {
@@ -134,6 +138,11 @@ public final class Readers {
                 ? text.substring(0, DATE_LENGTH) + 'T' + text.substring(DATE_LENGTH + 1)
                 : text;
         return DateTimeFormatter.ISO_DATE_TIME.parseBest(iso, ZonedDateTime::from, LocalDateTime::from);
+    }
+
+    static Instant instant(Object value) {
+        Instant outermost = value instanceof String text ? TimeForms.outermost(text) : null;
+        return outermost == null ? zoned(value).toInstant() : outermost;
     }
 
     static ZonedDateTime zoned(Object value) {

@@ -16,6 +16,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The texts in which times are stored: ISO 8601 with a fixed number of digits and in UTC, so that they sort by value. The
  * old form of each is its {@code toString()}. {@link Readers} reads both.
+ *
+ * <p>A year after 9999 is <i>distant</i>. Its usual plus would sort first, so it has a Y and ten digits.
  */
 public final class TimeForms {
 
@@ -26,7 +28,12 @@ public final class TimeForms {
     public static final long DAYS_BACK = Long.MAX_VALUE / 86_400;
 
     private static final long FIRST_SECOND = LocalDate.MIN.toEpochDay() * 86_400;
-    private static final long LAST_SECOND = LocalDate.MAX.toEpochDay() * 86_400 + 86_399;
+    private static final int LAST_NEAR_YEAR = 9999;
+
+    /** The calendar repeats after 400 years. */
+    private static final int CYCLE_YEARS = 400;
+
+    private static final long CYCLE_SECONDS = 146_097L * 86_400;
 
     /** The types whose sortable form differs from their old one. */
     public static final Set<Class<?>> TYPES = Set.of(
@@ -58,8 +65,27 @@ public final class TimeForms {
 
     private TimeForms() {}
 
+    /** Returns whether a text has the shape of a date without a time. */
+    public static boolean isDay(String text) {
+        int end = text.length();
+        return end >= DATE_LENGTH
+                && text.charAt(end - 3) == '-'
+                && text.charAt(end - 6) == '-'
+                && (end == DATE_LENGTH || text.matches("[-+Y]\\d+-\\d\\d-\\d\\d"));
+    }
+
+    /** Returns a text with a distant year as ISO 8601 has it, and any other as it is. */
+    static String iso(String text) {
+        return text.startsWith("Y") ? text.replaceFirst("^Y0*(?=\\d{5})", "+") : text;
+    }
+
+    /** Returns the instant of a text whose year only an instant can have; otherwise null. */
+    static @Nullable Instant outermost(String text) {
+        return text.startsWith("1000000000-", 1) ? Instant.parse(iso(text)) : null;
+    }
+
     /**
-     * Returns the {@linkplain #isTime time} of a stored text; null for other texts, and for a date alone. With a space and without a
+     * Returns the {@linkplain #isTime time} of a stored text; null for other texts. With a space and without a
      * zone it is an instant, as SQLite's functions write one.
      */
     public static @Nullable Object parse(String text) {
@@ -70,7 +96,15 @@ public final class TimeForms {
             if (text.indexOf(':') == 2) {
                 return text.matches("[\\d:.]+") ? LocalTime.parse(text) : OffsetTime.parse(text);
             }
-            Object time = text.length() > DATE_LENGTH ? Readers.dateTime(text) : null;
+            if (text.length() <= DATE_LENGTH) {
+                return null; // a date has only one form, unless it is distant
+            }
+            if (isDay(text)) {
+                LocalDate day = LocalDate.parse(iso(text));
+                return isTime(day) ? day : null;
+            }
+            Instant outermost = outermost(text);
+            Object time = outermost == null ? Readers.dateTime(text) : outermost;
             if (time instanceof ZonedDateTime zoned && !text.endsWith("]")) {
                 // Only an OffsetDateTime leaves out the seconds.
                 return text.endsWith("Z") && !text.startsWith("Z", MINUTES_LENGTH)
@@ -128,20 +162,27 @@ public final class TimeForms {
         return Integer.parseInt(text, start, start + length, 10);
     }
 
-    /** Returns whether the value has one of the {@link #TYPES}, or is a {@link Stamp}. */
+    /** Returns whether the value has one of the {@link #TYPES}, is a {@link Stamp}, or is a distant date. */
     public static boolean isTime(@Nullable Object value) {
-        return value instanceof Stamp || (value != null && TYPES.contains(value.getClass()));
+        return value instanceof Stamp
+                || (value instanceof LocalDate day && day.getYear() > LAST_NEAR_YEAR)
+                || (value != null && TYPES.contains(value.getClass()));
     }
 
     /** Returns the text of a {@linkplain #isTime time}, and the {@code toString()} of any other value. */
     public static String sortable(Object value) {
         StringBuilder text = new StringBuilder(48);
         Instant instant = instant(value);
-        if (instant != null && instant.getEpochSecond() >= FIRST_SECOND && instant.getEpochSecond() <= LAST_SECOND) {
-            append(text, LocalDateTime.ofEpochSecond(instant.getEpochSecond(), instant.getNano(), ZoneOffset.UTC))
-                    .append('Z');
+        if (instant != null && instant.getEpochSecond() >= FIRST_SECOND) {
+            // The last instants are beyond the last date.
+            int cycles = instant.getEpochSecond() > Instant.MAX.getEpochSecond() - CYCLE_SECONDS ? 1 : 0;
+            LocalDateTime time = LocalDateTime.ofEpochSecond(
+                    instant.getEpochSecond() - cycles * CYCLE_SECONDS, instant.getNano(), ZoneOffset.UTC);
+            append(text, time, cycles * CYCLE_YEARS).append('Z');
         } else if (value instanceof LocalDateTime local) {
-            append(text, local);
+            append(text, local, 0);
+        } else if (value instanceof LocalDate day) {
+            append(text, day, 0);
         } else if (value instanceof LocalTime time) {
             append(text, time);
         } else if (value instanceof OffsetTime time) {
@@ -173,8 +214,16 @@ public final class TimeForms {
         return value instanceof Instant instant ? instant : null;
     }
 
-    private static StringBuilder append(StringBuilder text, LocalDateTime time) {
-        return append(text.append(time.toLocalDate()).append('T'), time.toLocalTime());
+    private static StringBuilder append(StringBuilder text, LocalDateTime time, int moreYears) {
+        return append(append(text, time.toLocalDate(), moreYears).append('T'), time.toLocalTime());
+    }
+
+    private static StringBuilder append(StringBuilder text, LocalDate day, int moreYears) {
+        if (day.getYear() <= LAST_NEAR_YEAR) {
+            return text.append(day);
+        }
+        digits(text.append('Y'), (long) day.getYear() + moreYears, 10).append('-');
+        return digits(digits(text, day.getMonthValue(), 2).append('-'), day.getDayOfMonth(), 2);
     }
 
     private static StringBuilder append(StringBuilder text, LocalTime time) {

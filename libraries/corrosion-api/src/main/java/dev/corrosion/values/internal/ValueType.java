@@ -103,7 +103,7 @@ public record ValueType(
             row(BigInteger.class, Kind.BIG_NUMBER, Writers::integer, Readers::integer),
             row(BigDecimal.class, Kind.BIG_NUMBER, Writers::nearest, Readers::decimal),
             row(Number.class, Kind.BASIC, Writers::real, null),
-            asText(Instant.class, Kind.TIME, value -> zoned(value).toInstant()),
+            asText(Instant.class, Kind.TIME, Readers::instant),
             asText(ZonedDateTime.class, Kind.TIME, Readers::zoned),
             asText(OffsetDateTime.class, Kind.TIME, value -> zoned(value).toOffsetDateTime()),
             asText(LocalDateTime.class, Kind.TIME, value -> local(value, ZoneId.systemDefault())),
