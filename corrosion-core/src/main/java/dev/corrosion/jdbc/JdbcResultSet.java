@@ -2,8 +2,8 @@ package dev.corrosion.jdbc;
 
 import dev.corrosion.JavaValues;
 import dev.corrosion.sql.SqlValues;
+import dev.corrosion.sql.TimeType;
 import dev.corrosion.store.sqlite.rewrite.ResultDecimals;
-import dev.corrosion.store.sqlite.rewrite.TimeType;
 import java.lang.reflect.Method;
 import java.sql.ResultSet;
 import java.sql.ResultSetMetaData;

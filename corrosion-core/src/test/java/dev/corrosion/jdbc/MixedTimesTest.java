@@ -272,6 +272,9 @@ class MixedTimesTest {
                         .as("%s > %s", column, time)
                         .isEqualTo(ids(count, n -> n > 0));
             }
+            assertThat(ids(column + " > ?", LocalDate.MIN)).isEqualTo(ids(count, n -> true));
+            assertThat(ids("coalesce(" + column + ", 0) > ?", MIDNIGHT.plusDays(2)))
+                    .isEqualTo(ids(count, n -> n > 0));
             assertThat(ids(column + " < CURRENT_TIMESTAMP")).isEqualTo(ids(count, n -> n == 0));
         }
         List<String> texts = run("SELECT " + columns.get(0) + " FROM t ORDER BY id");
@@ -283,6 +286,21 @@ class MixedTimesTest {
         }
         assertThat(run("SELECT count(DISTINCT sortable_time(" + columns.get(0) + ")) FROM t"))
                 .containsExactly(String.valueOf(count));
+    }
+
+    @Test
+    void pagesOverDatesHaveAnOldDistantOneOnce() throws SQLException {
+        run(
+                "INSERT INTO t (id, due) VALUES (1, ?), (2, ?), (3, ?), (4, ?)",
+                LocalDate.MAX.toString(),
+                DAY,
+                DAY,
+                LocalDate.MAX);
+        String page = "SELECT id FROM t WHERE due > ?1 OR due = ?1 AND id > ?2 ORDER BY due, id";
+
+        assertThat(run(page, LocalDate.MAX, 1)).containsExactly("2", "3", "4");
+        assertThat(run(page, DAY, 2)).containsExactly("3", "4");
+        assertThat(run(page, LocalDate.MAX, 4)).isEmpty();
     }
 
     private static String ids(int count, IntPredicate wanted) {
@@ -348,7 +366,9 @@ class MixedTimesTest {
                 "INSERT INTO d VALUES (?, 0, NULL) ON CONFLICT DO UPDATE SET n = 1, made = coalesce(excluded.made, made)",
                 noon);
 
-        assertThat(run("SELECT day || n || made FROM d")).containsExactly(noon + "1" + noon);
+        run("INSERT INTO d (day) SELECT ? WHERE true ON CONFLICT DO UPDATE SET n = n + 1", noon);
+
+        assertThat(run("SELECT day || n || made FROM d")).containsExactly(noon + "2" + noon);
     }
 
     @Test

@@ -455,6 +455,18 @@ class TimesTest {
                 .containsExactly("1", "2");
     }
 
+    /** The index has another column first, and so cannot tell by itself whether there are such rows. */
+    @Test
+    void aJoinFindsOldRowsThatSortElsewhere() throws SQLException {
+        run("INSERT INTO t (id, plain) VALUES (1, 'a')");
+        run("INSERT INTO reading VALUES ('a', ?, 1), ('a', '2026-03-01T08:00-05:00', 2)", Instant.MAX.toString());
+
+        assertThat(run(
+                        "SELECT n FROM t CROSS JOIN reading r ON sensor = plain WHERE r.at > ?",
+                        NOON.atOffset(ZoneOffset.UTC)))
+                .containsExactly("1", "2");
+    }
+
     @Test
     void rewritingKeepsNamesAndFindsTimesInJson() throws SQLException {
         run("INSERT INTO t (id, at, plain) VALUES (1, ?, json_object('at', ?))", NOON, NOON.toString());

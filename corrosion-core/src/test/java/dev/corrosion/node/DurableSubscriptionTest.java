@@ -20,6 +20,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.ZoneOffset;
 import java.util.List;
@@ -135,7 +136,8 @@ class DurableSubscriptionTest {
     @Test
     void aTimeFixesAKey() {
         Instant time = Instant.parse("2026-03-01T12:00:00Z");
-        for (Object value : List.of(time, time.atZone(ZoneOffset.UTC), LocalDateTime.ofInstant(time, ZoneOffset.UTC))) {
+        for (Object value : List.of(
+                time, time.atZone(ZoneOffset.UTC), LocalDateTime.ofInstant(time, ZoneOffset.UTC), LocalDate.EPOCH)) {
             assertThat(node.explain(Statement.of("SELECT title FROM todo WHERE id = ?", value))
                             .key())
                     .isNotNull();
@@ -162,6 +164,12 @@ class DurableSubscriptionTest {
                 Arguments.of(
                         Statement.of(select + "title > ?", "2026-03-01T12:00"),
                         Statement.of(select + "title > ?", LocalDateTime.ofInstant(time, ZoneOffset.UTC))),
+                Arguments.of(
+                        Statement.of(select + "title > ?", "2026-03-01"),
+                        Statement.of(select + "title > ?", LocalDate.of(2026, 3, 1))),
+                Arguments.of(
+                        Statement.of(select + "title <> ?", LocalDate.MAX.toString()),
+                        Statement.of(select + "title <> ?", LocalDate.MAX)),
                 Arguments.of(
                         Statement.of(select + "id * ? > 1", 1.5),
                         Statement.of(select + "id * ? > 1", new BigDecimal("1.50"))));

@@ -13,6 +13,7 @@ import dev.corrosion.query.rows.Cause;
 import dev.corrosion.query.rows.ChangedRows;
 import dev.corrosion.query.rows.WrittenRow;
 import dev.corrosion.sql.PlainSql;
+import dev.corrosion.sql.TimeSql;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
@@ -70,6 +71,19 @@ class QueryRouterTest {
         assertThat(a.rows()).isEmpty();
         assertThat(d.rows()).hasSize(1);
         assertThat(b.rows()).hasSize(1);
+    }
+
+    @Test
+    void routesByADateOnlyIfTheColumnHasNoTimeOfDay() throws SQLException {
+        execute("CREATE TABLE e (id INTEGER PRIMARY KEY, day DATE, at TIMESTAMP)");
+        String date = " = coalesce(?, " + TimeSql.DATE + ")";
+        Evaluation day = start("SELECT id FROM e WHERE day" + date, "2026-03-01");
+        start("SELECT id FROM e WHERE day" + date, "2026-03-02");
+        Evaluation at = start("SELECT id FROM e WHERE at" + date, "2026-03-01");
+
+        execute("INSERT INTO e VALUES (1, '2026-03-01', '2026-03-01T00:00')");
+
+        assertThat(routed(row("e", 1L))).containsExactlyInAnyOrder(day, at);
     }
 
     @Test

@@ -1,7 +1,7 @@
 package dev.corrosion.query.plan;
 
 import dev.corrosion.sql.Affinity;
-import dev.corrosion.store.sqlite.rewrite.TimeType;
+import dev.corrosion.sql.TimeType;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -4,7 +4,7 @@ import dev.corrosion.sql.Affinity;
 import dev.corrosion.sql.PlainSql;
 import dev.corrosion.sql.SqlNames;
 import dev.corrosion.sql.TableColumn;
-import dev.corrosion.store.sqlite.rewrite.TimeType;
+import dev.corrosion.sql.TimeType;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;

@@ -3,7 +3,7 @@ package dev.corrosion.query.routing;
 import dev.corrosion.query.plan.Collation;
 import dev.corrosion.query.plan.Column;
 import dev.corrosion.sql.Affinity;
-import dev.corrosion.store.sqlite.rewrite.TimeType;
+import dev.corrosion.sql.TimeType;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;

@@ -11,6 +11,7 @@ import dev.corrosion.simulation.simulator.Machine;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.LocalDate;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -24,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 class TimeFormsClusterTest {
 
     private static final String SCHEMA =
-            "CREATE TABLE t (at TEXT PRIMARY KEY, n INTEGER, created TEXT DEFAULT CURRENT_TIMESTAMP)";
+            "CREATE TABLE t (at TEXT PRIMARY KEY, n INTEGER, created TEXT DEFAULT CURRENT_TIMESTAMP, day DATE, ends DATE)";
 
     @Test
     void writesSortableFormsOnceNoMemberIsOfAnEarlierRelease(@TempDir Path directory) {
@@ -53,18 +54,20 @@ class TimeFormsClusterTest {
             upsert(cluster, cluster.c, 4);
 
             cluster.assertEverywhere(
-                    "SELECT at, n, length(created) FROM t",
-                    "[1970-01-01T00:00:01Z, 2, 19]",
-                    "[1970-01-01T00:00:02Z, 1, 19]",
-                    "[1970-01-01T00:00:03.000000000Z, 1, 30]",
-                    "[1970-01-01T00:00:04.000000000Z, 1, 30]");
+                    "SELECT at, n, length(created), day, ends FROM t",
+                    "[1970-01-01T00:00:01Z, 2, 19, 1970-01-01T01:00, +999999999-12-31]",
+                    "[1970-01-01T00:00:02Z, 1, 19, 1970-01-01T01:00, +999999999-12-31]",
+                    "[1970-01-01T00:00:03.000000000Z, 1, 30, 1970-01-01, Y0999999999-12-31]",
+                    "[1970-01-01T00:00:04.000000000Z, 1, 30, 1970-01-01, Y0999999999-12-31]");
         }
     }
 
     private static void upsert(ScriptedCluster cluster, Machine machine, int second) {
         Statement upsert = Statement.of(
-                "INSERT INTO t (at, n) VALUES (?, 1) ON CONFLICT DO UPDATE SET n = n + 1",
-                Instant.ofEpochSecond(second));
+                "INSERT INTO t (at, n, day, ends) VALUES (?, 1, ?, ?) ON CONFLICT DO UPDATE SET n = n + 1",
+                Instant.ofEpochSecond(second),
+                LocalDate.EPOCH.atTime(1, 0),
+                LocalDate.MAX);
         var written = machine.process().node().write(List.of(upsert));
         cluster.world.run(Duration.ofSeconds(2));
         assertThat(written).isCompleted();

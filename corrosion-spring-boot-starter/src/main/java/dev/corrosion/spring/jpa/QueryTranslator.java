@@ -5,10 +5,12 @@ import org.hibernate.engine.spi.SessionFactoryImplementor;
 import org.hibernate.query.IllegalQueryOperationException;
 import org.hibernate.query.sqm.ComparisonOperator;
 import org.hibernate.query.sqm.SetOperator;
+import org.hibernate.sql.ast.Clause;
 import org.hibernate.sql.ast.spi.AbstractSqlAstTranslator;
 import org.hibernate.sql.ast.tree.Statement;
 import org.hibernate.sql.ast.tree.cte.CteMaterialization;
 import org.hibernate.sql.ast.tree.expression.Any;
+import org.hibernate.sql.ast.tree.expression.ColumnReference;
 import org.hibernate.sql.ast.tree.expression.Every;
 import org.hibernate.sql.ast.tree.expression.Expression;
 import org.hibernate.sql.ast.tree.expression.Literal;
@@ -21,10 +23,12 @@ import org.hibernate.sql.ast.tree.from.NamedTableReference;
 import org.hibernate.sql.ast.tree.from.QueryPartTableReference;
 import org.hibernate.sql.ast.tree.insert.ConflictClause;
 import org.hibernate.sql.ast.tree.insert.InsertSelectStatement;
+import org.hibernate.sql.ast.tree.predicate.GroupedPredicate;
 import org.hibernate.sql.ast.tree.select.QueryGroup;
 import org.hibernate.sql.ast.tree.select.QueryPart;
 import org.hibernate.sql.ast.tree.select.QuerySpec;
 import org.hibernate.sql.ast.tree.select.SelectStatement;
+import org.hibernate.sql.ast.tree.update.UpdateStatement;
 import org.hibernate.sql.exec.spi.JdbcOperation;
 import org.jspecify.annotations.Nullable;
 
@@ -165,9 +169,45 @@ abstract class QueryTranslator<T extends JdbcOperation> extends AbstractSqlAstTr
     @Override
     protected void renderDmlTargetTableExpression(NamedTableReference table) {
         super.renderDmlTargetTableExpression(table);
-        if (table.getIdentificationVariable() != null) {
+        if (table.getIdentificationVariable() != null
+                && !joins(getStatementStack().getCurrent())) {
             appendSql(" as " + table.getIdentificationVariable());
         }
+    }
+
+    private static boolean joins(Statement statement) {
+        return statement instanceof UpdateStatement update && hasNonTrivialFromClause(update.getFromClause());
+    }
+
+    /** With joins, the table is named once more after FROM, and has its alias there. So SET can read the joined tables. */
+    @Override
+    protected void visitUpdateStatementOnly(UpdateStatement update) {
+        if (!joins(update)) {
+            super.visitUpdateStatementOnly(update);
+            return;
+        }
+        renderUpdateClause(update);
+        renderSetClause(update.getAssignments());
+        renderFromClauseJoiningDmlTargetReference(update);
+        // Hibernate appends the condition for the same row with AND, also to an OR.
+        visitWhereClause(update.getRestriction() == null ? null : new GroupedPredicate(update.getRestriction()));
+        visitReturningColumns(update.getReturningColumns());
+    }
+
+    /** Each table of an entity that has several is updated alone, by the keys that were selected before. */
+    @Override
+    public void visitColumnReference(ColumnReference column) {
+        if (getStatementStack().getCurrent() instanceof UpdateStatement update
+                && !joins(update)
+                && getClauseStack().getCurrent() == Clause.SET
+                && column.getQualifier() != null
+                && !column.getQualifier().equals(update.getTargetTable().getIdentificationVariable())
+                && !column.getQualifier().equals(update.getTargetTable().getTableExpression())) {
+            throw refusal(
+                    "bulk update of an entity with several tables whose SET reads another table",
+                    "a subquery that finds the value by the id, or change the entities one by one");
+        }
+        super.visitColumnReference(column);
     }
 
     /** SQLite itself ignores a conflict, so Hibernate has no failure to catch. */

@@ -14,7 +14,9 @@ import jakarta.persistence.GenerationType;
 import jakarta.persistence.Id;
 import jakarta.persistence.Inheritance;
 import jakarta.persistence.InheritanceType;
+import jakarta.persistence.JoinColumn;
 import jakarta.persistence.LockModeType;
+import jakarta.persistence.ManyToOne;
 import java.math.BigDecimal;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -25,6 +27,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TimeZone;
+import java.util.function.Consumer;
 import javax.sql.DataSource;
 import org.hibernate.annotations.CurrentTimestamp;
 import org.hibernate.boot.registry.StandardServiceRegistry;
@@ -90,6 +93,10 @@ class DialectTests {
     @Entity(name = "Pass")
     static class Pass extends Ticket {
         int rides;
+
+        @ManyToOne
+        @JoinColumn(name = "earlier")
+        Pass earlier;
     }
 
     @Configuration(proxyBeanMethods = false)
@@ -116,7 +123,7 @@ class DialectTests {
                         payer BIGINT REFERENCES person DEFERRABLE INITIALLY DEFERRED);
                     CREATE INDEX ticket_expires ON ticket (expires);
                     CREATE INDEX ticket_booked ON ticket (booked);
-                    CREATE TABLE pass (id INTEGER PRIMARY KEY, rides INTEGER);""");
+                    CREATE TABLE pass (id INTEGER PRIMARY KEY, rides INTEGER, earlier BIGINT);""");
         }
 
         @Bean
@@ -276,6 +283,23 @@ class DialectTests {
 
         assertThat(jdbc.queryForList("SELECT id FROM pass UNION SELECT id FROM ticket"))
                 .isEmpty();
+    }
+
+    @Test
+    void updatesJoinedEntitiesFromAnAssociationOnlyWithASubquery() {
+        jdbc.update("INSERT INTO ticket (id) VALUES (1), (2), (3)");
+        jdbc.update("INSERT INTO pass VALUES (1, 10, NULL), (2, 20, 1), (3, 30, 2)");
+        Consumer<String> update = value ->
+                inTransaction(() -> entities.createQuery("update Pass p set p.rides = " + value + " where p.id > 1")
+                        .executeUpdate());
+
+        for (String value : List.of("p.earlier.rides + 1", "p.owner")) {
+            assertThatThrownBy(() -> update.accept(value)).hasMessageContaining("write a subquery");
+        }
+        update.accept("(select o.earlier.rides + 1 from Pass o where o.id = p.id)");
+
+        assertThat(jdbc.queryForList("SELECT rides FROM pass ORDER BY id", Integer.class))
+                .containsExactly(10, 11, 21);
     }
 
     @Test

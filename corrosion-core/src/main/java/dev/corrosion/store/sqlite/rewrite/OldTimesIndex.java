@@ -2,6 +2,7 @@ package dev.corrosion.store.sqlite.rewrite;
 
 import dev.corrosion.sql.SqlNames;
 import dev.corrosion.sql.TableColumn;
+import dev.corrosion.sql.TimeType;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;

@@ -2,6 +2,7 @@ package dev.corrosion.store.sqlite.rewrite;
 
 import dev.corrosion.Row;
 import dev.corrosion.sql.Decimals;
+import dev.corrosion.sql.TimeType;
 import dev.corrosion.store.sqlite.rewrite.Scope.Column;
 import java.math.BigDecimal;
 import java.util.Arrays;

@@ -5,6 +5,7 @@ import static dev.corrosion.store.sqlite.rewrite.EditedSql.words;
 import dev.corrosion.sql.SqlNames;
 import dev.corrosion.sql.SqlToken;
 import dev.corrosion.sql.TimeSql;
+import dev.corrosion.sql.TimeType;
 import dev.corrosion.store.sqlite.rewrite.TimeValues.Kind;
 import dev.corrosion.store.sqlite.rewrite.TimeValues.Time;
 import dev.corrosion.values.internal.TimeForms;

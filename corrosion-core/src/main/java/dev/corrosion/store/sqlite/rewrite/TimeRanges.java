@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -135,7 +136,23 @@ final class TimeRanges {
     }
 
     /** Returns the text from which an index is read, which may be that on the column {@link #withoutZone}. */
-    private String firstText(Bound bound, boolean trimmed) {
+    private String firstText(Bound calculated, boolean trimmed) {
+        return once(calculated, bound -> firstOfAnyForm(bound, trimmed));
+    }
+
+    /** SQLite would call the functions of a calculated time for each place that has it, which takes longer than the search. */
+    private static String once(Bound bound, Function<Bound, String> text) {
+        String offsets = bound.withOffsets();
+        if (!bound.constant() || !bound.time().contains(TimeRoutines.LOCAL)) {
+            return text.apply(bound);
+        }
+        // With an OFFSET, SQLite does not put the expressions in place of the names.
+        return "(SELECT " + text.apply(new Bound("corrosion_time", offsets == null ? null : "corrosion_instant", true))
+                + " FROM (SELECT " + bound.time() + " AS corrosion_time, " + (offsets == null ? "NULL" : offsets)
+                + " AS corrosion_instant LIMIT 1 OFFSET 0))";
+    }
+
+    private String firstOfAnyForm(Bound bound, boolean trimmed) {
         String near = orSpaces(bound.time(), bound.constant(), trimmed);
         String offsets = bound.withOffsets();
         return orDistant(

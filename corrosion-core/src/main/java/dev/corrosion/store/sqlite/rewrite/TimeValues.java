@@ -5,6 +5,7 @@ import static dev.corrosion.store.sqlite.rewrite.EditedSql.words;
 import dev.corrosion.sql.SqlNames;
 import dev.corrosion.sql.SqlToken;
 import dev.corrosion.sql.TimeSql;
+import dev.corrosion.sql.TimeType;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

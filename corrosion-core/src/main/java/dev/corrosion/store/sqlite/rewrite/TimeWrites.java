@@ -4,6 +4,7 @@ import dev.corrosion.sql.DecimalType;
 import dev.corrosion.sql.SqlNames;
 import dev.corrosion.sql.SqlTokenizer;
 import dev.corrosion.sql.TableColumn;
+import dev.corrosion.sql.TimeType;
 import dev.corrosion.store.sqlite.rewrite.TimeValues.Kind;
 import dev.corrosion.store.sqlite.rewrite.TimeValues.Time;
 import java.util.ArrayList;

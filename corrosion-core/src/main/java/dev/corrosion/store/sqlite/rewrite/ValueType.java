@@ -3,6 +3,7 @@ package dev.corrosion.store.sqlite.rewrite;
 import dev.corrosion.sql.Affinity;
 import dev.corrosion.sql.DecimalType;
 import dev.corrosion.sql.Decimals;
+import dev.corrosion.sql.TimeType;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,4 +1,4 @@
-package dev.corrosion.store.sqlite.rewrite;
+package dev.corrosion.sql;
 
 import java.sql.Types;
 import java.util.regex.Matcher;
@@ -26,7 +26,7 @@ public enum TimeType {
     }
 
     /** Returns the type of a value that has either of two; null if there is none. */
-    static @Nullable TimeType either(@Nullable TimeType one, @Nullable TimeType other) {
+    public static @Nullable TimeType either(@Nullable TimeType one, @Nullable TimeType other) {
         if (one == other) {
             return one;
         }
