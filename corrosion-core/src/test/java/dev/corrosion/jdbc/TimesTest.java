@@ -468,6 +468,18 @@ class TimesTest {
     }
 
     @Test
+    void aSubqueryAndAnUpsertFindOldRowsThatSortElsewhere() throws SQLException {
+        run("INSERT INTO t (id, at) VALUES (1, ?)", Instant.MAX.toString());
+        assertThat(run("SELECT id FROM (SELECT id, at AS ends FROM t) WHERE ends > ?", NOON))
+                .containsExactly("1");
+
+        run("UPDATE t SET at = NULL");
+        assertThat(run("INSERT INTO t (id, at) VALUES (1, '2026-03-01T08:00-05:00') ON CONFLICT DO UPDATE SET g = 2"
+                        + " WHERE excluded.at > datetime('2026-03-01T12:00:00Z') RETURNING g"))
+                .containsExactly("2");
+    }
+
+    @Test
     void rewritingKeepsNamesAndFindsTimesInJson() throws SQLException {
         run("INSERT INTO t (id, at, plain) VALUES (1, ?, json_object('at', ?))", NOON, NOON.toString());
 

@@ -153,7 +153,7 @@ public final class Rewrite {
         }
         List<Column> columns = new ArrayList<>();
         for (TableColumn column : schema.columns(table)) {
-            ValueType type = ValueType.declared(column.type());
+            ValueType type = ValueType.declared(column.type()).in(table, SqlNames.lower(column.name()));
             hasDecimals |= type.isDecimal();
             columns.add(new Column(SqlNames.lower(column.name()), type, column.kind() != TableColumn.Kind.HIDDEN));
             if (column.generated()) {
@@ -167,6 +167,12 @@ public final class Rewrite {
     /** Returns null for a view or a subquery. */
     @Nullable String tableOf(Scope.Source source) {
         return tables.get(source.columns());
+    }
+
+    /** Returns whether a source is the row of an upsert or a trigger, which the table need not have. */
+    boolean isWrittenRow(Scope.Source source) {
+        return source.name().equals("excluded")
+                || (fired != null && source.name().matches("new|old"));
     }
 
     boolean isSubscribed() {

@@ -39,7 +39,13 @@ record TableColumnName(Source source, @Nullable String table, Column column) {
     }
 
     boolean mayHaveIndex(Rewrite rewrite) {
-        return table == null || rewrite.schema().keys(table).isIndexed(column.name());
+        if (rewrite.isWrittenRow(source)) {
+            return false;
+        }
+        OldTimesIndex origin = column.type().origin();
+        return origin == null
+                ? table == null || rewrite.schema().keys(table).isIndexed(column.name())
+                : rewrite.schema().keys(origin.table()).isIndexed(origin.column());
     }
 
     private @Nullable TableColumn declared(Rewrite rewrite) {

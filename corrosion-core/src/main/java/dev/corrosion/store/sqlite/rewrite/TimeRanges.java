@@ -189,12 +189,8 @@ final class TimeRanges {
 
     /** Returns SQL that asks the {@link OldTimesIndex} of the column for a row; null if there is none. */
     private @Nullable String probeOldForms(UnaryOperator<String> condition) {
-        String table = column == null ? null : column.table();
-        if (column == null || table == null) {
-            return null;
-        }
-        OldTimesIndex index = new OldTimesIndex(table, column.column().name());
-        return rewrite.schema().keys(table).has(index.name()) ? index.probe(condition) : null;
+        OldTimesIndex index = column == null ? null : column.column().type().origin();
+        return index != null && rewrite.schema().keys(index.table()).has(index.name()) ? index.probe(condition) : null;
     }
 
     /** Returns SQL that asks an index for a row that the WHERE may select; null if none can tell that by one search. */

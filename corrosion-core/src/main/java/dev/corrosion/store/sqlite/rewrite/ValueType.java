@@ -10,8 +10,13 @@ import org.jspecify.annotations.Nullable;
  * What is known about the values of an expression.
  *
  * @param time null unless the kind is {@code OTHER}, and all values have a type of times
+ * @param origin the column of a table that has all these times, if that is known
  */
-record ValueType(Kind kind, int scale, @Nullable TimeType time) {
+record ValueType(
+        Kind kind,
+        int scale,
+        @Nullable TimeType time,
+        @Nullable OldTimesIndex origin) {
 
     /** In the order in which one prevails over another when a CASE chooses between them. */
     enum Kind {
@@ -33,11 +38,16 @@ record ValueType(Kind kind, int scale, @Nullable TimeType time) {
     static final ValueType REAL = new ValueType(Kind.REAL, Decimals.ANY_SCALE);
 
     ValueType(Kind kind, int scale) {
-        this(kind, scale, null);
+        this(kind, scale, null, null);
     }
 
     static ValueType of(@Nullable TimeType time) {
-        return time == null ? OTHER : new ValueType(Kind.OTHER, Decimals.ANY_SCALE, time);
+        return time == null ? OTHER : new ValueType(Kind.OTHER, Decimals.ANY_SCALE, time, null);
+    }
+
+    /** Returns this type as that of a column of a table. */
+    ValueType in(String table, String column) {
+        return time == null ? this : new ValueType(kind, scale, time, new OldTimesIndex(table, column));
     }
 
     static ValueType decimal(int scale) {
