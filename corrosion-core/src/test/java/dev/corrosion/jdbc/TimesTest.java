@@ -368,6 +368,22 @@ class TimesTest {
                 .containsExactly("3");
     }
 
+    /** The first condition fails for the rows an hour outside the range. */
+    @Test
+    void aRangeReadsBeyondItsBoundsOnlyIfRowsNearThemHaveOffsets() throws SQLException {
+        TimeZone.setDefault(TimeZone.getTimeZone("UTC"));
+        run("INSERT INTO t (id, at) VALUES (0, ?), (1, ?), (2, ?)", NOON.minusSeconds(3600), NOON, NOON.toString());
+        run("INSERT INTO t (id, at) VALUES (3, ?), (6, '2026-02-01T12:00+02:00')", NOON.plusSeconds(3600));
+        String query = "SELECT id FROM t WHERE json(iif(id % 3, 1, 'x')) AND at ";
+
+        for (Object noon : List.of(NOON.atOffset(ZoneOffset.ofHours(2)), NOON.atZone(ZoneId.of("Asia/Tokyo")))) {
+            assertThat(run(query + "BETWEEN ?1 AND ?1", noon)).containsExactly("1", "2");
+            assertThat(run(query + "= ?", noon)).containsExactly("1", "2");
+        }
+        assertThat(run(query + "BETWEEN datetime(?1) AND datetime(?1)", NOON.toString()))
+                .containsExactly("1", "2");
+    }
+
     /** The first condition fails for the row before the range. */
     @Test
     void aPollerThatSortsWithoutTheZoneNarrowsItsIndex() throws SQLException {
@@ -437,6 +453,30 @@ class TimesTest {
         assertThat(run("SELECT id FROM t WHERE at BETWEEN ?1 AND ?1", noon)).containsExactly("1", "2");
         assertThat(run("SELECT id FROM t WHERE at = datetime('2026-03-01T12:00:00Z')"))
                 .containsExactly("1", "2");
+    }
+
+    /** The index has another column first, and so cannot tell by itself whether there are such rows. */
+    @Test
+    void aJoinFindsOldRowsThatSortElsewhere() throws SQLException {
+        run("INSERT INTO t (id, plain) VALUES (1, 'a')");
+        run("INSERT INTO reading VALUES ('a', ?, 1), ('a', '2026-03-01T08:00-05:00', 2)", Instant.MAX.toString());
+
+        assertThat(run(
+                        "SELECT n FROM t CROSS JOIN reading r ON sensor = plain WHERE r.at > ?",
+                        NOON.atOffset(ZoneOffset.UTC)))
+                .containsExactly("1", "2");
+    }
+
+    @Test
+    void aSubqueryAndAnUpsertFindOldRowsThatSortElsewhere() throws SQLException {
+        run("INSERT INTO t (id, at) VALUES (1, ?)", Instant.MAX.toString());
+        assertThat(run("SELECT id FROM (SELECT id, at AS ends FROM t) WHERE ends > ?", NOON))
+                .containsExactly("1");
+
+        run("UPDATE t SET at = NULL");
+        assertThat(run("INSERT INTO t (id, at) VALUES (1, '2026-03-01T08:00-05:00') ON CONFLICT DO UPDATE SET g = 2"
+                        + " WHERE excluded.at > datetime('2026-03-01T12:00:00Z') RETURNING g"))
+                .containsExactly("2");
     }
 
     @Test

@@ -281,7 +281,7 @@ final class ExpressionReader {
         asNumber(first, column);
         if (column == null) {
             boolean truth = sql.word(first).equals("TRUE") || sql.word(first).equals("FALSE");
-            return calculations.plain(first, truth ? ValueType.INTEGER : ValueType.OTHER);
+            return calculations.plain(first, truth ? ValueType.INTEGER : times.typeOfKeyword(first));
         }
         return calculations
                 .plain(first, column.type())
@@ -311,7 +311,7 @@ final class ExpressionReader {
         if (arguments.size() == 1 && (name.equals("upper") || name.equals("lower"))) {
             CaseFilters.add(sql, first, arguments.get(0));
         }
-        return calculations.function(first, name, arguments, close, window);
+        return TimeValues.typed(name, calculations.function(first, name, arguments, close, window));
     }
 
     /** Reads the name or the definition of a window. */

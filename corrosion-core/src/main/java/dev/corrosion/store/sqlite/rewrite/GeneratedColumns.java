@@ -110,7 +110,7 @@ final class GeneratedColumns {
         return new Inlined(
                 value.number(text),
                 column.type().isDecimal() && value.type().isDecimal() ? value.exact(text) : null,
-                formula == null || column.type().equals(ValueType.OTHER)
+                formula == null || column.type().kind() == ValueType.Kind.OTHER
                         ? null
                         : new Formula.Generated(
                                 qualified(source, column.name()), formula, scale, generation.indexed()));

@@ -3,10 +3,21 @@ package dev.corrosion.store.sqlite.rewrite;
 import dev.corrosion.sql.Affinity;
 import dev.corrosion.sql.DecimalType;
 import dev.corrosion.sql.Decimals;
+import dev.corrosion.sql.TimeType;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
-/** What is known about the values of an expression. */
-record ValueType(Kind kind, int scale) {
+/**
+ * What is known about the values of an expression.
+ *
+ * @param time null unless the kind is {@code OTHER}, and all values have a type of times
+ * @param origin the column of a table that has all these times, if that is known
+ */
+record ValueType(
+        Kind kind,
+        int scale,
+        @Nullable TimeType time,
+        @Nullable OldTimesIndex origin) {
 
     /** In the order in which one prevails over another when a CASE chooses between them. */
     enum Kind {
@@ -34,6 +45,19 @@ record ValueType(Kind kind, int scale) {
         return WHOLE.matcher(declared).find();
     }
 
+    ValueType(Kind kind, int scale) {
+        this(kind, scale, null, null);
+    }
+
+    static ValueType of(@Nullable TimeType time) {
+        return time == null ? OTHER : new ValueType(Kind.OTHER, Decimals.ANY_SCALE, time, null);
+    }
+
+    /** Returns this type as that of a column of a table. */
+    ValueType in(String table, String column) {
+        return time == null ? this : new ValueType(kind, scale, time, new OldTimesIndex(table, column));
+    }
+
     static ValueType decimal(int scale) {
         return new ValueType(Kind.DECIMAL, scale);
     }
@@ -44,7 +68,7 @@ record ValueType(Kind kind, int scale) {
             return decimal(decimal.scale());
         }
         Affinity affinity = Affinity.of(type, false);
-        return affinity == Affinity.INTEGER ? INTEGER : affinity == Affinity.REAL ? REAL : OTHER;
+        return affinity == Affinity.INTEGER ? INTEGER : affinity == Affinity.REAL ? REAL : of(TimeType.of(type));
     }
 
     boolean isDecimal() {
@@ -58,6 +82,10 @@ record ValueType(Kind kind, int scale) {
     /** Returns the type of a value that has either of two. */
     ValueType or(ValueType other) {
         Kind both = kind.compareTo(other.kind) > 0 ? kind : other.kind;
+        if (both == Kind.OTHER) {
+            return of(
+                    kind == Kind.ANY ? other.time : other.kind == Kind.ANY ? time : TimeType.either(time, other.time));
+        }
         if (both == Kind.DECIMAL) {
             boolean unknown = (isDecimal() && !hasScale()) || (other.isDecimal() && !other.hasScale());
             return decimal(unknown ? Decimals.ANY_SCALE : Math.max(scale, other.scale));
