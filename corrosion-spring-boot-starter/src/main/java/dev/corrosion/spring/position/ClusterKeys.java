@@ -25,53 +25,53 @@ final class ClusterKeys {
     static final ClusterKeys NONE = new ClusterKeys(null, Map::of);
 
     /** A key, and the public number by which a receiver finds it. */
-    record Key(int number, SecretKey secret) {
+    record ClusterKey(int number, SecretKey secret) {
 
-        static Key of(ActorId actor) {
+        static ClusterKey of(ActorId actor) {
             try {
                 byte[] digest = MessageDigest.getInstance("SHA-256").digest(actor.bytes());
-                return new Key(ByteBuffer.wrap(digest).getInt(), new SecretKeySpec(digest, 16, 16, "AES"));
+                return new ClusterKey(ByteBuffer.wrap(digest).getInt(), new SecretKeySpec(digest, 16, 16, "AES"));
             } catch (NoSuchAlgorithmException e) {
                 throw new IllegalStateException("each JDK has SHA-256", e);
             }
         }
     }
 
-    private final @Nullable Key forSending;
-    private final Supplier<Map<Integer, Key>> all;
+    private final @Nullable ClusterKey forSending;
+    private final Supplier<Map<Integer, ClusterKey>> all;
 
-    private ClusterKeys(@Nullable Key forSending, Supplier<Map<Integer, Key>> all) {
+    private ClusterKeys(@Nullable ClusterKey forSending, Supplier<Map<Integer, ClusterKey>> all) {
         this.forSending = forSending;
         this.all = all;
     }
 
     /** Sends with the key of the member that has run longest, since a receiver may not have heard of a new one yet. */
     static ClusterKeys of(ActorId self, Instant startedAt, List<Member> members) {
-        Key forSending = members.stream()
+        ClusterKey forSending = members.stream()
                 .filter(Member::isPresent)
                 .min(Comparator.comparing(Member::startedAt))
-                .map(oldest -> Key.of(oldest.startedAt().isBefore(startedAt) ? oldest.id() : self))
+                .map(oldest -> ClusterKey.of(oldest.startedAt().isBefore(startedAt) ? oldest.id() : self))
                 .orElse(null);
         // Most lists of members are never asked for a key.
-        SingletonSupplier<Map<Integer, Key>> all = SingletonSupplier.of(() -> {
-            Map<Integer, Key> keys = new HashMap<>();
-            members.forEach(member -> put(keys, Key.of(member.id())));
-            put(keys, Key.of(self));
+        SingletonSupplier<Map<Integer, ClusterKey>> all = SingletonSupplier.of(() -> {
+            Map<Integer, ClusterKey> keys = new HashMap<>();
+            members.forEach(member -> put(keys, ClusterKey.of(member.id())));
+            put(keys, ClusterKey.of(self));
             return keys;
         });
         return new ClusterKeys(forSending, all::obtain);
     }
 
-    private static void put(Map<Integer, Key> keys, Key key) {
+    private static void put(Map<Integer, ClusterKey> keys, ClusterKey key) {
         keys.put(key.number(), key);
     }
 
     /** Returns null if the node has no peers, and so nobody could wait for a position. */
-    @Nullable Key forSending() {
+    @Nullable ClusterKey forSending() {
         return forSending;
     }
 
-    @Nullable Key find(int number) {
+    @Nullable ClusterKey find(int number) {
         return all.get().get(number);
     }
 }

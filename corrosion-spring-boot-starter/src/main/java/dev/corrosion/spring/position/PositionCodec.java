@@ -1,7 +1,7 @@
 package dev.corrosion.spring.position;
 
 import dev.corrosion.ActorId;
-import dev.corrosion.spring.position.ClusterKeys.Key;
+import dev.corrosion.spring.position.ClusterKeys.ClusterKey;
 import dev.corrosion.spring.position.Position.Write;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
@@ -61,7 +61,7 @@ final class PositionCodec {
         this.clock = clock;
     }
 
-    String encode(Content content, Key key, long now) {
+    String encode(Content content, ClusterKey key, long now) {
         List<Write> writes = content.position().writes();
         ByteBuffer secret = ByteBuffer.allocate(HEAD_BYTES + writes.size() * WRITE_BYTES)
                 .put((byte) (content.sender() == Sender.CLIENT ? 0 : 1))
@@ -92,7 +92,7 @@ final class PositionCodec {
         }
         try {
             byte[] bytes = Base64.getUrlDecoder().decode(text);
-            Key key = bytes.length < PLAIN_BYTES + HEAD_BYTES + TAG_BYTES
+            ClusterKey key = bytes.length < PLAIN_BYTES + HEAD_BYTES + TAG_BYTES
                     ? null
                     : keys.find(ByteBuffer.wrap(bytes).getInt());
             if (key == null) {
@@ -121,7 +121,7 @@ final class PositionCodec {
         return new Content(sender, new Position(writes));
     }
 
-    private static Cipher cipher(int mode, Key key, byte[] text) throws GeneralSecurityException {
+    private static Cipher cipher(int mode, ClusterKey key, byte[] text) throws GeneralSecurityException {
         Cipher cipher = Cipher.getInstance("AES/GCM/NoPadding");
         cipher.init(mode, key.secret(), new GCMParameterSpec(TAG_BYTES * Byte.SIZE, text, Integer.BYTES, NONCE_BYTES));
         return cipher;

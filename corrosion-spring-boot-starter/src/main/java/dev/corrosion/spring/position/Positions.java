@@ -4,7 +4,7 @@ import dev.corrosion.ActorId;
 import dev.corrosion.Corrosion;
 import dev.corrosion.Member;
 import dev.corrosion.internal.PositionSupport;
-import dev.corrosion.spring.position.ClusterKeys.Key;
+import dev.corrosion.spring.position.ClusterKeys.ClusterKey;
 import dev.corrosion.spring.position.Position.Write;
 import dev.corrosion.spring.position.PositionCodec.Content;
 import dev.corrosion.spring.position.PositionCodec.Sender;
@@ -201,7 +201,7 @@ public final class Positions implements AutoCloseable {
     }
 
     private @Nullable String encode(Sender sender, Position position, long now) {
-        Key key = keys.forSending();
+        ClusterKey key = keys.forSending();
         return key == null || position.isEmpty() ? null : codec.encode(new Content(sender, position), key, now);
     }
 

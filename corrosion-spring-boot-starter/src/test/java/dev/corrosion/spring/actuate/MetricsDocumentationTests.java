@@ -8,6 +8,7 @@ import dev.corrosion.spring.CorrosionSchema;
 import dev.corrosion.spring.autoconfigure.CorrosionAutoConfiguration;
 import dev.corrosion.spring.autoconfigure.CorrosionListenerAutoConfiguration;
 import dev.corrosion.spring.autoconfigure.CorrosionMetricsAutoConfiguration;
+import dev.corrosion.spring.autoconfigure.CorrosionPositionAutoConfiguration;
 import dev.corrosion.spring.listener.CorrosionListener;
 import dev.corrosion.spring.listener.Delivery;
 import io.micrometer.core.instrument.Meter;
@@ -79,7 +80,8 @@ class MetricsDocumentationTests {
                 .withConfiguration(AutoConfigurations.of(
                         CorrosionAutoConfiguration.class,
                         CorrosionListenerAutoConfiguration.class,
-                        CorrosionMetricsAutoConfiguration.class))
+                        CorrosionMetricsAutoConfiguration.class,
+                        CorrosionPositionAutoConfiguration.class))
                 .withBean(
                         CorrosionSchema.class,
                         () -> new CorrosionSchema("orders", "CREATE TABLE orders (id TEXT NOT NULL PRIMARY KEY);"))
