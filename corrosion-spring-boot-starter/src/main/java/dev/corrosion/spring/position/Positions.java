@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
@@ -115,7 +116,7 @@ public final class Positions implements AutoCloseable {
 
     /** Returns the value of {@link #HEADER} for a call of an instance in the catalogue, or null if there is nothing to wait for. */
     public @Nullable String forCall() {
-        PositionMemory known = memory.get();
+        PositionMemory known = memory();
         if (known.equals(PositionMemory.EMPTY)) {
             return null;
         }
@@ -180,7 +181,7 @@ public final class Positions implements AutoCloseable {
 
     /** Returns an object that is replaced whenever the result of {@link #forResponse} may gain a write. */
     PositionMemory memory() {
-        return memory.get();
+        return Objects.requireNonNull(memory.get());
     }
 
     /**
@@ -190,7 +191,7 @@ public final class Positions implements AutoCloseable {
      */
     @Nullable String forResponse(Received request, @Nullable String present) {
         long now = nanos.getAsLong();
-        Position position = memory.get().forResponses(now);
+        Position position = memory().forResponses(now);
         if (position.isEmpty()) {
             return null;
         }
@@ -263,7 +264,7 @@ public final class Positions implements AutoCloseable {
             CompletableFuture<?> wait = firstWait;
             if (wait == null) {
                 isUsed = true; // first, so that a request either waits itself or is among the received ones
-                Mono<Void> received = await(memory.get().received().followedBy(Position.NONE, nanos.getAsLong()));
+                Mono<Void> received = await(memory().received().followedBy(Position.NONE, nanos.getAsLong()));
                 wait = received == null ? CompletableFuture.completedFuture(true) : received.toFuture();
                 firstWait = wait;
             }
