@@ -47,6 +47,7 @@ class ModuleDependenciesTests {
                     Set.of(
                             "dev.corrosion.client.catalog",
                             "dev.corrosion.client.protocol.Operation",
+                            "dev.corrosion.spring.position.Positions",
                             "dev.corrosion.client.diagnosis",
                             "dev.corrosion.client",
                             "dev.corrosion.client.protocol.SessionCodec",

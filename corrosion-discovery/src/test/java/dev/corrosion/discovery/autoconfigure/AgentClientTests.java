@@ -71,8 +71,8 @@ class AgentClientTests {
 
         @Override
         public Object postProcessAfterInitialization(Object bean, String name) {
-            if (bean instanceof PositionSupport support) {
-                support.observe(this);
+            if (bean instanceof Corrosion corrosion) {
+                support(corrosion).observe(this);
             }
             return bean;
         }
@@ -91,6 +91,10 @@ class AgentClientTests {
         public void written(ActorId actor, long version) {
             versions.add(version);
         }
+    }
+
+    private static PositionSupport support(Corrosion corrosion) {
+        return corrosion instanceof CorrosionClient client ? client.positionSupport() : (PositionSupport) corrosion;
     }
 
     private final List<Observed> observed = new ArrayList<>();
@@ -197,14 +201,14 @@ class AgentClientTests {
 
             assertThat(observed.get(i).statements).isNotEmpty();
             assertThat(observed.get(i).versions).containsExactly(write.version());
-            PositionSupport other = contexts.get(3 - i).getBean(PositionSupport.class);
+            PositionSupport other = support(contexts.get(3 - i).getBean(Corrosion.class));
             other.awaited(write.actorId(), write.version(), Duration.ofMinutes(2))
                     .join();
             assertThat(other.awaited(write.actorId(), write.version(), Duration.ZERO))
                     .as("without asking again")
                     .isCompleted();
         }
-        assertThat(orders.getBean(PositionSupport.class)
+        assertThat(support(orders.getBean(Corrosion.class))
                         .awaited(stock.getBean(Corrosion.class).actorId(), 1_000_000, Duration.ZERO))
                 .failsWithin(Duration.ofMinutes(2))
                 .withThrowableThat()

@@ -1,5 +1,6 @@
 package dev.corrosion.client;
 
+import dev.corrosion.ActorId;
 import dev.corrosion.AwaitTimeoutException;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.Statement;
@@ -40,7 +41,7 @@ import reactor.core.publisher.Sinks;
  * Keeps a connection to one of the agents. When it ends, the next agent is tried at once, and all of them again after a delay
  * that grows up to a second. One thread connects and receives.
  */
-final class AgentLink implements AutoCloseable {
+final class AgentLink implements PositionSupport, AutoCloseable {
 
     private static final BackOff RETRY = new BackOff(Duration.ofMillis(25), Duration.ofSeconds(1));
 
@@ -64,7 +65,7 @@ final class AgentLink implements AutoCloseable {
     private final CompletableFuture<Void> first = new CompletableFuture<>();
 
     private final CountDownLatch closing = new CountDownLatch(1);
-    private volatile PositionSupport.Observer observer = PositionSupport.Observer.NONE;
+    private volatile Observer observer = Observer.NONE;
 
     /** Null while there is no connection. */
     private volatile @Nullable ConfirmedVersions confirmed;
@@ -266,19 +267,21 @@ final class AgentLink implements AutoCloseable {
     }
 
     /** @throws CorrosionException if there is no connection */
-    ConfirmedVersions confirmed() {
+    @Override
+    public CompletableFuture<Void> awaited(ActorId actor, long version, Duration timeout) {
         ConfirmedVersions ofConnection = confirmed;
         if (ofConnection == null) {
             throw unreachable();
         }
-        return ofConnection;
+        return ofConnection.awaited(actor, version, timeout);
     }
 
-    void observe(PositionSupport.Observer observer) {
+    @Override
+    public void observe(Observer observer) {
         this.observer = observer;
     }
 
-    PositionSupport.Observer observer() {
+    Observer observer() {
         return observer;
     }
 

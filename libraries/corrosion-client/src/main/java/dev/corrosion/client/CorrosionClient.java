@@ -24,6 +24,7 @@ import dev.corrosion.client.protocol.AgentMessage;
 import dev.corrosion.client.protocol.Operation;
 import dev.corrosion.internal.Pool;
 import dev.corrosion.internal.PositionSupport;
+import dev.corrosion.internal.PositionSupport.Observer;
 import dev.corrosion.internal.SpooledRows;
 import dev.corrosion.internal.UnflushedWriteException;
 import dev.corrosion.sql.ParameterBinder;
@@ -65,7 +66,7 @@ import reactor.core.scheduler.Schedulers;
  *
  * <p>{@link #dataSource} and {@link #revoke} are not available.
  */
-public final class CorrosionClient implements Corrosion, PositionSupport {
+public final class CorrosionClient implements Corrosion {
 
     private static final long CHECK_MILLIS = 50;
     private static final Duration MAX_ROUND_TRIP = Duration.ofSeconds(2);
@@ -267,16 +268,10 @@ public final class CorrosionClient implements Corrosion, PositionSupport {
         link.written().add(actorId, version); // queries must return it, also on the next agent
     }
 
+    /** Returns what lets the clients of the application read their own writes. */
     @Internal
-    @Override
-    public CompletableFuture<Void> awaited(ActorId actor, long version, Duration timeout) {
-        return link.confirmed().awaited(actor, version, timeout);
-    }
-
-    @Internal
-    @Override
-    public void observe(Observer observer) {
-        link.observe(observer);
+    public PositionSupport positionSupport() {
+        return link;
     }
 
     @Override
