@@ -47,7 +47,6 @@ class ModuleDependenciesTests {
                     Set.of(
                             "dev.corrosion.client.catalog",
                             "dev.corrosion.client.protocol.Operation",
-                            "dev.corrosion.spring.position.Positions",
                             "dev.corrosion.client.diagnosis",
                             "dev.corrosion.client",
                             "dev.corrosion.client.protocol.SessionCodec",
@@ -67,6 +66,7 @@ class ModuleDependenciesTests {
             Map.entry(
                     "discovery",
                     Set.of(
+                            "dev.corrosion.spring.position.Positions",
                             "dev.corrosion.client.catalog",
                             "dev.corrosion.client.protocol.Operation",
                             "dev.corrosion.client.traffic",
