@@ -55,7 +55,7 @@ public final class CorrosionPositionAutoConfiguration {
         private static final int THREADS = 200;
 
         @Bean
-        PositionFilter corrosionPositionFilter(Positions positions, Environment environment) {
+        PositionFilter corrosionPositionFilter(ObjectProvider<Positions> positions, Environment environment) {
             Binder properties = Binder.get(environment);
             int threads = properties
                     .bind("server.tomcat.threads.max", Integer.class)
@@ -63,7 +63,7 @@ public final class CorrosionPositionAutoConfiguration {
                             .bind("server.jetty.threads.max", Integer.class)
                             .orElse(THREADS));
             return new PositionFilter(
-                    positions, Threading.VIRTUAL.isActive(environment) ? Integer.MAX_VALUE : threads / 4);
+                    positions::getObject, Threading.VIRTUAL.isActive(environment) ? Integer.MAX_VALUE : threads / 4);
         }
     }
 

@@ -8,7 +8,9 @@ import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.util.concurrent.Semaphore;
+import java.util.function.Supplier;
 import org.springframework.core.Ordered;
+import org.springframework.util.function.SingletonSupplier;
 import org.springframework.web.filter.OncePerRequestFilter;
 import org.springframework.web.util.WebUtils;
 import reactor.core.publisher.Mono;
@@ -18,12 +20,18 @@ public final class PositionFilter extends OncePerRequestFilter implements Ordere
 
     private static final String ATTRIBUTE = PositionFilter.class.getName();
 
-    private final Positions positions;
+    private final Supplier<Positions> supplier;
     private final Semaphore threads;
 
-    /** @param maxWaiting requests that may wait at a time; further ones go on at once */
-    public PositionFilter(Positions positions, int maxWaiting) {
-        this.positions = positions;
+    /**
+     * Creates the filter.
+     *
+     * @param positions is not asked before the first request, since a node that opens while Tomcat creates its filters keeps Tomcat's
+     *     class loader in its threads
+     * @param maxWaiting requests that may wait at a time; further ones go on at once
+     */
+    public PositionFilter(Supplier<Positions> positions, int maxWaiting) {
+        this.supplier = SingletonSupplier.of(positions);
         this.threads = new Semaphore(maxWaiting);
     }
 
@@ -54,7 +62,7 @@ public final class PositionFilter extends OncePerRequestFilter implements Ordere
         PositionResponse.Request first =
                 request.getAttribute(ATTRIBUTE) instanceof PositionResponse.Request known ? known : begin(request);
         PositionResponse present = WebUtils.getNativeResponse(response, PositionResponse.class);
-        PositionResponse followed = present != null ? present : new PositionResponse(response, positions, first);
+        PositionResponse followed = present != null ? present : new PositionResponse(response, supplier.get(), first);
         try {
             chain.doFilter(request, present != null ? response : followed);
         } finally {
@@ -65,6 +73,7 @@ public final class PositionFilter extends OncePerRequestFilter implements Ordere
     }
 
     private PositionResponse.Request begin(HttpServletRequest request) {
+        Positions positions = supplier.get();
         Cookie cookie = WebUtils.getCookie(request, Positions.COOKIE);
         Received received =
                 positions.received(request.getHeader(Positions.HEADER), cookie == null ? null : cookie.getValue());

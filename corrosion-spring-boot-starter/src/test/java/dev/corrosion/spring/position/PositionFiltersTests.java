@@ -36,7 +36,8 @@ class PositionFiltersTests {
 
     private MockHttpServletResponse serve(String method, FilterChain controller) throws IOException, ServletException {
         MockHttpServletResponse response = new MockHttpServletResponse();
-        new PositionFilter(writer.positions, 1).doFilter(new MockHttpServletRequest(method, "/"), response, controller);
+        new PositionFilter(() -> writer.positions, 1)
+                .doFilter(new MockHttpServletRequest(method, "/"), response, controller);
         return response;
     }
 
@@ -138,7 +139,7 @@ class PositionFiltersTests {
     void requestsBeyondTheShareOfThreadsDoNotWait() throws Exception {
         writer.global.writes(1);
         String position = requireNonNull(writer.response(null));
-        PositionFilter filter = new PositionFilter(reader.positions, 1);
+        PositionFilter filter = new PositionFilter(() -> reader.positions, 1);
         List<FutureTask<Boolean>> requests = List.of(request(filter, position), request(filter, position));
         new Thread(requests.get(0)).start();
         await().until(() -> reader.global.waiting() == 1 && filter.freeThreads() == 0);
