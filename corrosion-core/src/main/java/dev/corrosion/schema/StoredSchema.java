@@ -26,7 +26,7 @@ public final class StoredSchema {
     private StoredSchema() {}
 
     /**
-     * Returns sources with which a node opens the database without migrating it.
+     * Returns sources with which a node opens the database without changing what was declared.
      *
      * @throws SchemaException if the file cannot be read, or there are no such sources
      */
@@ -40,10 +40,20 @@ public final class StoredSchema {
                     "failed to read the schema of the database " + database + ": " + SqlErrors.reason(e), e);
         }
         List<Step> steps = SchemaMigration.plan(database, sources, false).steps();
-        if (!steps.stream().allMatch(step -> renewsTrigger(step, steps))) {
+        if (!steps.stream().allMatch(step -> concernsOwnIndex(step) || renewsTrigger(step, steps))) {
             throw new SchemaException("the database " + database + " differs from the schema that it was opened with");
         }
         return sources;
+    }
+
+    /** Another release may have made other indexes for the same declarations. */
+    private static boolean concernsOwnIndex(Step step) {
+        return (step instanceof CreateObject made && isOwnIndex(made.name()))
+                || (step instanceof DropObject dropped && isOwnIndex(dropped.name()));
+    }
+
+    private static boolean isOwnIndex(String name) {
+        return name.startsWith(SchemaReader.EXPIRY_INDEX) || name.startsWith(OldTimesIndex.PREFIX);
     }
 
     /** Another release may have rewritten the same trigger otherwise. */
@@ -76,8 +86,7 @@ public final class StoredSchema {
         for (String type : ORDER) {
             for (SchemaMemory.Entry entry : memory.entries()) {
                 if (entry.type().equals(type)
-                        && !entry.name().startsWith(SchemaReader.EXPIRY_INDEX)
-                        && !entry.name().startsWith(OldTimesIndex.PREFIX)
+                        && !isOwnIndex(entry.name())
                         && present.items().stream()
                                 .filter(item -> item.type().equals(type) && SqlNames.same(item.name(), entry.name()))
                                 .anyMatch(item -> !marked

@@ -23,6 +23,21 @@ class SchemaMigrationTest extends SchemaTestBase {
     }
 
     @Test
+    void theStoredSchemaIsReadWhereAnotherReleaseHasMadeOtherIndexesOfItsOwn() {
+        migrate("""
+                CREATE TABLE s (k TEXT PRIMARY KEY, at TIMESTAMP, v TEXT /* @corrosion expires-at v */);
+                CREATE INDEX by_time ON s (at);
+                """);
+        executeInShell(
+                "DROP INDEX \"corrosion_old_times_s.at\"",
+                "DELETE FROM __corrosion_schema WHERE name = 'corrosion_old_times_s.at'",
+                "DROP INDEX corrosion_expiry_s",
+                "CREATE INDEX corrosion_expiry_s ON s (unixepoch(v))");
+
+        assertThat(StoredSchema.read(file).get(0).sql()).contains("by_time");
+    }
+
+    @Test
     void replacesTheExpiryIndexOfAnotherVersionWithoutBeingAllowedToDestroy() {
         String schema = "CREATE TABLE s (k TEXT PRIMARY KEY, v TEXT /* @corrosion expires-at v */)";
         migrate(schema);
