@@ -252,6 +252,7 @@ class DecimalsTest {
                 "UPDATE account SET n = n - 1 + ? WHERE id = 1",
                 "UPDATE account SET n = coalesce(?, n) WHERE id = 1",
                 "UPDATE account SET n = v FROM (SELECT ? AS v) WHERE id = 1",
+                "WITH given (v) AS (VALUES (?)) UPDATE account SET n = (SELECT v FROM given) WHERE id = 1",
                 "UPDATE account SET n = 2.5 WHERE id = 1 AND ? > 0",
                 "UPDATE account SET n = balance * 100 / 4 WHERE id = 1 AND ? > 0",
                 "UPDATE account SET n = ratio * 26 WHERE id = 1 AND ? > 0",
@@ -271,6 +272,26 @@ class DecimalsTest {
                 assertThat(TestNode.query(connection, "SELECT n FROM account WHERE id = 1"))
                         .containsExactly("3");
             }
+        }
+    }
+
+    @Test
+    void anIntegerColumnKeepsAllDigitsOfAWholeDouble() throws SQLException {
+        update("UPDATE account SET n = pow(2, 60) WHERE id = 1");
+        update("UPDATE account SET n = ? WHERE id = 2", -0x1p60);
+
+        assertThat(TestNode.query(connection, "SELECT n FROM account WHERE id < 3 ORDER BY id"))
+                .containsExactly("1152921504606846976", "-1152921504606846976");
+    }
+
+    @Test
+    void aDoubleForAnotherColumnNeedsNoSecondStatement() throws SQLException {
+        try (Connection plain = ConnectionFactory.openInMemory()) {
+            TestNode.execute(plain, "CREATE TABLE t (id INTEGER, n INTEGER, ratio REAL)");
+            var update = UserSql.of(plain, "UPDATE t SET n = n + ?, ratio = ? WHERE id = ?");
+
+            assertThat(update.suits(List.of(1, 0.5, 1))).isTrue();
+            assertThat(update.suits(List.of(0.5, 0.5, 1))).isFalse();
         }
     }
 

@@ -91,6 +91,7 @@ class SchemaDecimalsTest {
             WHERE 0.3 >= CAST(price AS NUMERIC) * qty         | 1 2     | by_product (<expr><?)
             WHERE (price * qty) BETWEEN 0.3 AND 40            | 1 2 3   | by_product (<expr>>? AND <expr><?)
             WHERE price * qty = 40 OR price * qty < 0.31      | 1 2 3   | MULTI-INDEX OR
+            WHERE price * qty < 'a'                           | 1 2 3 4 | by_product (<expr><?)
             WHERE price - cost = 0.2                          | 2 3 4   | by_margin (<expr>>? AND <expr><?)
             WHERE price / qty = 2.5                           | 3       | by_share (<expr>>? AND <expr><?)
             WHERE round(price * 1.19, 2) = 1.79               | 5       | by_gross (<expr>>? AND <expr><?)

@@ -14,6 +14,9 @@ import org.jspecify.annotations.Nullable;
  */
 public record DecimalType(int precision, int scale) {
 
+    /** Stands for an integer column. */
+    public static final DecimalType WHOLE = new DecimalType(0, 0);
+
     /**
      * Type to which {@link DecimalParameter} casts a decimal with a fraction. SQLite takes it for REAL, so that an agent of an earlier release
      * does not divide 20.00 as an integer.

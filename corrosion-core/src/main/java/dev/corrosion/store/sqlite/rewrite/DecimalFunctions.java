@@ -241,12 +241,17 @@ public final class DecimalFunctions {
         @Nullable Object compute() throws SQLException {
             Object value = value(0);
             BigDecimal decimal = Decimals.of(value);
-            if (decimal == null) {
+            if (decimal == null || (stores && isWholeForInteger(value))) {
                 return value;
             }
             return stores
                     ? type().stored(decimal, this::column)
                     : returned(Decimals.withScale(decimal, Math.min(integer(1), Decimals.MAX_DIGITS)), true);
+        }
+
+        /** The shortest decimal of a large REAL has zeros in place of the last digits that an integer column gets. */
+        private boolean isWholeForInteger(@Nullable Object value) throws SQLException {
+            return value instanceof Double real && real == Math.rint(real) && type().equals(DecimalType.WHOLE);
         }
 
         private String column() {

@@ -73,13 +73,14 @@ final class IndexedCalculations {
             return null;
         }
         double margin = 2 * estimate.absolute();
-        return (low == null ? "" : estimate.sql() + " >= min" + around(low) + " - " + margin + " AND ")
-                + (high == null ? "" : estimate.sql() + " <= max" + around(high) + " + " + margin + " AND ");
+        return (low == null ? "" : estimate.sql() + " >= min" + around(low, " - " + margin) + " AND ")
+                + (high == null ? "" : estimate.sql() + " <= max" + around(high, " + " + margin) + " AND ");
     }
 
-    private String around(Operand bound) {
-        String value = "(" + bound.number(sql) + ") * ";
-        return "(" + value + LESS + ", " + value + MORE + ")";
+    /** The list has the bound itself, since a text is above all numbers, but counts as one in a product. */
+    private String around(Operand bound, String margin) {
+        String value = "(" + bound.number(sql) + ")";
+        return "(" + value + " * " + LESS + margin + ", " + value + " * " + MORE + margin + ", " + value + ")";
     }
 
     /**

@@ -15,6 +15,7 @@ import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** Rewrites one statement. */
@@ -76,6 +77,8 @@ public final class Rewrite {
 
     private static final Set<String> WRITES = EditedSql.words("INSERT REPLACE UPDATE DELETE");
 
+    private static final Set<String> QUERIES = EditedSql.words("FROM WITH");
+
     final GeneratedColumns generated = new GeneratedColumns(this);
     private final Schema schema;
     private final EditedSql sql;
@@ -92,6 +95,7 @@ public final class Rewrite {
     private int depth;
     private int viewTokens;
     private boolean hasDecimals;
+    private @Nullable Boolean hasQuery;
 
     private Rewrite(Schema schema, EditedSql sql, @Nullable String fired) {
         this.fired = fired;
@@ -226,19 +230,33 @@ public final class Rewrite {
      * @param value null if it comes from a query
      */
     boolean assumesWhole(@Nullable Operand value) {
-        SqlToken.Kind only = value != null && value.first() == value.last()
-                ? sql.token(value.first()).kind()
-                : null;
-        if (value != null && only == SqlToken.Kind.PARAMETER) {
-            whole.set(sql.numbers().at(value.first()));
-        } else if (value != null
-                && (only == SqlToken.Kind.NUMBER
-                        || (only != null && sql.word(value.first()).equals("NULL")))) {
+        if (value != null && value.first() == value.last() && isConstant(value.first())) {
             return true;
+        }
+        if (value == null || (hasQuery() && !isParameter(value))) {
+            whole.set(0, sql.numbers().count() + 1); // a column of a query may stand for any of them
         } else {
-            whole.set(0, sql.numbers().count() + 1);
+            IntStream.rangeClosed(value.first(), value.last())
+                    .forEach(token -> whole.set(sql.numbers().at(token)));
         }
         return !fractions;
+    }
+
+    private boolean isConstant(int token) {
+        return sql.token(token).kind() == SqlToken.Kind.NUMBER
+                || sql.word(token).equals("NULL");
+    }
+
+    private boolean isParameter(Operand value) {
+        return value.first() == value.last() && sql.numbers().at(value.first()) > 0;
+    }
+
+    /** Is asked for each value of a statement, which may have thousands. */
+    private boolean hasQuery() {
+        if (hasQuery == null) {
+            hasQuery = IntStream.range(0, sql.size()).anyMatch(token -> QUERIES.contains(sql.word(token)));
+        }
+        return hasQuery;
     }
 
     /** An import must bring back the fractions that earlier releases have stored in integer columns. */

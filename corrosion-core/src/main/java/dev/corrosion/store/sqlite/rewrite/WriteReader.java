@@ -190,7 +190,7 @@ final class WriteReader {
             return target.decimal();
         }
         boolean whole = type.kind() == ValueType.Kind.INTEGER || type.kind() == ValueType.Kind.ANY;
-        return whole && rewrite.assumesWhole(value) ? null : new DecimalType(0, 0);
+        return whole && rewrite.assumesWhole(value) ? null : DecimalType.WHOLE;
     }
 
     /** A REAL that the user has asked for, as with {@code 1 / 3.0}, is stored as one where no scale is declared. */
