@@ -22,17 +22,22 @@ public final class HealthyCallsBenchmark {
               --clients "..."  some of: web gateway (default both, WebClient and Gateway for WebFlux)
               --warm-up N      seconds of calls to each application before the rounds (default 15)
               --rounds N       rounds, in which each application gets calls for 1 s (default 21)
+              --writes N       writes a second to a table. Both applications then have a node with a peer, and the second
+                               one sends no positions (default 0)
               --jvm OPTIONS    options of the JVMs (default -Xmx256m -XX:+UseSerialGC -XX:TieredStopAtLevel=1)
 
             ratio: the median of the rounds, which are short so that both applications meet the same speed of the machine.
             """;
 
     private static final double TARGET = 0.9;
+    private static final double TARGET_WITH_WRITES = 0.97;
     private static final Duration PATIENCE = Duration.ofMinutes(3);
 
     private final List<String> clients;
     private final int warmUpSeconds;
     private final int rounds;
+    private final int writes;
+    private final List<String> balancers;
     private final List<String> jvm;
     private final Report report;
 
@@ -40,6 +45,8 @@ public final class HealthyCallsBenchmark {
         this.clients = given.choices("--clients", List.of("web", "gateway"));
         this.warmUpSeconds = given.number("--warm-up", 15, 1, 3600);
         this.rounds = given.number("--rounds", 21, 1, 3600);
+        this.writes = given.number("--writes", 0, 0, 100_000);
+        this.balancers = writes == 0 ? List.of("corrosion", "spring") : List.of("positions", "no-positions");
         this.jvm = given.words("--jvm", List.of("-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
         this.report = report;
     }
@@ -52,32 +59,32 @@ public final class HealthyCallsBenchmark {
             String ports = instances.start() + " " + instances.start() + " " + instances.start();
             processes.startNode(0, ReactiveCaller.COMMAND);
             processes.startNode(1, ReactiveCaller.COMMAND);
-            List<String> callers = processes.askAll(node -> (node == 0 ? "corrosion " : "spring ") + ports, PATIENCE);
+            List<String> callers = processes.askAll(node -> balancers.get(node) + " " + writes + " " + ports, PATIENCE);
             for (String client : clients) {
                 compare(client, Integer.parseInt(callers.get(0)), Integer.parseInt(callers.get(1)));
             }
         }
         report.targets(clients.stream()
-                .map(client -> Target.atLeast(client + ".ratio", TARGET, "%.2f"))
+                .map(client -> Target.atLeast(client + ".ratio", writes == 0 ? TARGET : TARGET_WITH_WRITES, "%.2f"))
                 .toList());
     }
 
-    private void compare(String client, int corrosionPort, int springPort) throws IOException {
-        for (int port : List.of(corrosionPort, springPort)) {
+    private void compare(String client, int measuredPort, int baselinePort) throws IOException {
+        for (int port : List.of(measuredPort, baselinePort)) {
             HttpConnection.fetch(port, "/" + client);
             rate(port, client, warmUpSeconds);
         }
-        List<Double> corrosion = new ArrayList<>();
-        List<Double> spring = new ArrayList<>();
+        List<Double> measured = new ArrayList<>();
+        List<Double> baseline = new ArrayList<>();
         List<Double> ratios = new ArrayList<>();
         for (int round = 0; round < rounds; round++) {
-            corrosion.add(rate(corrosionPort, client, 1));
-            spring.add(rate(springPort, client, 1));
-            ratios.add(corrosion.get(round) / spring.get(round));
+            measured.add(rate(measuredPort, client, 1));
+            baseline.add(rate(baselinePort, client, 1));
+            ratios.add(measured.get(round) / baseline.get(round));
         }
         Collections.sort(ratios);
-        report.line(client + ".corrosion", "%.0f/s", Report.median(corrosion));
-        report.line(client + ".spring", "%.0f/s", Report.median(spring));
+        report.line(client + "." + balancers.get(0), "%.0f/s", Report.median(measured));
+        report.line(client + "." + balancers.get(1), "%.0f/s", Report.median(baseline));
         report.line(client + ".ratio.quartiles", "%.2f to %.2f", ratios.get(rounds / 4), ratios.get(3 * rounds / 4));
         report.result(client + ".ratio", Report.median(ratios));
     }
