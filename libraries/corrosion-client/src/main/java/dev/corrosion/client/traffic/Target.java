@@ -1,6 +1,7 @@
 package dev.corrosion.client.traffic;
 
 import dev.corrosion.Corrosion;
+import dev.corrosion.CorrosionException;
 import dev.corrosion.Row;
 import dev.corrosion.Statement;
 import dev.corrosion.sql.Untraced;
@@ -31,6 +32,21 @@ public record Target(String namespace, String service, String instance, String m
     public static Target of(UnaryOperator<String> name) {
         String[] all = KINDS.stream().map(name).toArray(String[]::new);
         return new Target(all[0], all[1], all[2], all[3], all[4]);
+    }
+
+    /** Returns a target that matches the instance with this key and no other. Its ID alone may not do, since rules ignore the suffix. */
+    public static Target only(String key, List<Instance> all) {
+        Instance one = all.stream()
+                .filter(instance -> instance.key.equals(key))
+                .findAny()
+                .orElseThrow(() -> new CorrosionException("instance " + key + " is no longer registered"));
+        return Stream.of("", text(one.row, "node_id"))
+                .flatMap(machine -> Stream.of(key, text(one.row, "address"))
+                        .map(name -> new Target(one.names.namespace, one.names.service, name, machine, "")))
+                .filter(target -> all.stream().filter(target::matches).toList().equals(List.of(one)))
+                .findFirst()
+                .orElseThrow(() -> new CorrosionException(
+                        "no rule can tell instance " + key + " from another with the same ID, address and node"));
     }
 
     List<String> names() {
@@ -99,8 +115,11 @@ public record Target(String namespace, String service, String instance, String m
                         .filter(one -> whole.includes(one.names))
                         .map(one -> of(kind -> name(kind).isEmpty() ? "" : one.names.name(kind)))
                 : all.stream().map(Instance::service);
-        String advice = "; use --force if one is yet to come. There are: " + list(known);
-        TrafficControl.require(all.stream().anyMatch(this::matches), "no instance matches " + this + advice);
+        if (all.stream().noneMatch(this::matches)) {
+            String problem = "no instance matches " + this;
+            String existing = ". There are: " + list(known);
+            throw new LikelyMistake(problem + existing, problem + "; use --force if one is yet to come" + existing);
+        }
     }
 
     static String list(Stream<?> names) {

@@ -72,14 +72,15 @@ public record TrafficControl(Corrosion corrosion, Target target, String by, Stri
             all.stream().collect(Collectors.groupingBy(Instance::service)).forEach((service, instances) -> {
                 List<String> rest = keys(instances, false);
                 String best = best(keys(instances, true), called);
-                String last = "this would drain the last instance of " + service + " that is " + best;
-                require(percent > 0 || best(rest, called).compareTo(best) >= 0, last + "; use --force to do so");
+                if (percent == 0 && best(rest, called).compareTo(best) < 0) {
+                    throw new LikelyMistake("this would drain the last instance of " + service + " that is " + best);
+                }
                 var shares = rest.stream().map(acting::get).filter(Objects::nonNull);
                 double sum =
                         percent + shares.distinct().mapToInt(TrafficRule::share).sum() / 100.0;
-                require(
-                        best.isEmpty() || percent == 0 || sum < 100.005,
-                        "the shares of " + service + " would exceed 100%");
+                if (!best.isEmpty() && percent > 0 && sum >= 100.005) {
+                    throw new LikelyMistake("the shares of " + service + " would exceed 100%");
+                }
             });
         }
         long seen = rules.stream().mapToLong(TrafficRule::updatedAt).max().orElse(0);
@@ -106,6 +107,32 @@ public record TrafficControl(Corrosion corrosion, Target target, String by, Stri
         var ended = all.stream().filter(rule -> target.includes(rule.target())).toList();
         String known = Target.list(all.stream().map(TrafficRule::target));
         require(!ended.isEmpty(), "no rule names " + target + ". There are: " + known);
+        return end(ended);
+    }
+
+    /**
+     * Ends the rules that drain instances of the target, whatever their names are.
+     *
+     * @param force whether to end a rule that drains other instances too
+     */
+    public String endDrains(boolean force) {
+        List<Instance> all = Instance.read(corrosion);
+        List<Instance> own = all.stream().filter(target::matches).toList();
+        List<TrafficRule> drains = TrafficRule.read(corrosion).stream()
+                .filter(rule -> rule.share() == 0 && own.stream().anyMatch(rule.target()::matches))
+                .toList();
+        require(!drains.isEmpty(), "no rule drains " + target);
+        for (TrafficRule rule : drains) {
+            List<String> others = keys(all.stream().filter(rule.target()::matches).toList(), false);
+            if (!force && !others.isEmpty()) {
+                throw new LikelyMistake("this ends the rule for " + rule.target() + ", which also drains "
+                        + Target.list(others.stream()));
+            }
+        }
+        return end(drains);
+    }
+
+    private String end(List<TrafficRule> ended) {
         write(ended.stream().map(TrafficRule::key), null, null, Duration.ofDays(1));
         return awaitEffect(ended.stream().map(rule -> "Resumed " + rule.target()));
     }
