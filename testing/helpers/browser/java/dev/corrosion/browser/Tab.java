@@ -19,6 +19,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -75,6 +76,84 @@ public final class Tab implements WebSocket.Listener, AutoCloseable {
                     "Input.dispatchKeyEvent",
                     Map.of("type", type, "key", key, "code", key, "windowsVirtualKeyCode", code));
         }
+    }
+
+    /** Presses Enter, which also clicks a button or submits a form. */
+    public void pressEnter() {
+        call(
+                "Input.dispatchKeyEvent",
+                Map.of("type", "keyDown", "key", "Enter", "text", "\r", "windowsVirtualKeyCode", 13));
+        call("Input.dispatchKeyEvent", Map.of("type", "keyUp", "key", "Enter", "windowsVirtualKeyCode", 13));
+    }
+
+    public void focus(String selector) {
+        evaluate("document.querySelector(" + quoted(selector) + ").focus()");
+    }
+
+    /** Replaces the text of a field as a person would, and leaves the focus there. */
+    public void type(String selector, String text) {
+        focus(selector);
+        evaluate("document.activeElement.select()");
+        call("Input.insertText", Map.of("text", text));
+    }
+
+    public void choose(String selector, String value) {
+        evaluate("{ const list = document.querySelector(" + quoted(selector) + "); list.value = " + quoted(value)
+                + "; list.dispatchEvent(new Event('change', { bubbles: true })); }");
+    }
+
+    public String value(String selector) {
+        return evaluate("document.querySelector(" + quoted(selector) + ")?.value ?? ''")
+                .asString();
+    }
+
+    /** Returns the texts of all elements that match. */
+    public List<String> texts(String selector) {
+        return evaluate("[...document.querySelectorAll(" + quoted(selector) + ")].map(e => e.textContent)")
+                .valueStream()
+                .map(JsonNode::asString)
+                .toList();
+    }
+
+    /** @param count 1 for a single click, 2 for the second click of a double click */
+    public void clickWithMouse(String selector, int count) {
+        JsonNode box = evaluate("{ const element = document.querySelector(" + quoted(selector)
+                + "); element.scrollIntoView({ block: 'center' }); element.getBoundingClientRect().toJSON(); }");
+        double x = box.get("x").asDouble() + box.get("width").asDouble() / 2;
+        double y = box.get("y").asDouble() + box.get("height").asDouble() / 2;
+        for (String type : List.of("mousePressed", "mouseReleased")) {
+            call(
+                    "Input.dispatchMouseEvent",
+                    Map.of("type", type, "x", x, "y", y, "button", "left", "clickCount", count));
+        }
+    }
+
+    /** Clicks twice, before the page can get an answer to the first click. */
+    public void clickTwice(String selector) {
+        evaluate("{ const element = document.querySelector(" + quoted(selector)
+                + "); element.click(); element.click(); }");
+    }
+
+    public String address() {
+        return evaluate("location.href").asString();
+    }
+
+    public void reload() {
+        load(() -> call("Page.reload", Map.of()));
+    }
+
+    /** Does something that loads another document, and waits for that. */
+    public void load(Runnable cause) {
+        evaluate("window.isFormer = true");
+        cause.run();
+        // Evaluation fails while the browser changes the document.
+        Awaitility.await()
+                .ignoreExceptions()
+                .until(() -> isTrue("!window.isFormer && document.readyState === 'complete'"));
+    }
+
+    public void saveDownloadsIn(Path directory) {
+        call("Page.setDownloadBehavior", Map.of("behavior", "allow", "downloadPath", directory.toString()));
     }
 
     public void prefer(String colorScheme) {

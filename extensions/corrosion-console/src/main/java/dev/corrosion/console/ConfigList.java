@@ -16,11 +16,13 @@ import org.jspecify.annotations.Nullable;
  */
 record ConfigList(Database database, Supplier<NodeStatus> status) {
 
+    private static final String FOUND = TextSearch.sql("concat_ws(' ', namespace, application, profile, key)", "?5");
+
     private static final String QUERY = String.format(Locale.ROOT, """
             SELECT namespace, application, profile, key, value, format FROM config
             WHERE (namespace, application, profile, key) > (?1, ?2, ?3, ?4)
-                AND instr(lower(concat_ws(' ', namespace, application, profile, key)), lower(?5)) > 0
-            ORDER BY namespace, application, profile, key LIMIT %d""", Page.SIZE + 1);
+                AND %s
+            ORDER BY namespace, application, profile, key LIMIT %d""", FOUND, Page.SIZE + 1);
 
     /** A row that exists has an odd causal length. Timestamps are milliseconds in text form. */
     private static final String HISTORY = String.format(Locale.ROOT, """
@@ -29,7 +31,7 @@ record ConfigList(Database database, Supplier<NodeStatus> status) {
             FROM corrosion_changes c WHERE c."table" = 'config'
             GROUP BY c.pk ORDER BY at DESC LIMIT %d""", Page.SIZE);
 
-    /** Parameters: {@code after} a row, {@code text}. The history comes with the first page. */
+    /** Parameters: {@code after} a row, {@code text}. */
     Fields answer(Call call) {
         if (!status.get().tables().contains("config")) {
             return new Fields().with("next", null).with("rows", List.of()).with("history", List.of());
@@ -45,7 +47,7 @@ record ConfigList(Database database, Supplier<NodeStatus> status) {
                 first ? "" : after.get(3),
                 Page.text(call, "text").strip());
         return Page.ofQuery(rows, KeyCursor.of("namespace", "application", "profile", "key"))
-                .with("history", first ? database.query(HISTORY, ConfigList::change) : List.of());
+                .with("history", database.query(HISTORY, ConfigList::change));
     }
 
     private static Map<String, @Nullable Object> row(ResultSet row) throws SQLException {

@@ -37,7 +37,6 @@ public final class Console implements ApiHandler, AutoCloseable {
 
     private static final String DATA = "/api/";
     private static final Pattern OF_DATABASE = Pattern.compile("/databases/([^/]+)(.*)");
-    private static final int OK = 200;
 
     private final Corrosion corrosion;
     private final ConsoleOptions options;
@@ -100,13 +99,7 @@ public final class Console implements ApiHandler, AutoCloseable {
         HttpApi known = api();
         return switch (request.path()) {
             case DATA + "query" -> known.handle(access.authorize(request).at(HttpApi.ROOT + "queries"));
-            case DATA + "subscribe" -> {
-                ConsoleRequest read = access.authorize(request).keepingBody(LIMITS.bodyBytes());
-                yield known.handle(read)
-                        .flatMap(checked -> checked.status() == OK
-                                ? known.handle(read.at(HttpApi.ROOT + "subscriptions"))
-                                : Mono.just(checked));
-            }
+            case DATA + "subscribe" -> known.follow(access.authorize(request));
             default -> known.handle(access.authorize(request));
         };
     }

@@ -1,11 +1,8 @@
 package dev.corrosion.console;
 
 import dev.corrosion.Corrosion;
-import dev.corrosion.CorrosionException;
 import dev.corrosion.NodeStatus;
 import dev.corrosion.client.diagnosis.Diagnosis;
-import dev.corrosion.client.traffic.Target;
-import dev.corrosion.client.traffic.TrafficControl;
 import dev.corrosion.http.ApiException;
 import dev.corrosion.http.ApiExtension;
 import dev.corrosion.http.ApiResponse;
@@ -15,7 +12,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.function.UnaryOperator;
 import org.springframework.boot.json.JsonWriter;
 
 /**
@@ -31,7 +27,6 @@ final class ConsoleData implements ApiExtension {
 
     private final Map<String, Function<Call, Fields>> views;
     private final Map<String, Function<Call, Fields>> changes;
-    private final FollowLimit follow;
 
     /**
      * @param name name of this database
@@ -62,10 +57,9 @@ final class ConsoleData implements ApiExtension {
                 Map.entry("listeners", listeners::listeners),
                 Map.entry("runs", listeners::runs),
                 Map.entry("failures", new FailureList(database, status)::answer));
-        follow = new FollowLimit(database);
         changes = Map.of(
                 "write", new WriteExecution(database)::answer,
-                "traffic", call -> traffic(corrosion, key -> Page.text(call, key)),
+                "traffic", new TrafficChange(corrosion)::answer,
                 "rejoin", call -> OperationView.of(corrosion.operations().rejoin()),
                 "verify", call -> OperationView.of(corrosion.operations().verify(OperationView.member(call))));
     }
@@ -83,10 +77,6 @@ final class ConsoleData implements ApiExtension {
     @Override
     public ApiResponse answer(Call call) {
         String name = call.path().substring(ROOT.length());
-        if (name.equals("subscribe")) {
-            call.permissions().requireRead("*");
-            return json(follow.answer(call));
-        }
         boolean changes = this.changes.containsKey(name);
         Function<Call, Fields> source = changes ? this.changes.get(name) : views.get(name);
         if (source == null) {
@@ -101,23 +91,6 @@ final class ConsoleData implements ApiExtension {
             call.permissions().requireWrite("*");
         }
         return json(source.apply(call));
-    }
-
-    private static Fields traffic(Corrosion corrosion, UnaryOperator<String> field) {
-        String time = field.apply("for").isEmpty() ? null : field.apply("for");
-        boolean force = field.apply("force").equals("true");
-        try {
-            TrafficControl control = new TrafficControl(corrosion, Target.of(field), "console", field.apply("reason"));
-            String done =
-                    switch (field.apply("action")) {
-                        case "Resume" -> control.resume();
-                        case "Drain" -> control.drain(time, force);
-                        default -> control.set(field.apply("share"), time, force);
-                    };
-            return new Fields().with("done", done);
-        } catch (CorrosionException e) {
-            throw ApiException.badRequest(String.valueOf(e.getMessage()));
-        }
     }
 
     private static ApiResponse json(Fields answer) {

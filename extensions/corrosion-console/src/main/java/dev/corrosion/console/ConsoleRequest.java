@@ -13,17 +13,10 @@ import reactor.core.publisher.Mono;
  * token in a header that the application does not use.
  */
 record ConsoleRequest(
-        ApiRequest request,
-        String path,
-        @Nullable Set<Scope> granted,
-        @Nullable Mono<byte[]> keptBody) implements ApiRequest {
+        ApiRequest request, String path, @Nullable Set<Scope> granted) implements ApiRequest {
 
     /** The application may authenticate its users by the header Authorization. */
     static final String TOKEN = "x-corrosion-token";
-
-    ConsoleRequest(ApiRequest request, String path, @Nullable Set<Scope> granted) {
-        this(request, path, granted, null);
-    }
 
     @Override
     public String method() {
@@ -48,15 +41,10 @@ record ConsoleRequest(
 
     @Override
     public Mono<byte[]> body(long maxBytes) {
-        return keptBody == null ? request.body(maxBytes) : keptBody;
+        return request.body(maxBytes);
     }
 
     ConsoleRequest at(String other) {
-        return new ConsoleRequest(request, other, granted, keptBody);
-    }
-
-    /** Returns this request with a body that two handlers can read. */
-    ConsoleRequest keepingBody(long maxBytes) {
-        return new ConsoleRequest(request, path, granted, body(maxBytes).cache());
+        return new ConsoleRequest(request, other, granted);
     }
 }

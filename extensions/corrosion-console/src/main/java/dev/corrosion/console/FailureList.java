@@ -13,13 +13,15 @@ import org.jspecify.annotations.Nullable;
 /** {@code failures}: changes that a listener has given up, the latest first. */
 record FailureList(Database database, Supplier<NodeStatus> status) {
 
+    private static final String FOUND = TextSearch.sql("concat_ws(' ', row_key, error, content)", "?4");
+
     /** Every text is less than the blob that stands for the position before the first row. */
     private static final String QUERY = String.format(Locale.ROOT, """
             SELECT row_key, change, content, error, attempts, coalesce(failed_at, '') AS at, retry
             FROM corrosion_failed_deliveries
             WHERE listener = ?1 AND (coalesce(failed_at, ''), row_key) < (coalesce(?2, x''), coalesce(?3, x''))
-                AND instr(lower(concat_ws(' ', row_key, error, content)), lower(?4)) > 0
-            ORDER BY at DESC, row_key DESC LIMIT %d""", Page.SIZE + 1);
+                AND %s
+            ORDER BY at DESC, row_key DESC LIMIT %d""", FOUND, Page.SIZE + 1);
 
     /** Parameters: {@code listener}, {@code after} a row, {@code text}. */
     Fields answer(Call call) {

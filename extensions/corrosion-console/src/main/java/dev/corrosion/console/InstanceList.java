@@ -13,6 +13,9 @@ import org.jspecify.annotations.Nullable;
 /** {@code instances}: instances in the order of their IDs, each with the reason why it is not called. */
 record InstanceList(Database database) {
 
+    private static final String FOUND = TextSearch.sql(
+            "concat_ws(' ', s.instance_id, s.service, s.host || ':' || s.port, s.zone, s.version, n.name)", "?4");
+
     private static final String QUERY = String.format(Locale.ROOT, """
             SELECT s.instance_id, s.namespace, s.service, s.host, s.port, s.zone, s.version,
                 coalesce(n.name, s.node_id) AS node, s.node_id, s.updated_at,
@@ -24,9 +27,8 @@ record InstanceList(Database database) {
             FROM service_instances s LEFT JOIN corrosion_members n ON n.id = s.node_id
             WHERE s.instance_id > ?1 AND (?2 = '' OR s.service = ?2) AND (?5 = '' OR s.node_id = ?5)
                 AND (?3 = '' OR (NOT s.callable OR s.standing = 'OUT'))
-                AND instr(lower(concat_ws(' ', s.instance_id, s.service, s.host || ':' || s.port, s.zone, s.version, n.name)),
-                    lower(?4)) > 0
-            ORDER BY s.instance_id LIMIT %d""", CallReason.COLUMNS, Page.SIZE + 1);
+                AND %s
+            ORDER BY s.instance_id LIMIT %d""", CallReason.COLUMNS, FOUND, Page.SIZE + 1);
 
     /** Characters shown of tags, metadata and checks. The query reads one more. */
     private static final int MAX_DETAIL = 2000;
@@ -57,6 +59,7 @@ record InstanceList(Database database) {
                 .with("nodeId", row.getString("node_id"))
                 .with("standing", callable ? row.getString("standing") : "OUT")
                 .with("reason", CallReason.text(PlainSql.row(row)))
+                .with("drained", row.getString("drained") != null)
                 .with("tags", detail(row.getString("tags")))
                 .with("metadata", detail(row.getString("metadata")))
                 .with("checks", detail(row.getString("checks")))

@@ -3,7 +3,6 @@ package dev.corrosion.console;
 import dev.corrosion.http.ApiException;
 import dev.corrosion.http.ApiExtension.Call;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -54,9 +53,9 @@ final class Page {
 
     /** Whether one of the texts contains what the request asks for, without regard to case. */
     static boolean matches(Call call, @Nullable String... texts) {
-        String wanted = text(call, "text").strip().toLowerCase(Locale.ROOT);
+        String wanted = text(call, "text").strip();
         for (String text : texts) {
-            if (text != null && text.toLowerCase(Locale.ROOT).contains(wanted)) {
+            if (text != null && TextSearch.contains(text, wanted)) {
                 return true;
             }
         }

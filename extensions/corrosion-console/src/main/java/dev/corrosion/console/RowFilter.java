@@ -24,7 +24,7 @@ final class RowFilter {
         }
         String name = SqlNames.quote(column);
         return switch (comparison) {
-            case "contains" -> "instr(lower(" + name + "), lower(" + literal(value) + ")) > 0";
+            case "contains" -> TextSearch.sql(name, literal(value));
             case "equal" -> name + " = " + literal(value);
             case "less" -> name + " < " + literal(value);
             case "greater" -> name + " > " + literal(value);

@@ -323,9 +323,9 @@ class ConsoleBrowserTests {
         await().untilAsserted(() -> assertThat(tab.text("#sql-result")).contains("9007199254740993", "x'00ff'"));
         assertThat(tab.isTrue("document.querySelector('#view img')")).isFalse();
         assertThat(tab.evaluate(
-                                "import('./csv.js').then(csv => csv.csvLine(['=1+2', '-7', '+1e3', '@x', '-2+3', 'a;b', null, '', `'=1`, `'a`, `'-7`, ' =1', [0, 255]]))")
+                                "import('./csv.js').then(csv => csv.csvLine(['=1+2', -7, '-7', '+1e3', '@x', '-2+3', 'a;b', null, '', `'=1`, `'a`, `'-7`, ' =1', [0, 255]]))")
                         .asString())
-                .isEqualTo("'=1+2,-7,+1e3,'@x,'-2+3,\"a;b\",,\"\",''=1,'a,'-7,' =1,\\x00ff\r\n");
+                .isEqualTo("'=1+2,-7,\"-7\",+1e3,'@x,'-2+3,\"a;b\",,\"\",''=1,'a,'-7,' =1,\\x00ff\r\n");
     }
 
     @Test
@@ -336,7 +336,7 @@ class ConsoleBrowserTests {
         application.write("INSERT INTO orders (id, item) VALUES (1000, 'late')");
 
         await().until(() -> tab.text("#sql-result").contains("241"));
-        assertThat(tab.text("#sql-status")).contains("since");
+        assertThat(tab.text("#sql-status")).contains("last changed at");
         application.write("DELETE FROM orders WHERE id = 1000");
     }
 
@@ -352,28 +352,6 @@ class ConsoleBrowserTests {
 
         await().until(() -> tab.text("#sql-status").equals("Done: 3 rows changed."));
         assertThat(count("sold")).isEqualTo(3);
-    }
-
-    @Test
-    void drainsAndResumesAService() {
-        logIn(WRITER);
-        view("instances/stock", "stock:1");
-        tab.click("#view summary");
-        assertThat(tab.isTrue("document.querySelector('#rule-for').value === ''"))
-                .isTrue();
-        tab.evaluate("document.querySelector('#rule-instance').value = 'stock:2'");
-        tab.click("#rule-Drain");
-        await().until(() -> tab.text("#view .result").contains("There are: (service stock, instance stock:1)"));
-        tab.ignoreErrors("400 ()");
-
-        tab.evaluate("document.querySelector('#rule-instance').value = 'stock:1'");
-        tab.click("#rule-Drain");
-        await().until(() -> tab.text("#view table").contains("Drained (service stock, instance stock:1) by console"));
-        assertThat(tab.checkAccessibility().get("violations")).isEmpty();
-        tab.screenshot(TARGET.resolve("console-drain.png"));
-
-        tab.click("#rule-Resume");
-        await().until(() -> tab.text("#view .result").startsWith("Resumed"));
     }
 
     @Test
@@ -530,7 +508,7 @@ class ConsoleBrowserTests {
         await().until(() -> tab.isTrue("document.activeElement.id === 'main'")); // the view has its data
         String controls =
                 "[...document.querySelectorAll('a, button, input, select, textarea, summary, [tabindex=\"0\"]')]"
-                        + ".filter(e => !e.disabled && e.checkVisibility())";
+                        + ".filter(e => !e.matches(':disabled') && e.checkVisibility())";
         // A refresh replaces the links in lists, so controls are told apart by their position.
         String note = "reached.add(" + controls + ".indexOf(document.activeElement));";
         int expected = tab.evaluate(controls + ".length").asInt();

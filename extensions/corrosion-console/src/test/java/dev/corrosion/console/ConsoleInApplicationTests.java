@@ -56,7 +56,7 @@ class ConsoleInApplicationTests {
                         + " SELECT v FROM n");
 
         HttpResponse<String> large = application.send(subscribe("SELECT id FROM orders; "));
-        assertThat(large.statusCode()).isEqualTo(400);
+        assertThat(large.statusCode()).isEqualTo(422);
         assertThat(large.body()).contains("more than 5000 rows", "LIMIT");
         assertThat(application.send(subscribe("SELECT missing FROM orders")).body())
                 .contains("line 1, column 8: no such column: missing");
@@ -106,11 +106,12 @@ class ConsoleInApplicationTests {
                 .send(subscribe("SELECT id, item FROM orders").build(), HttpResponse.BodyHandlers.ofInputStream());
         BufferedReader lines = new BufferedReader(new InputStreamReader(response.body(), StandardCharsets.UTF_8));
         assertThat(lines.readLine()).startsWith("{\"columns\"");
-        assertThat(lines.readLine()).startsWith("{\"eoq\"");
+        assertThat(lines.readLine()).isEqualTo("{\"eoq\":{\"rows\":0}}");
 
         application.write("INSERT INTO orders (id, item) VALUES (1, 'tea')");
 
-        assertThat(lines.readLine()).isEqualTo("{\"change\":[\"insert\",1,[1,\"tea\"],1]}");
+        assertThat(lines.readLine()).isEqualTo("{\"row\":[1,[1,\"tea\"]]}");
+        assertThat(lines.readLine()).isEqualTo("{\"eoq\":{\"rows\":1}}");
         // A shutdown that waited for the subscription would exceed the timeout of the test.
         application.close();
     }
@@ -123,7 +124,7 @@ class ConsoleInApplicationTests {
         start(type, LOCAL);
         HttpResponse<InputStream> response = HttpClient.newHttpClient()
                 .send(subscribe("SELECT id FROM orders").build(), HttpResponse.BodyHandlers.ofInputStream());
-        assertThat(application.node().status().subscriptions()).anyMatch(query -> query.subscribers() == 1);
+        await().until(() -> !isReleased());
         response.body().close();
 
         await().until(() -> {

@@ -38,7 +38,7 @@ public record ApiResponse(int status, Map<String, String> headers, Body body) {
      * Body that is sent in chunks as they become available. The server should flush each of them. An error means that the
      * response is incomplete: the server has to abort the connection or the HTTP/2 stream, so that the client notices.
      *
-     * @param endless whether the stream never completes regularly, but ends with an error
+     * @param endless whether the stream goes on until its source fails or the server stops
      */
     public record Stream(Flux<byte[]> chunks, boolean endless) implements Body {
 

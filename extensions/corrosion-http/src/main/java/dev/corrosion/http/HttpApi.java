@@ -76,6 +76,7 @@ public final class HttpApi implements ApiHandler, AutoCloseable {
     private final Subscriptions subscriptions;
     private final Updates updates;
     private final ClientSessions sessions;
+    private final Route liveResults;
 
     /** Extensions, such as discovery, have permits and threads that SQL requests cannot use up. */
     private final Gate extensionRequests;
@@ -136,6 +137,8 @@ public final class HttpApi implements ApiHandler, AutoCloseable {
         ReadAccess authorizer = new ReadAccess(corrosion, database);
         subscriptions = new Subscriptions(corrosion, authorizer, workers, streams, options);
         updates = new Updates(corrosion, workers, streams);
+        liveResults =
+                new Route("POST", requests, new LiveResults(corrosion, database, workers, streams, limits)::handle);
         sessions = new ClientSessions(corrosion, authorizer, this.extensions);
         routes = Map.of(
                 ROOT + "transactions",
@@ -183,18 +186,27 @@ public final class HttpApi implements ApiHandler, AutoCloseable {
                         return Mono.just(ready(request));
                     }
                     Caller caller = authenticator.caller(request);
-                    Route route = route(request.method(), request.path());
-                    if (!route.method().equals(request.method())) {
-                        throw ApiException.methodNotAllowed(route.method());
-                    }
-                    if (route.needsData()) {
-                        requireAvailable();
-                    }
-                    return caller.isOtherUser() && !route.isForAllLocalUsers()
-                            ? withUser(request).flatMap(user -> enter(route, request, user))
-                            : enter(route, request, caller);
+                    return serve(route(request.method(), request.path()), request, caller);
                 })
                 .onErrorResume(e -> Mono.just(Responses.error(answer(request, e))));
+    }
+
+    /** Like {@link #handle}, for a request of the console that posts a query to get its {@linkplain LiveResults live results}. */
+    public Mono<ApiResponse> follow(ApiRequest request) {
+        return Mono.defer(() -> serve(liveResults, request, authenticator.caller(request)))
+                .onErrorResume(e -> Mono.just(Responses.error(answer(request, e))));
+    }
+
+    private Mono<ApiResponse> serve(Route route, ApiRequest request, Caller caller) {
+        if (!route.method().equals(request.method())) {
+            throw ApiException.methodNotAllowed(route.method());
+        }
+        if (route.needsData()) {
+            requireAvailable();
+        }
+        return caller.isOtherUser() && !route.isForAllLocalUsers()
+                ? withUser(request).flatMap(user -> enter(route, request, user))
+                : enter(route, request, caller);
     }
 
     private static Mono<ApiResponse> enter(Route route, ApiRequest request, Caller caller) {

@@ -49,6 +49,15 @@ final class JsonLines {
         });
     }
 
+    /** @param rows number of all rows of a result, of which fewer may have been sent */
+    static byte[] endOfResult(int rows) {
+        return line(json -> {
+            json.writeObjectPropertyStart("eoq");
+            json.writeNumberProperty("rows", rows);
+            json.writeEndObject();
+        });
+    }
+
     static byte[] change(RowChange change, List<@Nullable Object> cells) {
         return line(json -> ChangeJson.writeChange(json, change, cells));
     }

@@ -39,10 +39,21 @@ final class Responses {
      * contains the error, if there is one, and the response is marked as incomplete.
      */
     static ApiResponse events(Map<String, String> headers, Flux<byte[]> lines) {
-        Flux<byte[]> unfinished = lines.onErrorResume(
-                        CorrosionException.class, e -> Flux.just(JsonLines.error(String.valueOf(e.getMessage()))))
-                .concatWith(Mono.error(UnfinishedStreamException::new));
-        return new ApiResponse(200, with(headers, LINES), new ApiResponse.Stream(Coalescing.of(unfinished), true));
+        return endless(headers, withErrorLine(lines).concatWith(Mono.error(UnfinishedStreamException::new)));
+    }
+
+    /** Like {@link #events}, but ends regularly, since a browser drops the unread lines of an incomplete response, and so the error. */
+    static ApiResponse eventsForPage(Flux<byte[]> lines) {
+        return endless(Map.of(), withErrorLine(lines));
+    }
+
+    private static Flux<byte[]> withErrorLine(Flux<byte[]> lines) {
+        return lines.onErrorResume(
+                CorrosionException.class, e -> Flux.just(JsonLines.error(String.valueOf(e.getMessage()))));
+    }
+
+    private static ApiResponse endless(Map<String, String> headers, Flux<byte[]> lines) {
+        return new ApiResponse(200, with(headers, LINES), new ApiResponse.Stream(Coalescing.of(lines), true));
     }
 
     private static ApiResponse json(int status, Map<String, String> headers, Consumer<JsonGenerator> properties) {

@@ -157,11 +157,16 @@ final class Subscriptions {
                 .flatMap(started -> started) // on the worker thread, since subscribing reads the database
                 .switchIfEmpty(Mono.error(() -> ApiException.overloaded("the node is shutting down")))
                 .onErrorMap(
-                        e -> e instanceof CorrosionException
-                                && !(e instanceof SubscriptionLostException)
-                                && !(e instanceof OverloadedException)
-                                && !(e instanceof HeapFullException),
+                        Subscriptions::isRefusal,
                         e -> new ApiException(ApiException.BAD_REQUEST, String.valueOf(e.getMessage()), e));
+    }
+
+    /** Returns whether a subscription has failed because of its query. */
+    static boolean isRefusal(Throwable e) {
+        return e instanceof CorrosionException
+                && !(e instanceof SubscriptionLostException)
+                && !(e instanceof OverloadedException)
+                && !(e instanceof HeapFullException);
     }
 
     private static UUID id(FirstEvent.Begun<SubscriptionEvent> started) {

@@ -2,11 +2,12 @@ const TOKEN = 'corrosion.token';
 
 let csrf = null; // name and value of the header that the application wants
 
-/** Error with the text of the node. The status is 0 if there was no answer. */
+/** Error with the text of the node. The status is 0 if there was no answer. The application may name its own page to log in. */
 export class ApiError extends Error {
-  constructor(status, message) {
+  constructor(status, message, login = null) {
     super(message);
     this.status = status;
+    this.login = login;
   }
 }
 
@@ -37,7 +38,7 @@ async function checked(response) {
       : `The server answered with status ${response.status}.`);
   }
   const answer = await response.json();
-  throw new ApiError(response.status, answer.error ?? 'status ' + response.status);
+  throw new ApiError(response.status, answer.error ?? 'status ' + response.status, response.headers.get('X-Corrosion-Login'));
 }
 
 /** Sends a request. If the session of the application has changed, its new CSRF token is fetched first. */
@@ -64,9 +65,10 @@ export async function put(operation, parameters = {}, body = '') {
   return response.json();
 }
 
-/** Keeps numbers that JavaScript would change, such as large integers, as text. */
+/** Keeps the digits of numbers that JavaScript would change, such as large integers. They are not strings, since an export tells the two apart. */
 function exact(_key, value, context) {
-  return typeof value === 'number' && context?.source && String(value) !== context.source ? context.source : value;
+  const digits = context?.source;
+  return typeof value === 'number' && digits && String(value) !== digits ? { digits, toString: () => digits } : value;
 }
 
 /** Runs a query and calls onLine with each object of the answer, until the stream ends. */
@@ -75,12 +77,14 @@ export async function stream(path, sql, signal, onLine) {
   const reader = response.body.pipeThrough(new TextDecoderStream()).getReader();
   let rest = '';
   for (;;) {
-    const { done, value } = await reader.read();
+    const { done, value } = await reader.read().catch(() => {
+      throw new ApiError(0, 'The connection to the node has ended. Run the query again.');
+    });
     if (done) return;
     const lines = (rest + value).split('\n');
     rest = lines.pop();
     for (const line of lines) {
-      if (signal.aborted) return;
+      signal.throwIfAborted();
       if (line) onLine(JSON.parse(line, exact));
     }
   }

@@ -9,9 +9,12 @@ const CHANGES_SHOWN = 10;
 function value(row) {
   if (row.value === null) return '–';
   if (!SECRET.test(row.key)) return row.value;
-  const place = h('span', {}, '•••••• ');
+  const place = h('span', { tabIndex: -1 }, '•••••• ');
   place.append(h('button', { type: 'button', className: 'quiet small', 'aria-label': 'Show the value of ' + row.key,
-    onclick: () => place.replaceChildren(h('span', {}, row.value)) }, 'Show'));
+    onclick: () => {
+      place.replaceChildren(h('span', {}, row.value));
+      place.focus();
+    } }, 'Show'));
   return place;
 }
 
@@ -58,7 +61,7 @@ const HISTORY = [
 /** The changes of the rows that the search finds, the earlier ones on request. */
 function changes(all, text) {
   const found = all.map(named).filter(({ namespace, application, profile, key }) =>
-    [namespace, application, profile, key].join(' ').toLowerCase().includes(text.toLowerCase()));
+    [namespace, application, profile, key].join(' ').toUpperCase().includes(text.toUpperCase()));
   if (found.length === 0) return h('p', { className: 'empty' }, text ? 'None of the latest changes matches.' : 'No changes.');
   const earlier = found.slice(CHANGES_SHOWN);
   return [table('Latest changes', HISTORY, found.slice(0, CHANGES_SHOWN)),
@@ -69,15 +72,11 @@ function changes(all, text) {
 export function showConfig() {
   const history = h('div');
   const list = new PagedList({
-    view: 'config', position: 'after', filter: 'Application, profile or key',
-    render: ({ rows, next }) => applications(rows, search() !== '', Boolean(next || list.at))
+    view: 'config', position: 'after', search: 'Application, profile or key',
+    render: ({ rows, next }) => applications(rows, search() !== '', Boolean(next) || list.page > 1),
+    shown: answer => replace(history, changes(answer.history, search()))
   });
-  const search = () => list.text.value.trim();
-  const show = list.show.bind(list);
-  list.show = answer => {
-    if (!list.at) replace(history, changes(answer.history, search()));
-    show(answer);
-  };
+  const search = () => list.filters.text.trim();
   let loaded = false;
   return {
     element: h('div', {}, h('section', { 'aria-labelledby': 'title' }, h('h1', { id: 'title' }, 'Configuration'), list.element),

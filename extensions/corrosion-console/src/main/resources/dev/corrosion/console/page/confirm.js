@@ -9,12 +9,12 @@ export const confirmWrite = (sql, rows) => confirm(sql, {
   danger: true
 });
 
-/** Asks whether to execute a statement. Returns a promise of the answer; Escape means no. */
-export function confirm(sql, { title, label, help, danger }) {
+/** Asks whether to make the change that a statement or a sentence describes. Returns a promise of the answer; Escape means no. */
+export function confirm(change, { title, label, help, danger }) {
   const yes = h('button', { className: danger ? 'primary danger' : 'primary', value: 'yes' }, label);
   const no = h('button', { value: 'no', autofocus: true }, 'Cancel');
   const dialog = h('dialog', { 'aria-labelledby': 'confirm-title' },
-    h('form', { method: 'dialog' }, h('h2', { id: 'confirm-title' }, title), h('pre', {}, sql), h('p', { className: 'note' }, help),
+    h('form', { method: 'dialog' }, h('h2', { id: 'confirm-title' }, title), h('pre', {}, change), h('p', { className: 'note' }, help),
       h('div', { className: 'bar' }, no, yes)));
   document.body.append(dialog);
   dialog.showModal();

@@ -1,3 +1,5 @@
+import { addressOf } from './address.js';
+
 /** Returns the element with an ID. */
 export const byId = id => document.getElementById(id);
 
@@ -34,7 +36,7 @@ export function replace(place, ...children) {
 
 /** Link to a view of this page; the names may be any text. */
 export const link = (text, view, ...names) =>
-  h('a', { href: '#' + [view, ...names.map(encodeURIComponent)].join('/'), 'data-key': [view, ...names].join('/') }, text);
+  h('a', { href: addressOf([view, ...names]), 'data-key': [view, ...names].join('/') }, text);
 
 /** Text with a symbol for a state, which does not depend on colour alone. */
 export const state = (name, text = name) => h('span', { className: 'state ' + name.toLowerCase() }, text);

@@ -33,7 +33,7 @@ export class FailedChanges {
     this.reason = h('p', { className: 'note' });
     this.all = h('div', { className: 'bar' }, Object.values(ACTIONS).map(action => this.button(action, action.all)));
     this.list = new PagedList({
-      view: 'failures', position: 'after', filter: 'Key, error or payload', parameters: () => ({ listener }),
+      view: 'failures', position: 'after', search: 'Key, error or payload', parameters: { listener },
       empty: 'No failed deliveries.', render: ({ rows }) => table('Failed deliveries', this.columns(), rows)
     });
     this.element = h('div', {}, h('h2', {}, 'Failed deliveries'), this.reason, this.all, this.result, this.list.element);
@@ -67,10 +67,12 @@ export class FailedChanges {
 
   async load() {
     await this.list.refresh();
-    this.all.hidden = !this.list.content.hasChildNodes() && !this.list.text.value;
+    this.all.hidden = !this.list.content.hasChildNodes() && !this.list.filters.text && this.list.page === 1;
   }
 
   async run(action, key) {
+    if (this.busy) return;
+    this.busy = true;
     const sql = action.sql(`WHERE listener = ${literal(this.listener)}${key === undefined ? ' AND retry = 0' : ` AND row_key = ${literal(key)}`}`);
     try {
       const { rows } = await put('write', {}, sql);
@@ -84,5 +86,6 @@ export class FailedChanges {
     } catch (e) {
       this.result.textContent = e.message;
     }
+    this.busy = false;
   }
 }

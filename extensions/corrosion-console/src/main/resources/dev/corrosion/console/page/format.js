@@ -10,6 +10,8 @@ export const count = value => (value === null || value === undefined ? '–' : v
 /** Number with the right form of a noun: "1 row", "2 rows". */
 export const plural = (value, noun) => `${count(value)} ${noun}${value === 1 ? '' : 's'}`;
 
+export const upper = text => text.charAt(0).toUpperCase() + text.slice(1);
+
 export function bytes(value) {
   if (value === null || value === undefined) return '–';
   let unit = 0;

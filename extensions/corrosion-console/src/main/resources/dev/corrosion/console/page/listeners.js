@@ -15,7 +15,7 @@ const LISTENERS = [
 /** Listeners whose changes one instance of the application handles. */
 export function showListeners() {
   const list = new PagedList({
-    view: 'listeners', filter: 'Listener', empty: 'No listener has run yet.', render: ({ rows }) => table('Listeners', LISTENERS, rows)
+    view: 'listeners', search: 'Listener', empty: 'No listener has run yet.', render: ({ rows }) => table('Listeners', LISTENERS, rows)
   });
   return {
     element: h('section', { 'aria-labelledby': 'title' }, h('h1', { id: 'title' }, 'Listeners'),
@@ -35,7 +35,7 @@ const RUNS = [
 export function showListener(_node, name = '') {
   const failed = new FailedChanges(name);
   const runs = new PagedList({
-    view: 'runs', filter: 'Node', parameters: () => ({ listener: name }),
+    view: 'runs', search: 'Node', parameters: { listener: name }, prefix: 'runs-',
     empty: 'No instance is running. Changes are pending until one starts.', render: ({ rows }) => table('Instances', RUNS, rows)
   });
   return {

@@ -1,7 +1,8 @@
 import './theme.js';
+import { readAddress, writeAddress } from './address.js';
 import { get, hasToken, setToken } from './api.js';
 import { byId, h } from './dom.js';
-import { plural } from './format.js';
+import { plural, upper } from './format.js';
 import { showConfig } from './config.js';
 import { showInstances, showServices } from './services.js';
 import { showListener, showListeners } from './listeners.js';
@@ -49,10 +50,17 @@ function fail(error) {
   byId('login').hidden = false;
   byId('login-reason').textContent = hasToken() ? 'This token is not valid: ' + error.message + '.' : upper(error.message) + '.';
   setToken(null);
-  byId('token').focus();
+  offerLogin(error.login);
 }
 
-const upper = text => text.charAt(0).toUpperCase() + text.slice(1);
+/** Offers the page on which the application itself gives out a token, as the sample does. That page gets the way back after its #. */
+function offerLogin(path) {
+  const page = path && new URL(path, location.href);
+  const button = byId('login-application');
+  button.hidden = page?.origin !== location.origin;
+  button.onclick = () => location.replace(`${page.origin}${page.pathname}#${location.pathname}${location.hash}`);
+  (button.hidden ? byId('token') : button).focus();
+}
 
 function showNode() {
   const problems = node.attention.filter(item => item.level === 'problem').length;
@@ -98,22 +106,14 @@ async function refresh() {
   }
 }
 
-/** Returns the parts of the address after #. A person may have typed it. */
-function address() {
-  try {
-    return location.hash.slice(1).split('/').map(decodeURIComponent);
-  } catch {
-    return [];
-  }
-}
-
 /** A node that refuses clients cannot list services, and its overview says why. */
 const firstView = () => (node.available && node.views.includes('services') ? 'services' : 'overview');
 
 /** Opens the view that the address names. */
 async function open() {
-  const [name = '', ...parameters] = address();
+  const [name = '', ...parameters] = readAddress().names;
   const view = Object.hasOwn(VIEWS, name) ? name : firstView();
+  if (view !== name) writeAddress({}, { names: [view] });
   for (const link of byId('views').querySelectorAll('a')) {
     if (link.hash === '#' + (PARENTS[view] ?? view)) link.setAttribute('aria-current', 'page');
     else link.removeAttribute('aria-current');
@@ -125,7 +125,7 @@ async function open() {
 }
 
 addEventListener('hashchange', async () => {
-  if (!node || location.hash === '#main') return;
+  if (!node) return;
   try {
     await open();
     byId('main').focus({ preventScroll: true });
@@ -135,6 +135,16 @@ addEventListener('hashchange', async () => {
   }
 });
 document.addEventListener('visibilitychange', refresh);
+// A double click is one action, even if the first click has put another button in its place. People do click fast to turn pages.
+addEventListener('click', event => {
+  if (event.detail < 2 || !event.target.closest('button') || event.target.closest('.pager')) return;
+  event.preventDefault();
+  event.stopPropagation();
+}, true);
+document.querySelector('.skip').onclick = event => {
+  event.preventDefault(); // the address names the view
+  byId('main').focus();
+};
 byId('login').onsubmit = event => {
   event.preventDefault();
   setToken(byId('token').value.trim());

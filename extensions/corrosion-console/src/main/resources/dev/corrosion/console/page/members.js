@@ -18,7 +18,7 @@ const FACTS = [
 /** All nodes of the cluster, as this one sees them. */
 export function showMembers() {
   const list = new PagedList({
-    view: 'members', filter: 'Name, region, address, state or version',
+    view: 'members', search: 'Name, region, address, state or version',
     render: ({ rows }) => table('Members', [NAME, ...FACTS], rows)
   });
   return {
@@ -38,13 +38,13 @@ export function showMember(node, id) {
   return {
     element: h('div', {}, h('p', { className: 'path' }, link('Members', 'members')), title, facts,
       instances && h('section', { 'aria-labelledby': 'registered' }, h('h2', { id: 'registered' }, 'Instances'), instances.element)),
-    async refresh() {
+    async refresh(current) {
       const { rows: [member] } = await get('members', { id });
       title.textContent = member ? member.name + (member.self ? ' (this node)' : '') : id;
       replace(facts, member
         ? h('dl', { className: 'pairs' }, FACTS.map(fact => pair(fact.title, fact.cell(member))), pair('Node ID', id))
         : h('p', { className: 'empty' }, 'No member with this ID is known here.'));
-      await instances?.refresh();
+      await instances?.refresh(current);
     }
   };
 }

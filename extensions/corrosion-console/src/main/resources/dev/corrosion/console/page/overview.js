@@ -1,6 +1,6 @@
 import { put } from './api.js';
 import { h, link, pair, replace } from './dom.js';
-import { bytes, count, millis, plural, since, time } from './format.js';
+import { bytes, count, millis, plural, since, time, upper } from './format.js';
 
 const FULL = 0.5; // share of a queue from which it is worth a look
 
@@ -102,7 +102,7 @@ class Operations {
   async run(name) {
     try {
       const { text } = await put(name);
-      this.result.textContent = text.charAt(0).toUpperCase() + text.slice(1) + '.';
+      this.result.textContent = upper(text) + '.';
     } catch (e) {
       this.result.textContent = e.message;
     }

@@ -1,7 +1,7 @@
 import { h, link, state } from './dom.js';
 import { count } from './format.js';
 import { PagedList, table } from './list.js';
-import { trafficForm } from './traffic.js';
+import { TrafficRules } from './traffic.js';
 
 const STATES = ['UP', 'SUSPECT', 'KEPT', 'OUT']; // best first, named as in SQL and on the command line
 const MEANING = 'Callers use the instances that are UP. If there are none, they use those that are SUSPECT, and then those that are KEPT. They never use one that is OUT.';
@@ -17,7 +17,7 @@ const SERVICES = [
 /** Services with the numbers of their instances. */
 export function showServices() {
   const list = new PagedList({
-    view: 'services', filter: 'Service', render: ({ rows }) => table('Services', SERVICES, rows)
+    view: 'services', search: 'Service', render: ({ rows }) => table('Services', SERVICES, rows)
   });
   return {
     element: h('section', { 'aria-labelledby': 'title' }, h('h1', { id: 'title' }, 'Services'),
@@ -56,25 +56,32 @@ const INSTANCES = [
   { title: 'Version', cell: instance => instance.version || '–' }
 ];
 
-/** List of the instances of a { service } or { node }, with the reason why one is not called. */
+/** List of the instances of a { service } or { node }, with the reason why one is not called, and a button to drain or resume it. */
 export function instanceList(selection) {
-  const only = h('input', { type: 'checkbox', id: 'only-out' });
+  const rules = new TrafficRules(() => list.refresh());
+  const columns = [...INSTANCES, { title: 'Calls', cell: instance => rules.button(instance) }];
   const list = new PagedList({
-    view: 'instances', position: 'after', filter: 'ID, address, node, zone or version',
-    parameters: () => ({ ...selection, only: only.checked ? 'out' : '' }),
-    render: ({ rows }) => table('Instances', INSTANCES, rows)
-  }).add(h('label', { className: 'check' }, only, ' OUT only'));
-  only.onchange = () => list.restart();
-  return list;
+    view: 'instances', position: 'after', search: 'ID, address, node, zone or version', parameters: selection, filters: ['only'],
+    render: ({ rows }) => table('Instances', columns, rows)
+  });
+  const only = h('input', { type: 'checkbox', id: 'only-out', checked: list.filters.only !== '' });
+  only.onchange = () => list.filter({ only: only.checked ? 'out' : '' });
+  list.add(h('label', { className: 'check' }, only, ' OUT only'));
+  return {
+    element: h('div', {}, 'service' in selection && rules.form(selection.service), rules.element, list.element),
+    refresh: ({ readOnly }) => {
+      rules.permit(readOnly);
+      return list.refresh();
+    }
+  };
 }
 
 /** Instances of one service, or of all. */
 export function showInstances(_node, service = '') {
-  const list = instanceList({ service });
+  const instances = instanceList({ service });
   return {
     element: h('section', { 'aria-labelledby': 'title' }, h('p', { className: 'path' }, link('Services', 'services')),
-      h('h1', { id: 'title' }, service || 'All instances'), h('p', { className: 'note' }, MEANING),
-      trafficForm(service, () => list.refresh()), list.element),
-    refresh: () => list.refresh()
+      h('h1', { id: 'title' }, service || 'All instances'), h('p', { className: 'note' }, MEANING), instances.element),
+    refresh: instances.refresh
   };
 }

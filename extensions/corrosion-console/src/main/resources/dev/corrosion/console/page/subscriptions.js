@@ -17,7 +17,7 @@ const COLUMNS = [
 /** Queries that the node keeps up to date for its subscribers. */
 export function showSubscriptions() {
   const list = new PagedList({
-    view: 'subscriptions', filter: 'Query text', render: ({ rows }) => table('Subscriptions', COLUMNS, rows)
+    view: 'subscriptions', search: 'Query text', render: ({ rows }) => table('Subscriptions', COLUMNS, rows)
   });
   return {
     element: h('section', { 'aria-labelledby': 'title' }, h('h1', { id: 'title' }, 'Subscriptions'),

@@ -1,5 +1,5 @@
 import { h, link } from './dom.js';
-import { bytes, count, since } from './format.js';
+import { bytes, count, time } from './format.js';
 import { PagedList, table } from './list.js';
 import { rowTable } from './rows.js';
 
@@ -15,9 +15,9 @@ const TABLES = [
 export function showTables() {
   const counted = h('p', { className: 'note' });
   const list = new PagedList({
-    view: 'tables', filter: 'Table',
+    view: 'tables', search: 'Table',
     render: ({ rows, countedAt }) => {
-      counted.textContent = `Counted ${since(countedAt)} ago. Tombstones are records of deleted rows. The size includes indexes, but not replication metadata.`;
+      counted.textContent = `Counted at ${time(countedAt)}. Tombstones are records of deleted rows. The size includes indexes, but not replication metadata.`;
       return table('Tables', TABLES, rows);
     }
   }).add(h('button', { type: 'button', onclick: () => list.refresh() }, 'Refresh'));
@@ -38,23 +38,34 @@ export function showRows(_node, name) {
     Object.entries(COMPARISONS).map(([value, text]) => h('option', { value }, text)));
   const value = h('input', { 'aria-label': 'Value', placeholder: 'Value', autocomplete: 'off', spellcheck: false });
   const query = h('p', { className: 'note' });
+  const option = name => h('option', { value: name }, name);
+  const enable = () => {
+    comparison.disabled = !column.value;
+    value.disabled = !column.value || comparison.value === 'null';
+    if (value.disabled) value.value = '';
+  };
+  const showFilter = () => {
+    column.value = list.filters.column;
+    comparison.value = list.filters.is || 'contains';
+    value.value = list.filters.value;
+    enable();
+  };
   const list = new PagedList({
-    view: 'rows', position: 'after',
-    parameters: () => ({ table: name, column: column.value, is: comparison.value, value: value.value }),
-    render: answer => {
-      if (column.length === 1) column.append(...answer.columns.map(text => h('option', { value: text }, text)));
-      return rowTable('Rows of ' + name, answer.columns, answer.rows);
+    view: 'rows', position: 'after', parameters: { table: name }, filters: ['column', 'is', 'value'], moved: showFilter,
+    render: answer => rowTable('Rows of ' + name, answer.columns, answer.rows),
+    shown: answer => {
+      const chosen = column.value;
+      column.replaceChildren(column.firstChild, ...answer.columns.map(option));
+      column.value = chosen;
+      query.replaceChildren(link('Open in the SQL view', 'sql', answer.sql), ' to edit the query or export its result.');
     }
   });
-  const show = list.show.bind(list);
-  list.show = answer => {
-    query.replaceChildren(link('Open in the SQL view', 'sql', answer.sql), ' to edit the query or export its result.');
-    show(answer);
-  };
-  const form = h('form', { className: 'bar filters' }, column, comparison, value, h('button', { className: 'primary' }, 'Filter'));
+  if (list.filters.column) column.append(option(list.filters.column)); // the others come with the rows
+  showFilter();
+  const form = h('form', { className: 'bar filters', onchange: enable }, column, comparison, value, h('button', { className: 'primary' }, 'Filter'));
   form.onsubmit = event => {
     event.preventDefault();
-    list.restart();
+    list.filter({ column: column.value, is: column.value && comparison.value, value: value.value });
   };
   let loaded = false;
   return {
