@@ -26,7 +26,7 @@ corrosion:
   console:
     enabled: true # at /corrosion; console.html opens it with the token below
   http:
-    base-path: /corrosion # used by the SQL section of the page
+    base-path: /corrosion # the HTTP API, for programs that have the token below
     durable-subscriptions: false
     tokens:
       - name: page

@@ -8,8 +8,8 @@ const SECONDS = 45; // length of the chart
 const RECENT = 3; // seconds that the figures cover
 
 const rows = new Map(); // by name of the instance
-const seconds = []; // calls that were completed in each second, and the instances that were slow
-let completed = [];
+const seconds = []; // calls of all open pages in each second, as the gateway has counted them, and the instances that were slow
+let durations = [[]]; // of this page's calls, in the recent seconds and the current one
 let failed = 0;
 let inFlight = 0;
 let timers = [];
@@ -19,8 +19,8 @@ async function once() {
   inFlight++;
   const start = performance.now();
   try {
-    const { askedBy, answeredBy } = await call('GET', '/orders/availability/tea');
-    completed.push({ instances: [askedBy, answeredBy], millis: performance.now() - start });
+    await call('GET', '/api/calls');
+    durations.at(-1).push(performance.now() - start);
   } catch {
     failed++; // a failed call is only counted
   } finally {
@@ -28,24 +28,28 @@ async function once() {
   }
 }
 
-const percent = (name, calls) => Math.round(100 * calls.filter(one => one.instances.includes(name)).length / (calls.length || 1));
+const sum = (list, value) => list.reduce((total, one) => total + value(one), 0);
+const percent = (name, some) => Math.round(100 * sum(some, second => second.byInstance[name] ?? 0) / (sum(some, second => second.calls) || 1));
 
-function endSecond() {
-  if (document.hidden) return;
-  seconds.push({ calls: completed, slow: [...rows.keys()].filter(name => rows.get(name).instance.slow) });
+function showSecond(counted) {
+  seconds.push({ ...counted, slow: [...rows.keys()].filter(name => rows.get(name).instance.slow) });
   if (seconds.length > SECONDS) seconds.shift();
-  completed = [];
-  const recent = seconds.slice(-RECENT).flatMap(second => second.calls);
+  const recent = seconds.slice(-RECENT);
   for (const [name, row] of rows) {
-    row.share.textContent = percent(name, recent) + ' %';
+    row.share.textContent = recent.some(second => second.calls) ? percent(name, recent) + ' %' : '–';
     row.chart.replaceChildren(...seconds.map(second => h('i', {
       className: second.slow.includes(name) ? 'slow' : '',
-      style: `width: ${100 / SECONDS}%; --share: ${percent(name, second.calls)}%`
+      style: `width: ${100 / SECONDS}%; --share: ${percent(name, [second])}%`
     })));
   }
-  const median = recent.map(one => one.millis).sort((a, b) => a - b)[recent.length >> 1];
-  const rate = Math.round(recent.length / Math.min(RECENT, seconds.length));
-  byId('tally').textContent = `${rate} calls a second, median ${millis(median)}, ${failed} failed`;
+}
+
+function showTally() {
+  if (document.hidden) return;
+  const recent = durations.flat().sort((a, b) => a - b);
+  const rate = Math.round(recent.length / durations.length);
+  byId('tally').textContent = `${rate} calls a second from this page, median ${millis(recent[recent.length >> 1])}, ${failed} failed`;
+  durations = [...durations, []].slice(-RECENT);
 }
 
 function createRow(name) {
@@ -78,13 +82,16 @@ function showInstances(all) {
 
 function toggle() {
   timers.forEach(clearInterval);
-  timers = timers.length ? [] : [setInterval(once, INTERVAL_MILLIS), setInterval(endSecond, 1000)];
+  timers = timers.length ? [] : [setInterval(once, INTERVAL_MILLIS), setInterval(showTally, 1000)];
   byId('calls').textContent = timers.length ? 'Stop calling' : 'Start calling';
+  byId('tally').textContent = timers.length ? 'Calling…' : `This page is not calling, ${failed} failed`;
+  durations = [[]];
 }
 
 /** Sends calls through the gateway and shows how they are shared among the instances. */
 export function showCalls(isGateway) {
   on('instances', showInstances);
+  if (isGateway) on('calls', showSecond);
   byId('calls').onclick = toggle;
   if (isGateway) toggle();
   else byId('tally').textContent = 'The page of the gateway sends the calls.';

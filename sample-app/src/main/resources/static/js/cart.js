@@ -1,3 +1,4 @@
+import { record, watch } from './address.js';
 import { byId, call, h } from './dom.js';
 
 const TIMEOUT_MILLIS = 10_000;
@@ -9,11 +10,14 @@ let followed;
 const say = text => { byId('cart-result').textContent = text; };
 const path = customer => '/orders/carts/' + encodeURIComponent(customer);
 
-/** Follows the live query of one customer, in place of the former one. */
+/** Follows the live query of one customer, in place of the former one. Null closes the cart. */
 function follow(customer) {
   clearTimeout(retry);
   source?.close();
   followed = customer;
+  byId('cart-items').replaceChildren();
+  say(customer ? 'Opening the cart…' : 'No cart is open.');
+  if (!customer) return;
   source = new EventSource(path(customer) + '/live');
   source.onmessage = message => {
     const items = JSON.parse(message.data);
@@ -22,6 +26,7 @@ function follow(customer) {
   };
   source.onerror = () => {
     say('The cart is not available. Reconnecting…');
+    byId('cart-items').replaceChildren();
     if (source.readyState === EventSource.CLOSED) retry = setTimeout(follow, 1000, customer);
   };
 }
@@ -37,15 +42,21 @@ async function put({ customer, product, quantity }) {
 }
 
 /** Handles the form of the cart. Only the live query shows items, also those that this page has put in. */
-export function showCart() {
+export function showCart(isGateway) {
+  const fields = byId('cart').elements;
   byId('cart').onsubmit = event => {
     event.preventDefault();
-    const fields = event.target.elements;
-    if (fields.customer.value !== followed) {
-      say('Opening the cart…');
-      byId('cart-items').replaceChildren();
-      follow(fields.customer.value);
-    }
+    if (fields.customer.value !== followed) follow(fields.customer.value);
+    record('customer', followed, true);
     if (event.submitter === byId('cart-put')) put(fields);
   };
+  byId('cart').onkeydown = event => {
+    if (event.key !== 'Enter' || ![fields.product, fields.quantity].includes(event.target)) return;
+    event.preventDefault(); // the browser would choose the first button, which only opens the cart
+    byId('cart-put').click();
+  };
+  watch('customer', customer => {
+    fields.customer.value = customer ?? fields.customer.defaultValue;
+    follow(isGateway && fields.customer.validity.valid ? customer : null);
+  });
 }

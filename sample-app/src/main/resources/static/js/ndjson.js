@@ -1,6 +1,9 @@
+/** Keeps the digits of numbers that JavaScript would change, such as large integers. */
+const exact = (_key, value, context) => (typeof value === 'number' && context?.source && String(value) !== context.source ? context.source : value);
+
 /**
- * Sends a POST request and calls onLine with each JSON object of the response as it arrives. Returns when the stream
- * ends.
+ * Sends a POST request and calls onLine with each JSON object of the response as it arrives, and the status. Returns when the
+ * stream ends.
  */
 export async function stream(path, { token, body, signal, onLine }) {
   const response = await fetch(path, {
@@ -18,7 +21,8 @@ export async function stream(path, { token, body, signal, onLine }) {
     const lines = (rest + (value ?? '')).split('\n');
     rest = done ? '' : lines.pop();
     for (const line of lines) {
-      if (line.trim()) onLine(JSON.parse(line));
+      signal.throwIfAborted();
+      if (line.trim()) onLine(JSON.parse(line, exact), response.status);
     }
     if (done) return;
   }

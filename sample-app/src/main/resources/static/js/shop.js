@@ -1,18 +1,29 @@
 import { byId, call, h } from './dom.js';
 import { on } from './live.js';
 
+const TIMEOUT_MILLIS = 10_000;
+
 let stock = new Map();
+let ordering = false;
+let unconfirmed = null; // the latest order, until it is known to be placed
 
 const say = text => { byId('shop-result').textContent = text; };
 
 async function order({ product, quantity }) {
-  const id = crypto.randomUUID(); // chosen by the client, so that a repeated request does not create a second order
+  if (ordering) return;
+  ordering = true;
+  const wanted = { item: product.value, quantity: quantity.valueAsNumber };
+  // The client chooses the ID, and keeps it after a failure, so that a repeated request does not create a second order.
+  if (unconfirmed?.item !== wanted.item || unconfirmed.quantity !== wanted.quantity) unconfirmed = { ...wanted, id: crypto.randomUUID() };
+  say('Ordering…');
   try {
-    const done = await call('PUT', '/orders/' + id, { item: product.value, quantity: quantity.valueAsNumber });
+    const done = await call('PUT', '/orders/' + unconfirmed.id, wanted, AbortSignal.timeout(TIMEOUT_MILLIS));
+    unconfirmed = null;
     say(`${done.quantity} ${done.item}, taken by ${done.takenBy}.`);
   } catch (e) {
-    say('Failed to place the order: ' + e.message);
+    say(e.name === 'TimeoutError' ? 'The order got no answer. Order again; it is not placed twice.' : 'Failed to place the order: ' + e.message);
   }
+  ordering = false;
 }
 
 async function race(item) {

@@ -1,7 +1,10 @@
+import { record, watch } from './address.js';
 import { byId, call, h } from './dom.js';
 import { stream } from './ndjson.js';
 
 const MAX_ROWS = 200;
+const NOT_LIVE = 422; // status for a query that can be run, but not followed
+const ADDRESS_MILLIS = 400; // browsers limit how often a page may change its address
 const EXAMPLES = {
   'Healthy instances': 'SELECT service, count(*) AS instances\nFROM healthy_instances\nGROUP BY service',
   'Services by region': 'SELECT m.name, m.region, m.state, s.service, s.port\nFROM corrosion_members m\nLEFT JOIN services s ON s.node_id = m.id\nORDER BY m.region, m.name',
@@ -10,13 +13,16 @@ const EXAMPLES = {
 
 let running = null; // AbortController of the current subscription
 let result = null;
+let asked = null; // the query that was run last, until it is edited
+let timer = null;
 
-/** Result table, with rows by the ID that the node assigned to them. */
+const shown = value => (Array.isArray(value) ? `x'${value.map(byte => byte.toString(16).padStart(2, '0')).join('')}'` : String(value));
+
+/** Result table. The node sends the result again after each change, so the rows keep the order of the query. */
 class Result {
 
   constructor(columns) {
-    this.rows = new Map();
-    this.changes = 0;
+    this.arriving = [];
     this.body = h('tbody');
     byId('sql-result').replaceChildren(h('table', {},
       h('caption', { className: 'visually-hidden' }, 'Live result'),
@@ -24,27 +30,16 @@ class Result {
       this.body));
   }
 
-  put(number, values, fresh) {
-    const row = h('tr', { className: fresh ? 'fresh' : '' }, ...values.map(value =>
-      h('td', { className: value === null ? 'empty' : '' }, value === null ? 'null' : String(value))));
-    if (this.rows.has(number)) this.rows.get(number).replaceWith(row);
-    else if (this.rows.size < MAX_ROWS) this.body.append(row);
-    this.rows.set(number, row);
-  }
-
-  change([type, number, values]) {
-    this.changes++;
-    if (type === 'delete') {
-      this.rows.get(number)?.remove();
-      this.rows.delete(number);
-    } else this.put(number, values, true);
-  }
-
-  show() {
-    const rows = this.rows.size === 1 ? '1 row' : this.rows.size + ' rows';
-    const some = this.rows.size > MAX_ROWS ? `, first ${MAX_ROWS} shown` : '';
-    const changes = this.changes === 1 ? '1 change since' : this.changes + ' changes since';
-    byId('sql-status').textContent = `Live: ${rows}${some}, ${changes}.`;
+  /** Shows the rows that have arrived, and marks those that are new. */
+  show(size) {
+    const rows = this.arriving.splice(0).slice(0, MAX_ROWS);
+    const before = this.shown;
+    this.shown = new Set(rows.map(values => JSON.stringify(values)));
+    this.body.replaceChildren(...rows.map(values => h('tr', { className: before && !before.has(JSON.stringify(values)) ? 'fresh' : '' },
+      ...values.map(value => h('td', { className: value === null ? 'empty' : '' }, shown(value))))));
+    const some = size > MAX_ROWS ? `, first ${MAX_ROWS} shown` : '';
+    const changed = before ? `, last changed at ${new Date().toLocaleTimeString('sv')}` : '';
+    byId('sql-status').textContent = `Live: ${size === 1 ? '1 row' : size + ' rows'}${some}${changed}.`;
   }
 }
 
@@ -62,12 +57,23 @@ function fail(text) {
   query.setSelectionRange(start, start + word.length);
 }
 
-function onLine(message) {
-  if (message.error) { result = null; byId('sql-status').textContent = ''; fail(message.error); return; }
+function onLine(message, status) {
   if (message.columns) result = new Result(message.columns);
-  if (message.row) result.put(message.row[0], message.row[1], false);
-  if (message.change) result.change(message.change);
-  if (message.eoq || message.change) result.show();
+  if (message.row) result.arriving.push(message.row[1]);
+  if (message.eoq) result.show(message.eoq.rows);
+  if (!message.error) return;
+  stop();
+  byId('sql-status').textContent = '';
+  fail(message.error + (status === NOT_LIVE ? '. The console runs this query once if you turn off its live updates.' : ''));
+}
+
+/** Puts the query into the address. Back returns to each query that was run, but not to each keystroke. */
+function recordQuery() {
+  clearTimeout(timer);
+  timer = null;
+  if (byId('query').value === asked) return;
+  record('sql', byId('query').value, asked !== null);
+  asked = null;
 }
 
 function stop() {
@@ -78,6 +84,8 @@ function stop() {
 
 async function run() {
   stop();
+  const sql = byId('query').value;
+  asked = sql;
   const mine = new AbortController();
   running = mine;
   byId('sql-error').textContent = '';
@@ -87,7 +95,8 @@ async function run() {
   byId('sql-stop').disabled = false;
   try {
     const { token } = await call('GET', '/api/read-token'); // generated at each start of the node
-    await stream('/corrosion/v1/subscriptions', { token, body: byId('query').value, signal: mine.signal, onLine });
+    // The console's stream has the rows in their order, which the changes of /v1/subscriptions do not tell.
+    await stream('/corrosion/api/subscribe', { token, body: sql, signal: mine.signal, onLine });
   } catch (e) {
     if (!mine.signal.aborted) {
       byId('sql-status').textContent = '';
@@ -99,19 +108,26 @@ async function run() {
 
 /** Runs queries whose results are updated after each change. */
 export function showSql() {
-  byId('query').value = Object.values(EXAMPLES)[0];
+  const submit = () => {
+    recordQuery();
+    run();
+  };
   byId('examples').replaceChildren(...Object.entries(EXAMPLES).map(([name, sql]) => h('button', {
     type: 'button',
     className: 'quiet',
     textContent: name,
-    onclick: () => { byId('query').value = sql; run(); }
+    onclick: () => { byId('query').value = sql; submit(); }
   })));
-  byId('sql').onsubmit = event => { event.preventDefault(); run(); };
-  byId('query').onkeydown = event => { if (event.key === 'Enter' && (event.ctrlKey || event.metaKey)) run(); };
+  byId('sql').onsubmit = event => { event.preventDefault(); submit(); };
+  byId('query').onkeydown = event => { if (event.key === 'Enter' && (event.ctrlKey || event.metaKey)) submit(); };
+  byId('query').oninput = () => { timer ??= setTimeout(recordQuery, ADDRESS_MILLIS); };
   byId('sql-stop').onclick = () => {
     stop();
     byId('sql-status').textContent = 'Stopped.';
     byId('query').focus();
   };
-  run();
+  watch('sql', sql => { // the token can only read, so a link cannot write
+    byId('query').value = sql ?? Object.values(EXAMPLES)[0];
+    run();
+  });
 }

@@ -52,14 +52,16 @@ class PageController {
     private final CorrosionTemplate corrosion;
     private final ServerSentEvents events;
     private final Pulses pulses;
+    private final Calls calls;
     private final CountRace race;
     private final Slowdown slowdown;
 
     PageController(
-            CorrosionTemplate corrosion, ServerSentEvents events, Pulses pulses, CountRace race, Slowdown slowdown) {
+            CorrosionTemplate corrosion, ServerSentEvents events, Pulses pulses, Calls calls, CountRace race, Slowdown slowdown) {
         this.corrosion = corrosion;
         this.events = events;
         this.pulses = pulses;
+        this.calls = calls;
         this.race = race;
         this.slowdown = slowdown;
     }
@@ -100,7 +102,13 @@ class PageController {
                 rows("stock", StockRow.class, STOCK),
                 rows("orders", OrderRow.class, ORDERS),
                 roundTrips(),
+                calls.seconds().map(second -> event("calls", second)),
                 pulses.answers().map(answer -> event("answer", answer))));
+    }
+
+    @GetMapping("/calls")
+    Mono<Calls.Way> call() {
+        return calls.call();
     }
 
     @PostMapping("/pulses")

@@ -90,9 +90,9 @@ class PageBrowserIT {
         tab.size(1200, 1000);
         tab.prefer("light");
         tab.navigate(nodes.get(0).url());
-        await().until(() -> states().size() == nodes.size());
+        await().until(() -> states().size() >= nodes.size()); // a killed node stays in the list
         await().until(() -> tab.text("#sql-status").startsWith("Live:"));
-        await().until(() -> texts("#shares button").size() == nodes.size() - 1);
+        await().until(() -> texts("#shares button").size() >= nodes.size() - 1);
     }
 
     @AfterEach
@@ -179,6 +179,136 @@ class PageBrowserIT {
             cart(third, "guest", "tea", "#cart-put");
             await().until(() -> third.text("#cart-result").contains("close a tab"));
         }
+    }
+
+    @Test
+    @Order(3)
+    void enterSetsThePiecesAndReloadKeepsTheCart() {
+        String customer = "Ann & Bö #1=?";
+        tab.type("#cart [name=customer]", customer);
+        tab.pressEnter();
+        await().until(() -> tab.text("#cart-result").equals("The cart of " + customer + " is empty."));
+
+        tab.type("#cart [name=quantity]", "7");
+        tab.pressEnter();
+        await().until(() -> tab.text("#cart-items").equals("7 tea"));
+
+        tab.reload();
+        await().until(() -> tab.text("#cart-items").equals("7 tea"));
+        assertThat(tab.value("#cart [name=customer]")).isEqualTo(customer);
+    }
+
+    @Test
+    @Order(3)
+    void addressKeepsCustomerAndQueryPastTheSkipLink() {
+        String sql = "SELECT 9007199254740993, x'00ff', '&#?' FROM stock LIMIT 1";
+        cart(tab, "bob", "tea", "#cart-open");
+        query(sql);
+        tab.focus(".skip");
+        tab.pressEnter();
+        assertThat(tab.evaluate("document.activeElement.id").asString()).isEqualTo("main");
+
+        tab.reload();
+
+        await().untilAsserted(() ->
+                assertThat(texts("#sql-result td")).containsExactly("9007199254740993", "x'00ff'", "&#?"));
+        assertThat(tab.value("#query")).isEqualTo(sql);
+        await().until(() -> tab.text("#cart-result").equals("The cart of bob is empty."));
+    }
+
+    @Test
+    @Order(4)
+    void liveQueryKeepsItsOrder() {
+        query("SELECT item, on_hand FROM stock WHERE item <> 'tea' ORDER BY on_hand, item");
+        await().until(() -> texts("#sql-result td:first-child").equals(List.of("cocoa", "coffee")));
+
+        tab.choose("#order [name=product]", "coffee");
+        tab.type("#order [name=quantity]", "500");
+        tab.pressEnter();
+
+        await().untilAsserted(
+                        () -> assertThat(texts("#sql-result td")).containsExactly("coffee", "500", "cocoa", "1000"));
+    }
+
+    @Test
+    @Order(5)
+    void doubleClickPlacesOneOrder() {
+        tab.evaluate("""
+                window.orders = 0;
+                const original = fetch;
+                window.fetch = (address, options) => {
+                  if (options.method === 'PUT') orders++;
+                  return original(address, options);
+                };
+                0""");
+
+        tab.clickTwice("#order .primary");
+        await().until(() -> tab.text("#shop-result").startsWith("3 tea"));
+        tab.clickWithMouse("#order .primary", 2); // the answer can be faster than the second click
+        assertThat(tab.evaluate("orders").asInt()).isOne();
+
+        tab.clickWithMouse("#order .primary", 1);
+        assertThat(tab.evaluate("orders").asInt()).isEqualTo(2);
+    }
+
+    @Test
+    @Order(5)
+    void stoppedCallsLeaveNoRate() {
+        await().until(() -> share("orders-1") == 100);
+
+        tab.click("#calls");
+
+        assertThat(tab.text("#tally")).doesNotContain("a second");
+        await().until(() -> share("orders-1") == -1);
+    }
+
+    /** A second window whose calls alternate with those of the first, as they do if both have the same interval. */
+    @Test
+    @Order(7)
+    void sharesIncludeTheCallsOfOtherWindows() {
+        int before = tab.evaluate("""
+                const original = fetch;
+                let turn = Promise.resolve();
+                window.fetch = (address, options) => {
+                  const own = turn.then(() => original(address, options));
+                  turn = own.then(() => original(address, options)).then(other => other.text());
+                  return own;
+                };
+                document.querySelectorAll('#calls-stock-1 .chart i').length""").asInt();
+        await().until(() -> texts("#calls-stock-1 .chart i").size() > before + 4);
+
+        await().until(() -> share("stock-1") >= 35 && share("stock-2") >= 35);
+    }
+
+    @Test
+    @Order(8)
+    void pastedLinkAndLogOutLeadBackIntoTheConsole() {
+        String link = nodes.get(0).url() + "/corrosion/#rows/deliveries?column=item&is=equal&value=tea";
+        tab.click("#calls");
+        tab.load(() -> tab.navigate(link));
+        enterConsole(link);
+
+        tab.load(() -> tab.click("#forget"));
+        enterConsole(link);
+    }
+
+    @Test
+    @Order(8)
+    void wayIntoTheConsoleLeadsNowhereElse() {
+        tab.click("#calls");
+        tab.navigate(nodes.get(0).url() + "/console.html#" + nodes.get(1).url() + "/corrosion/");
+
+        await().ignoreExceptions().until(() -> tab.text("#view").contains("stock"));
+        assertThat(tab.address()).startsWith(nodes.get(0).url() + "/corrosion/");
+    }
+
+    private void enterConsole(String link) {
+        await().until(() -> tab.text("#login :focus").equals("Log in through the application"));
+        tab.screenshot(TARGET.resolve("page-console-login.png"));
+        tab.ignoreErrors("401 (Unauthorized)");
+        tab.load(tab::pressEnter);
+        await().ignoreExceptions().until(() -> tab.text("#view").contains("1 found"));
+        assertThat(tab.address()).isEqualTo(link);
     }
 
     private static void cart(Tab page, String customer, String item, String button) {
@@ -308,6 +438,8 @@ class PageBrowserIT {
                 }).observe(document.querySelector('#nodes'), { childList: true, subtree: true })""");
         await().until(() -> share("stock-2") > 0);
         assertThat(tab.text("#sql-result")).containsPattern("stock\\s+2");
+        tab.click("#pulse");
+        await().until(() -> tab.text("#pulse-result").startsWith("All 4 nodes have responded"));
 
         nodes.remove(3).kill();
 
@@ -323,6 +455,7 @@ class PageBrowserIT {
         await().untilAsserted(() -> assertThat(texts("#services .state")).contains("OUT"));
         await().until(() -> tab.text("#sql-result").matches("(?s).*stock\\s+1.*"));
         assertThat(tab.text("#news")).contains("stock-2 is down");
+        assertThat(texts("#nodes tr:has(.down) .number")).containsExactly("–", "–");
         await().until(() -> !tab.text("#orders").contains("not shipped yet"));
         await().until(() -> share("stock-1") == 100);
 
@@ -334,6 +467,29 @@ class PageBrowserIT {
         tab.screenshot(TARGET.resolve("page-down.png"));
         tab.prefer("dark");
         assertThat(tab.checkAccessibility().get("violations")).isEmpty();
+    }
+
+    @Test
+    @Order(10)
+    void nodeThatJoinsLaterHasNoTimeForAnEarlierChange() {
+        tab.click("#calls");
+        tab.click("#pulse");
+        String result = await().until(() -> tab.text("#pulse-result"), text -> text.startsWith("All"));
+        tab.evaluate("""
+                window.answers = [];
+                import('/js/live.js').then(live => {
+                  live.on('answer', answer => answers.push(answer.node));
+                  live.connect();
+                })""");
+
+        SampleNode late = start("late", "gateway", "asia", List.of(nodes.get(0).clusterAddress()))
+                .ready();
+        nodes.add(late);
+
+        await().until(() -> strings("answers").contains(late.id())
+                && tab.text("#nodes").contains("late"));
+        assertThat(tab.text("#pulse-result")).isEqualTo(result);
+        assertThat(texts("#nodes tr")).anyMatch(row -> row.startsWith("late") && row.endsWith("–"));
     }
 
     private void query(String sql) {
@@ -359,7 +515,7 @@ class PageBrowserIT {
     }
 
     private List<String> texts(String selector) {
-        return strings("[...document.querySelectorAll('" + selector + "')].map(e => e.textContent)");
+        return tab.texts(selector);
     }
 
     private List<String> strings(String expression) {
