@@ -58,10 +58,14 @@ final class ConsoleData implements ApiExtension {
                 Map.entry("runs", listeners::runs),
                 Map.entry("failures", new FailureList(database, status)::answer));
         changes = Map.of(
-                "write", new WriteExecution(database)::answer,
-                "traffic", new TrafficChange(corrosion)::answer,
-                "rejoin", call -> OperationView.of(corrosion.operations().rejoin()),
-                "verify", call -> OperationView.of(corrosion.operations().verify(OperationView.member(call))));
+                "write",
+                new WriteExecution(database)::answer,
+                "traffic",
+                new TrafficChange(corrosion)::answer,
+                "rejoin",
+                call -> OperationView.of(corrosion.operations().rejoin()),
+                "verify",
+                call -> OperationView.of(corrosion.operations().verify(OperationView.member(call))));
     }
 
     @Override

@@ -76,7 +76,9 @@ record MemberList(Corrosion corrosion, Supplier<NodeStatus> source) {
     private static Map<String, @Nullable Object> view(Member member, boolean writable, NodeStatus status) {
         NodeActivity.Link link = status.activity().links().get(member.id());
         // The link of a member that does not answer keeps its last measurement.
-        Duration roundTrip = link == null || member.state() != Member.State.ALIVE ? null : link.roundTrip().orElse(null);
+        Duration roundTrip = link == null || member.state() != Member.State.ALIVE
+                ? null
+                : link.roundTrip().orElse(null);
         NodeStatus.Versions versions = status.versions().get(member.id());
         return new Fields()
                 .with("id", member.id().toString())

@@ -49,9 +49,14 @@ record TrafficChange(Corrosion corrosion) {
         boolean isNode = typed.machine().isEmpty()
                 && known.stream().noneMatch(one -> one.instance().equals(typed.instance()))
                 && known.stream().anyMatch(one -> one.machine().equals(typed.instance()));
-        return isNode
-                ? new Target(namespace, typed.service(), "", typed.instance(), typed.version())
-                : new Target(namespace, typed.service(), typed.instance(), typed.machine(), typed.version());
+        if (isNode) {
+            return new Target(namespace, typed.service(), "", typed.instance(), typed.version());
+        }
+        // A whole ID with its suffix means that one instance.
+        String key = Page.text(call, "instance");
+        Target named = all.stream().anyMatch(one -> one.key().equals(key)) ? Target.only(key, all) : typed;
+        String machine = typed.machine().isEmpty() ? named.machine() : typed.machine();
+        return new Target(namespace, typed.service(), named.instance(), machine, typed.version());
     }
 
     private static String namespaceOf(String service, List<Target> known) {

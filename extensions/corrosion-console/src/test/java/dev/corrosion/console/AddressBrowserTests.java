@@ -179,5 +179,6 @@ class AddressBrowserTests extends ConsoleInBrowser {
                                 + ".filter(e => e.checkVisibility()).map(e => e.textContent).join()")
                         .asString())
                 .isEqualTo("Log in");
+        assertThat(tab.text("#login-reason")).isEqualTo("Access token required.");
     }
 }

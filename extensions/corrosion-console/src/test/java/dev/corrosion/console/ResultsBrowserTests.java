@@ -90,7 +90,8 @@ class ResultsBrowserTests extends ConsoleInBrowser {
             delimiter = '|',
             value = {
                 "SELECT random() FROM orders LIMIT 1 | random returns a different value",
-                "SELECT name FROM sqlite_schema LIMIT 1 | sqlite_"
+                "SELECT name FROM sqlite_schema LIMIT 1 | sqlite_",
+                "EXPLAIN QUERY PLAN SELECT 1 | EXPLAIN cannot be followed"
             })
     void queryThatCannotBeFollowedSuggestsTurningUpdatesOff(String sql, String reason) {
         open(READER, "sql", "Ctrl+Enter");

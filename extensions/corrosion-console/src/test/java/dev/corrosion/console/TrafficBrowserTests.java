@@ -27,7 +27,7 @@ class TrafficBrowserTests extends ConsoleInBrowser {
         for (String id : List.of(FIRST, SECOND)) {
             application.node().write(Statement.of("""
                     INSERT OR IGNORE INTO services (instance_id, namespace, service, node_id, node_started, host, port, status, version)
-                    SELECT ?1, 'eu', 'payments', node_id, node_started, '127.0.0.1', ?2, 'UP', ?2 FROM services WHERE service = 'shop'""", id, id.equals(FIRST) ? 1 : 2));
+                    SELECT ?1, 'eu', 'payments', node_id, node_started, '127.0.0.1', ?2, 'UP', ?2 - 8080 FROM services WHERE service = 'shop'""", id, id.equals(FIRST) ? 8081 : 8082));
         }
         await().until(() -> application
                 .node()
@@ -60,7 +60,8 @@ class TrafficBrowserTests extends ConsoleInBrowser {
         tab.pressEnter();
         awaitStates("OUT", "UP");
         assertThat(tab.text(RESULT)).startsWith("Drained");
-        assertThat(tab.text("#view tbody :focus")).isEqualTo("Resume");
+        assertThat(tab.evaluate("document.activeElement.textContent").asString())
+                .isEqualTo("Resume");
         tab.click("#view summary");
         assertThat(tab.checkAccessibility().get("violations")).isEmpty();
         tab.screenshot(TARGET.resolve("console-drain.png"));
@@ -115,7 +116,7 @@ class TrafficBrowserTests extends ConsoleInBrowser {
     @ParameterizedTest
     @CsvSource({
         "instance, " + FIRST + ", UP",
-        "instance, 127.0.0.1:1, UP",
+        "instance, 127.0.0.1:8081, UP",
         "instance, shop-1, OUT",
         "machine, shop-1, OUT"
     })

@@ -33,6 +33,9 @@ record LiveResults(Corrosion corrosion, DataSource database, Workers workers, Ga
     /** The node keeps the whole result in memory while it follows a query, so one careless query of a large table could stop it. */
     private static final int MAX_ROWS = 5000;
 
+    /** SQL state of statements that are refused because they write. */
+    private static final String READ_ONLY = "25006";
+
     private static final int MAX_SENT = 500;
     private static final int MAX_SECONDS = 5;
 
@@ -57,7 +60,7 @@ record LiveResults(Corrosion corrosion, DataSource database, Workers workers, Ga
     /**
      * Returns whether the query can be run.
      *
-     * @throws ApiException if its result is too large, or takes too long
+     * @throws ApiException if it writes, takes too long, or has too large a result
      */
     private boolean runs(Statement query) {
         try (Connection connection = database.getConnection()) {
@@ -76,6 +79,9 @@ record LiveResults(Corrosion corrosion, DataSource database, Workers workers, Ga
         } catch (SQLTimeoutException e) {
             throw new ApiException(NOT_LIVE, "the query takes more than " + MAX_SECONDS + " s, too long to follow", e);
         } catch (SQLException e) {
+            if (READ_ONLY.equals(e.getSQLState())) {
+                throw ApiException.badRequest("the statement is not a query, since it would change data");
+            }
             return false; // the subscription reports it, with its place in the query
         }
     }
@@ -98,9 +104,12 @@ record LiveResults(Corrosion corrosion, DataSource database, Workers workers, Ga
 
     private static ApiException refusal(Throwable e, boolean runs) {
         String message = String.valueOf(e.getMessage());
-        return runs
-                ? new ApiException(NOT_LIVE, ADVICE.matcher(message).replaceFirst(""), e)
-                : new ApiException(ApiException.BAD_REQUEST, message, e);
+        if (!runs) {
+            return new ApiException(ApiException.BAD_REQUEST, message, e);
+        }
+        // To a subscription, EXPLAIN and PRAGMA are no queries.
+        String reason = ADVICE.matcher(message).replaceFirst("").replace("is not a query", "cannot be followed");
+        return new ApiException(NOT_LIVE, reason, e);
     }
 
     private Flux<byte[]> lines(Statement query, Columns columns) {

@@ -57,7 +57,12 @@ class PageController {
     private final Slowdown slowdown;
 
     PageController(
-            CorrosionTemplate corrosion, ServerSentEvents events, Pulses pulses, Calls calls, CountRace race, Slowdown slowdown) {
+            CorrosionTemplate corrosion,
+            ServerSentEvents events,
+            Pulses pulses,
+            Calls calls,
+            CountRace race,
+            Slowdown slowdown) {
         this.corrosion = corrosion;
         this.events = events;
         this.pulses = pulses;

@@ -48,7 +48,8 @@ function fail(error) {
   byId('view').replaceChildren();
   byId('views').hidden = true;
   byId('login').hidden = false;
-  byId('login-reason').textContent = hasToken() ? 'This token is not valid: ' + error.message + '.' : upper(error.message) + '.';
+  const reason = error.message.replace(/: send the header .*/, ''); // that advice is for programs
+  byId('login-reason').textContent = hasToken() ? `This token is not valid: ${reason}.` : upper(reason) + '.';
   setToken(null);
   offerLogin(error.login);
 }

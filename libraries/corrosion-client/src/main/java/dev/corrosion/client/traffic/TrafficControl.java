@@ -123,7 +123,8 @@ public record TrafficControl(Corrosion corrosion, Target target, String by, Stri
                 .toList();
         require(!drains.isEmpty(), "no rule drains " + target);
         for (TrafficRule rule : drains) {
-            List<String> others = keys(all.stream().filter(rule.target()::matches).toList(), false);
+            List<String> others =
+                    keys(all.stream().filter(rule.target()::matches).toList(), false);
             if (!force && !others.isEmpty()) {
                 throw new LikelyMistake("this ends the rule for " + rule.target() + ", which also drains "
                         + Target.list(others.stream()));

@@ -303,7 +303,7 @@ class PageBrowserIT {
     }
 
     private void enterConsole(String link) {
-        await().until(() -> tab.text("#login :focus").equals("Log in through the application"));
+        await().until(() -> tab.isTrue("document.activeElement.textContent === 'Log in through the application'"));
         tab.screenshot(TARGET.resolve("page-console-login.png"));
         tab.ignoreErrors("401 (Unauthorized)");
         tab.load(tab::pressEnter);
@@ -325,8 +325,12 @@ class PageBrowserIT {
         assertThat(tab.evaluate("getSelection().toString()").asString()).isEqualTo("on_hnd");
 
         query("DELETE FROM orders");
-        await().until(() -> tab.text("#sql-error").contains("DELETE is not a query"));
+        await().until(() -> tab.text("#sql-error").contains("is not a query"));
         tab.ignoreErrors("400 (Bad Request)");
+
+        query("SELECT random()");
+        await().until(() -> tab.text("#sql-error").contains("turn off its live updates"));
+        tab.ignoreErrors("status of 422");
     }
 
     @Test
@@ -486,8 +490,8 @@ class PageBrowserIT {
                 .ready();
         nodes.add(late);
 
-        await().until(() -> strings("answers").contains(late.id())
-                && tab.text("#nodes").contains("late"));
+        await().until(() ->
+                strings("answers").contains(late.id()) && tab.text("#nodes").contains("late"));
         assertThat(tab.text("#pulse-result")).isEqualTo(result);
         assertThat(texts("#nodes tr")).anyMatch(row -> row.startsWith("late") && row.endsWith("–"));
     }
