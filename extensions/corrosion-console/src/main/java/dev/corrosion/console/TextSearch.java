@@ -20,9 +20,7 @@ final class TextSearch {
     private static String fold(String text) {
         StringBuilder folded = new StringBuilder();
         text.codePoints()
-                .map(Character::toLowerCase)
-                .map(Character::toUpperCase)
-                .forEach(folded::appendCodePoint);
+                .forEach(letter -> folded.appendCodePoint(Character.toUpperCase(Character.toLowerCase(letter))));
         return folded.toString();
     }
 }
