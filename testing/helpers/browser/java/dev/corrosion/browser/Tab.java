@@ -115,7 +115,7 @@ public final class Tab implements WebSocket.Listener, AutoCloseable {
                 .toList();
     }
 
-    /** @param count 1 for a single click, 2 for the second click of a double click */
+    /** Clicks as a person would. The count is 1 for a single click, and 2 for the second click of a double click. */
     public void clickWithMouse(String selector, int count) {
         JsonNode box = evaluate("{ const element = document.querySelector(" + quoted(selector)
                 + "); element.scrollIntoView({ block: 'center' }); element.getBoundingClientRect().toJSON(); }");
