@@ -16,7 +16,9 @@ let result = null;
 let asked = null; // the query that was run last, until it is edited
 let timer = null;
 
-const shown = value => (Array.isArray(value) ? `x'${value.map(byte => byte.toString(16).padStart(2, '0')).join('')}'` : String(value));
+const SHOWN_BYTES = 32; // of a longer BLOB, the node sends one more
+const hex = bytes => bytes.slice(0, SHOWN_BYTES).map(byte => byte.toString(16).padStart(2, '0')).join('');
+const shown = value => (Array.isArray(value) ? `x'${hex(value)}${value.length > SHOWN_BYTES ? '…' : ''}'` : String(value));
 
 /** Result table. The node sends the result again after each change, so the rows keep the order of the query. */
 class Result {

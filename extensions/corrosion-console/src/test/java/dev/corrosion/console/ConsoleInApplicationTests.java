@@ -14,9 +14,12 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullUnmarked;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -60,6 +63,35 @@ class ConsoleInApplicationTests {
         assertThat(large.body()).contains("more than 5000 rows", "LIMIT");
         assertThat(application.send(subscribe("SELECT missing FROM orders")).body())
                 .contains("line 1, column 8: no such column: missing");
+    }
+
+    @Test
+    void refusesToFollowAQueryWhoseRowsAreSlowOnlyTogether() throws Exception {
+        start(WebApplicationType.REACTIVE, LOCAL);
+        String slow = "WITH RECURSIVE n(v) AS (SELECT 1 UNION ALL SELECT v + 1 FROM n) SELECT v FROM n"
+                + " WHERE v % 500000 = 0";
+
+        HttpResponse<String> refused = application.send(subscribe(slow).timeout(Duration.ofSeconds(30)));
+
+        assertThat(refused.body()).contains("too long to follow");
+    }
+
+    @Test
+    void liveResultHasOnlyWhatAPageShowsOfLargeValues() throws Exception {
+        start(WebApplicationType.REACTIVE, LOCAL);
+        application.write("INSERT INTO orders (id) VALUES (1)");
+        HttpRequest request = subscribe("SELECT hex(zeroblob(5000)), zeroblob(5000) FROM orders")
+                .build();
+
+        try (Stream<String> lines = HttpClient.newHttpClient()
+                .send(request, HttpResponse.BodyHandlers.ofLines())
+                .body()) {
+            assertThat(lines.filter(line -> line.contains("\"row\""))
+                            .findFirst()
+                            .orElseThrow())
+                    .contains("0".repeat(500) + "…")
+                    .hasSizeLessThan(700);
+        }
     }
 
     private HttpRequest.Builder subscribe(String sql) {

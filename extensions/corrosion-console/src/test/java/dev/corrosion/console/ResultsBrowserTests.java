@@ -107,6 +107,14 @@ class ResultsBrowserTests extends ConsoleInBrowser {
     }
 
     @Test
+    void wordsAndRulersInACommentDoNotMakeAQueryAWrite() {
+        open(READER, "sql", "Ctrl+Enter");
+        run("-- update of each item\n" + "-".repeat(80) + "\nSELECT 1 FROM orders LIMIT 1");
+
+        awaitText("#sql-status", "Live: 1 row");
+    }
+
+    @Test
     void resultThatGrowsTooLargeIsNoLongerCalledLive() {
         open(READER, "sql", "Ctrl+Enter");
         run("SELECT id FROM orders");

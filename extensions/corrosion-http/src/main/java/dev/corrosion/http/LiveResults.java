@@ -14,9 +14,13 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.SQLTimeoutException;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
@@ -37,6 +41,8 @@ record LiveResults(Corrosion corrosion, DataSource database, Workers workers, Ga
     private static final String READ_ONLY = "25006";
 
     private static final int MAX_SENT = 500;
+    private static final int SHOWN_CHARACTERS = 500;
+    private static final int SHOWN_BYTES = 32;
     private static final int MAX_SECONDS = 5;
 
     /** Least time between two results. The changes meanwhile become one result. */
@@ -66,12 +72,19 @@ record LiveResults(Corrosion corrosion, DataSource database, Workers workers, Ga
         try (Connection connection = database.getConnection()) {
             connection.setReadOnly(true);
             try (PreparedStatement statement = BoundQuery.of(query).prepare(connection, "")) {
+                long start = System.nanoTime();
                 statement.setQueryTimeout(MAX_SECONDS);
                 try (ResultSet rows = statement.executeQuery()) {
                     for (int count = 1; rows.next(); count++) {
                         if (count > MAX_ROWS) {
                             throw new ApiException(NOT_LIVE, TOO_LARGE);
                         }
+                        // The timeout of a statement begins anew with each row.
+                        long left = MAX_SECONDS - TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - start);
+                        if (left <= 0) {
+                            throw new SQLTimeoutException();
+                        }
+                        statement.setQueryTimeout((int) left);
                     }
                 }
             }
@@ -124,8 +137,21 @@ record LiveResults(Corrosion corrosion, DataSource database, Workers workers, Ga
             return Flux.error(new CorrosionException(TOO_LARGE));
         }
         return Flux.range(0, Math.min(rows.size(), MAX_SENT))
-                .concatMapIterable(i -> RowPieces.of(rows.get(i).values(), cells -> JsonLines.row(i + 1, cells)))
+                .concatMapIterable(i -> RowPieces.of(shown(rows.get(i)), cells -> JsonLines.row(i + 1, cells)))
                 .concatWithValues(JsonLines.endOfResult(rows.size()))
                 .concatWith(Mono.delay(PAUSE).then(Mono.empty()));
+    }
+
+    /** Each change sends all rows again, so they have no more of a value than a page shows. */
+    private static List<@Nullable Object> shown(Row row) {
+        List<@Nullable Object> cells = new ArrayList<>(row.values());
+        for (int i = 0; i < cells.size(); i++) {
+            if (cells.get(i) instanceof String text && text.length() > SHOWN_CHARACTERS) {
+                cells.set(i, text.substring(0, text.offsetByCodePoints(SHOWN_CHARACTERS + 1, -1)) + "…");
+            } else if (cells.get(i) instanceof byte[] bytes && bytes.length > SHOWN_BYTES) {
+                cells.set(i, Arrays.copyOf(bytes, SHOWN_BYTES + 1)); // the last byte tells that there are more
+            }
+        }
+        return cells;
     }
 }

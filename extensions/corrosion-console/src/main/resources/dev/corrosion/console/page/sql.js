@@ -6,7 +6,7 @@ import { count, plural } from './format.js';
 import { LiveResult } from './live.js';
 import { confirmWrite } from './confirm.js';
 
-const WRITE = /^(?:\s|--.*|\/\*[\s\S]*?\*\/)*(insert|replace|update|delete)\b/i;
+const WRITE = /^(?:\s|--[^\n]*\n|\/\*(?:[^*]|\*(?!\/))*\*\/)*(insert|replace|update|delete)\b/i;
 const FIRST = 'SELECT name, region, state, software\nFROM corrosion_members\nORDER BY name';
 const NOT_LIVE = 422; // status for a query that can be run, but not followed
 const TURN_OFF = '. Turn off “Live updates” to run the query once.';
