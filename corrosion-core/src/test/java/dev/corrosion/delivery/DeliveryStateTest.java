@@ -217,21 +217,7 @@ class DeliveryStateTest {
     }
 
     @Test
-    void leavesRowsToAnEarlierVersionThatWasStartedLaterAndListsTheStoredOnes() {
-        state = machine(QUERY | Instance.KEEPS);
-        start(
-                Map.of(),
-                Map.of(),
-                List.of(new Member(OTHER, "node", ADDRESS, Member.State.ALIVE, 0, Instant.ofEpochMilli(2000))));
-        other(instance("other", QUERY, 2000, Set.of("me"), Set.of(), false));
-        put("a", 1);
-        delete("a", 1);
-        assertThat(lastWrite().suspends()).isTrue();
-        assertThat(state.backlog()).isZero();
-    }
-
-    @Test
-    void keepsRowsWhileTheAnswerOfAnEarlierVersionIsLate() {
+    void keepsRowsWhileTheAnswerOfAnotherInstanceIsLate() {
         state = machine(QUERY | Instance.KEEPS);
         start(Map.of(), Map.of(), List.of(member(OTHER, Member.State.ALIVE)));
         other(instance("other", QUERY, 500, Set.of(), Set.of(), false));
@@ -545,7 +531,7 @@ class DeliveryStateTest {
 
     @Test
     void beginsNothingWhileOnlyOthersCanWriteAndCatchesUpFirst() {
-        String own = startBesideOther("me", Instance.TAKES_OVER);
+        String own = startBesideOther("me");
         send(new DeliveryEvent.Unwritable(Set.of(SELF)));
         put(own, 2);
         send(new DeliveryEvent.Unwritable(Set.of()));
@@ -558,7 +544,7 @@ class DeliveryStateTest {
 
     @Test
     void staysRelievedOnlyWhileTheOtherInstanceMayHaveASuccessor() {
-        String own = startBesideOther("me", Instance.TAKES_OVER);
+        String own = startBesideOther("me");
         send(new DeliveryEvent.Unwritable(Set.of(SELF)));
         put(own, 2);
         Member left = member(OTHER, Member.State.LEFT);
@@ -570,16 +556,8 @@ class DeliveryStateTest {
     }
 
     @Test
-    void keepsItsShareBesideAnEarlierRelease() {
-        String own = startBesideOther("me");
-        send(new DeliveryEvent.Unwritable(Set.of(SELF)));
-        put(own, 2);
-        assertThat(calls).extracting(Work::key).containsExactly(own);
-    }
-
-    @Test
     void keepsItsShareIfNoInstanceCanWrite() {
-        String own = startBesideOther("me", Instance.TAKES_OVER);
+        String own = startBesideOther("me");
         send(new DeliveryEvent.Unwritable(Set.of(SELF)));
         put(own, 2);
         send(new DeliveryEvent.Unwritable(Set.of(SELF, OTHER)));

@@ -15,6 +15,7 @@ import dev.corrosion.Statement;
 import dev.corrosion.SubscriptionEvent;
 import dev.corrosion.SubscriptionOptions;
 import dev.corrosion.SubscriptionPlan;
+import dev.corrosion.SyncState;
 import dev.corrosion.TableUpdate;
 import dev.corrosion.WriteResult;
 import java.net.InetAddress;
@@ -335,5 +336,17 @@ public final class FakeCluster implements AutoCloseable {
 
         @Override
         public void close() {}
+
+        @Override
+        public SyncState syncState() {
+            return others(id).isEmpty()
+                    ? new SyncState(SyncState.Phase.STANDALONE, false, false, "")
+                    : new SyncState(SyncState.Phase.STALE, false, false, "this node has not caught up with another one");
+        }
+
+        @Override
+        public Flux<SyncState> syncStates() {
+            return members().map(list -> syncState()).distinctUntilChanged();
+        }
     }
 }

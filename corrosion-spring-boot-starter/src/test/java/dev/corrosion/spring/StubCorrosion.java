@@ -14,6 +14,7 @@ import dev.corrosion.Statement;
 import dev.corrosion.SubscriptionEvent;
 import dev.corrosion.SubscriptionOptions;
 import dev.corrosion.SubscriptionPlan;
+import dev.corrosion.SyncState;
 import dev.corrosion.TableUpdate;
 import dev.corrosion.WriteResult;
 import java.net.InetAddress;
@@ -135,6 +136,16 @@ public final class StubCorrosion implements Corrosion {
                 verifications,
                 activity,
                 NodeStatus.Certificates.NONE);
+    }
+
+    @Override
+    public SyncState syncState() {
+        return new SyncState(SyncState.Phase.STANDALONE, false, false, "");
+    }
+
+    @Override
+    public Flux<SyncState> syncStates() {
+        return Flux.<SyncState>never().startWith(syncState());
     }
 
     @Override

@@ -195,21 +195,11 @@ public interface Corrosion extends AutoCloseable {
 
     /** Returns whether this node has the data of its cluster. Does not block, except in the client of an agent. */
     @Internal
-    default SyncState syncState() {
-        return SyncState.of(status());
-    }
+    SyncState syncState();
 
     /** Emits {@link #syncState} now and after every change. A slow subscriber receives the latest state only. */
     @Internal
-    default Flux<SyncState> syncStates() {
-        return Mono.fromSupplier(this::syncState)
-                .subscribeOn(Schedulers.boundedElastic())
-                .onErrorComplete(CorrosionException.class)
-                .repeatWhen(asked -> asked.index()
-                        .concatMap(turn -> Mono.delay(Duration.ofMillis(50 * Math.min(turn.getT1() + 1, 100)))))
-                .distinctUntilChanged()
-                .onBackpressureLatest();
-    }
+    Flux<SyncState> syncStates();
 
     /**
      * Revokes nodes and certificates, in addition to {@link CorrosionOptions#revoked}: links to them are closed, and

@@ -91,24 +91,6 @@ public record SyncState(
         this(phase, synced, copying, reason, false, false, false);
     }
 
-    /** Guesses the state of a node that only tells its status, as an agent of an earlier version does. */
-    static SyncState of(NodeStatus status) {
-        NodeActivity.Sync sync = status.activity().sync();
-        if (sync.unavailable().isPresent()) {
-            return new SyncState(
-                    Phase.JOINING,
-                    sync.synced(),
-                    sync.copying(),
-                    sync.unavailable().get());
-        } else if (sync.synced()) {
-            return new SyncState(Phase.CURRENT, true, false, "");
-        }
-        // A node whose seed nodes do not answer warns of that.
-        return status.members().isEmpty() && status.warnings().isEmpty() && !sync.copying()
-                ? new SyncState(Phase.STANDALONE, false, false, "")
-                : new SyncState(Phase.STALE, false, sync.copying(), "this node has not caught up with another one");
-    }
-
     public boolean may(Permission permission) {
         return permission.rule.test(this);
     }

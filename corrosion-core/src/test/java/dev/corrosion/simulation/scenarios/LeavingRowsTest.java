@@ -317,20 +317,6 @@ class LeavingRowsTest {
     }
 
     @Test
-    void rowsThatAnEarlierVersionMayHaveHandledAreOnlyListed() {
-        app.write("INSERT INTO corrosion_listeners (listener, node, query) VALUES ('mailer', '" + new UUID(1, 1)
-                + "', 7)");
-        restartWithSilentSeed();
-        app.pay(1, 2);
-        app.write("INSERT INTO corrosion_deliveries VALUES ('mailer', '1', 7)");
-        app.ship();
-        app.write("DELETE FROM corrosion_deliveries", "DELETE FROM corrosion_listeners");
-        app.run(20);
-        assertThat(app.calls).isEmpty();
-        assertThat(app.listed()).containsExactly("INSERT 2 retry 0");
-    }
-
-    @Test
     void startingInstanceRepeatsNothingThatAnotherHandles() {
         app.callTime = Duration.ofMillis(5);
         app.start(1, "shop");

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Applications whose listeners have the same name. Instances without a group stand for earlier versions. */
+/** Applications whose listeners have the same name. Instances without a group are nameless. */
 @Tag("medium")
 @ExtendWith(LogsDisabled.class)
 class ListenerNamesTest {
@@ -108,7 +108,7 @@ class ListenerNamesTest {
     }
 
     @Test
-    void jobHasThePlainNameWheneverAnEarlierVersionRunsIt() {
+    void jobHasThePlainNameWheneverANamelessInstanceRunsIt() {
         app.kind = DeliveryOptions.Kind.RUNS;
         app.query = Statement.of("SELECT task, run FROM corrosion_scheduled_runs WHERE task = ?", "mailer");
         app.columns = List.of("task", "run");
@@ -141,7 +141,7 @@ class ListenerNamesTest {
         assertThat(app.mailed("shop")).isEqualTo(orders(1, 5));
     }
 
-    private void startWithAnotherQueryBesideAnEarlierVersion(String group) {
+    private void startWithAnotherQueryBesideANamelessInstance(String group) {
         app.start(0, "");
         app.pay(1, 5);
         app.run(3);
@@ -155,8 +155,8 @@ class ListenerNamesTest {
 
     /** The applications are called like their nodes, as by default. */
     @Test
-    void earlierVersionOfAnotherApplicationKeepsItsName() {
-        startWithAnotherQueryBesideAnEarlierVersion("node1");
+    void namelessInstanceOfAnotherApplicationKeepsItsName() {
+        startWithAnotherQueryBesideANamelessInstance("node1");
         app.start(0, "node0");
         app.run(8);
         assertThat(app.mailed("")).isEqualTo(orders(1, 10));
@@ -166,7 +166,7 @@ class ListenerNamesTest {
 
     @Test
     void applicationWhoseNameWasTakenGoesOnFromItsMarks() {
-        startWithAnotherQueryBesideAnEarlierVersion("audit");
+        startWithAnotherQueryBesideANamelessInstance("audit");
         app.query = SharedWork.ORDERS;
         app.start(0, "depot");
         app.run(8);

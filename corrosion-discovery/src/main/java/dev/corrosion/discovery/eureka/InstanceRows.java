@@ -73,7 +73,7 @@ final class InstanceRows {
                 .set("namespace", namespace)
                 .set("metadata", JSON.writeToString(new TreeMap<>(row.instance().metadata())))
                 .set("source", CatalogTables.EUREKA)
-                .set("node_started", Long.MAX_VALUE) // outlasts restarts, also in the view of earlier versions
+                .set("node_started", Long.MAX_VALUE) // outlasts restarts
                 .set("registered_at", row.registered());
         Map<String, Object> definition = InstanceFields.of(row.instance());
         definition.remove(InstanceFields.METADATA);

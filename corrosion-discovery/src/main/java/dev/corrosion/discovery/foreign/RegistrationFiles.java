@@ -34,8 +34,8 @@ import org.springframework.boot.json.JsonWriter;
  * writing does not wait for a transaction. A change is one line of a log: a checksum and JSON. It overwrites zeros, so that its flush
  * needs no change of the file's metadata. When these are used up, a log with the current state replaces the file.
  *
- * <p>Earlier versions have a file for the node and one for each instance. These exist only while the node is stopped: a version
- * that does not find them takes over the rows, which is better than to trust outdated files. Not thread-safe.
+ * <p>Releases up to 3269f15c leave a file for the node and one for each instance when they stop. The first change after a start
+ * deletes them. Not thread-safe.
  */
 final class RegistrationFiles {
 
@@ -74,7 +74,7 @@ final class RegistrationFiles {
 
         boolean damaged;
 
-        /** When the log was last written or {@linkplain #touch touched}; null if another version has run since. */
+        /** When the log was last written or {@linkplain #touch touched}; null if the other files were read. */
         @Nullable Instant modified;
 
         private void apply(String text) {
@@ -117,7 +117,7 @@ final class RegistrationFiles {
         this.services = services;
     }
 
-    /** Reads the log, or the files of an earlier version if that has run since. */
+    /** Reads the log, or the files of a release that had no log, if that has run since. */
     Stored read() {
         Stored logged = new Stored();
         Stored filed = new Stored();
@@ -193,24 +193,12 @@ final class RegistrationFiles {
         }
     }
 
-    /** Leaves the files of earlier versions. These replace an instance by its rows if a power failure has damaged its file. */
+    /** Adds a line, so that damage of the last change is not taken for a torn line. */
     void close() {
-        if (closed || owner == null) {
-            return;
+        if (!closed && owner != null) {
+            save(owner);
+            closed = true;
         }
-        Owner run = owner;
-        save(run); // so that damage of the last change is not taken for a torn line
-        closed = true;
-        change(folder -> {
-            for (LocalService service : services) {
-                Path file = folder.resolve(
-                        SERVICE + UUID.nameUUIDFromBytes(service.id().getBytes(UTF_8)) + ".json");
-                FileMode.createPrivate(file);
-                Files.write(file, json(service).getBytes(UTF_8));
-            }
-            Directories.flush(folder);
-            replace(folder, NODE, json(run).getBytes(UTF_8));
-        });
     }
 
     private void append(String json) {
@@ -228,7 +216,7 @@ final class RegistrationFiles {
         });
     }
 
-    /** Replaces the log and deletes the files of earlier versions. Returns the position of the next line. */
+    /** Replaces the log and deletes the files for the node and the instances. Returns the position of the next line. */
     private long compact(Path folder, int room) throws IOException {
         ByteArrayOutputStream lines = new ByteArrayOutputStream();
         services.forEach(service -> lines.writeBytes(line(json(service))));

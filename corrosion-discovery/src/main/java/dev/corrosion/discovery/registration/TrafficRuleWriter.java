@@ -37,8 +37,7 @@ import reactor.core.scheduler.Scheduler;
  * rule also holds for callers, agents and tokens that do not know its table.
  *
  * <p>A node writes the rows at once for a rule that it has written, and for its own instances. All others look after a random delay,
- * so that few of them repair the same difference. Only its own node writes the row of an instance of Consul's API, since an earlier
- * version would delete it each time. A row bears the ID of its writer, so that it is reaped if only earlier versions remain.
+ * so that few of them repair the same difference. A row bears the ID of its writer, so that it is reaped if no node remains that applies rules.
  */
 @Internal
 public final class TrafficRuleWriter implements AutoCloseable {
@@ -170,10 +169,7 @@ public final class TrafficRuleWriter implements AutoCloseable {
             }
             Row row = rows.remove(instance.key());
 
-            boolean mayWrite = self.equals(instance.row().get("node_id"))
-                    || (cause != Cause.OWN_INSTANCES
-                            && !CatalogTables.API.equals(instance.row().get("source")));
-            if (mayWrite) {
+            if (cause != Cause.OWN_INSTANCES || self.equals(instance.row().get("node_id"))) {
                 boolean hasWriter = row != null && present.contains(Columns.text(row, "node_id"));
                 WantedRow check = check(instance, rule);
                 write.reconcile(hasWriter ? check.setOnWrite("node_id", self) : check.set("node_id", self), row);

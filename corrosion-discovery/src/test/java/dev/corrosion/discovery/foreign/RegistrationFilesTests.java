@@ -115,17 +115,17 @@ class RegistrationFilesTests {
     }
 
     @Test
-    void stoppedNodeLeavesFilesForEarlierVersionWhoseChangesAreTakenOver() throws IOException {
+    void readsTheFilesOfAReleaseWithoutALogOnlyIfThatHasRunSince() throws IOException {
+        String web = Files.readAllLines(log, UTF_8).get(2);
         register("db", "");
         files.close();
-        assertThat(folder.toFile().list()).containsOnly("log", "node.json", name("web"), name("db"));
-        assertThat(FileMode.of(folder.resolve(name("web")))).isEqualTo(FileMode.PRIVATE);
+        assertThat(folder.toFile().list()).containsExactly("log");
 
-        // They are not flushed, so only the log counts as long as no other version has run.
-        Files.write(folder.resolve(name("db")), new byte[0]);
+        Files.writeString(folder.resolve(name("web")), web.substring(web.indexOf('{')), UTF_8);
+        String owner = Files.readAllLines(log, UTF_8).get(0);
+        Files.writeString(folder.resolve("node.json"), owner.substring(owner.indexOf('{')), UTF_8);
         assertThat(read().services).isEqualTo(services);
 
-        Files.delete(folder.resolve(name("db")));
         Files.writeString(folder.resolve("node.json"), "{\"nodeId\": \"a\", \"started\": 2}", UTF_8);
         services.remove("db");
         assertThat(read().services).isEqualTo(services);

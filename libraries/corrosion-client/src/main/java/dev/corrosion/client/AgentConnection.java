@@ -231,12 +231,12 @@ final class AgentConnection implements AutoCloseable {
         return answer.cancel(false) ? Optional.empty() : answer.join();
     }
 
-    /** Emits the states of the agent's node. Completes with the connection, or at once if the agent does not tell them. */
+    /** Emits the states of the agent's node. Completes with the connection. */
     Flux<SyncState> states() {
         return ResultStream.of(this, new Operation.States(), SyncState.class).onErrorComplete();
     }
 
-    /** Completes when the agent has had time to receive recent writes, and has caught up with its cluster or does not tell. */
+    /** Completes when the agent has had time to receive recent writes, and has caught up with its cluster. */
     Mono<Void> settled() {
         return settled;
     }

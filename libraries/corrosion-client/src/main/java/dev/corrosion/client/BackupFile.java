@@ -83,9 +83,6 @@ final class BackupFile implements AutoCloseable {
             if (!actual.equals(sha256)) {
                 throw new CorrosionException("no backup was written: it arrived incomplete or damaged; repeat it");
             }
-            if (!BackupChecksum.isPresent(partial)) { // from an agent of an earlier version
-                BackupChecksum.add(partial);
-            }
             channel.force(true);
             channel.close();
             Directories.move(partial, target);

@@ -424,19 +424,13 @@ public final class CorrosionClient implements Corrosion {
     @Internal
     @Override
     public SyncState syncState() {
-        return get(states(Mono.fromSupplier(Corrosion.super::syncState).subscribeOn(Pool.elastic()))
-                .next());
+        return one(new Operation.States(), SyncState.class);
     }
 
     @Internal
     @Override
     public Flux<SyncState> syncStates() {
-        return delivery.latest(states(Corrosion.super.syncStates()));
-    }
-
-    private Flux<SyncState> states(Publisher<SyncState> ofEarlierVersion) {
-        return stream(new Operation.States(), SyncState.class)
-                .onErrorResume(CorrosionClient::isUnsupported, e -> ofEarlierVersion);
+        return delivery.latest(stream(new Operation.States(), SyncState.class));
     }
 
     private static boolean isUnsupported(Throwable failure) {

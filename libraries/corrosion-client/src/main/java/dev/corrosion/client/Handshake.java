@@ -68,7 +68,6 @@ final class Handshake {
             throw new RefusedException(reason
                     + (database != null && status == NOT_FOUND
                             ? "; the agent must hold the database " + database
-                                    + ", which agents of earlier versions cannot"
                             : remedy(status)));
         }
         throw new IOException(reason);

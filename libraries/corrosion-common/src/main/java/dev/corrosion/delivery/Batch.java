@@ -14,8 +14,6 @@ import org.jspecify.annotations.Nullable;
  * @param retried keys of requests that are fulfilled
  * @param stored arrivals that become requests
  * @param receipts deletions that have been handled
- * @param suspends whether stored arrivals are listed as failed, since an earlier version takes over, which would
- *     delete them without a call
  * @param instance row of this instance; null if it does not change
  * @param forgotten nodes whose rows are deleted
  */
@@ -25,7 +23,6 @@ record Batch(
         List<String> retried,
         List<Stored> stored,
         List<Work> receipts,
-        boolean suspends,
         @Nullable Instance instance,
         List<ActorId> forgotten) {
 

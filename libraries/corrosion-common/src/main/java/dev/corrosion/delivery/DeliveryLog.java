@@ -90,8 +90,8 @@ final class DeliveryLog {
 
     private void report(DeliveryEffect.Outdated outdated) {
         log.info(
-                "Listener {} handles nothing here, since {} was started later with another query, other parameters or an"
-                        + " earlier version of Corrosion: the instances with the latest query handle all rows",
+                "Listener {} handles nothing here, since {} was started later with another query or other parameters:"
+                        + " the instances with the latest query handle all rows",
                 listener,
                 name(outdated.node()));
     }
@@ -211,13 +211,13 @@ final class DeliveryLog {
         if (stored.equals(listener)) {
             log.warn(
                     "Listener {} shares its work with application {} while instances run it that do not tell their application:"
-                            + " update Corrosion on them, and set spring.application.name",
+                            + " set spring.application.name on them",
                     listener,
                     names.ownerOfPlainName());
         } else if (names.ownerOfPlainName().isEmpty()) {
             log.warn(
-                    "Listener {} is called {} in the cluster, since nodes of another name have run it with another query and an"
-                            + " earlier version of Corrosion. If that was this application, set group to the name of those nodes",
+                    "Listener {} is called {} in the cluster, since nodes of another name have run it with another query and"
+                            + " without an application name. If that was this application, set group to the name of those nodes",
                     listener,
                     stored);
         } else {

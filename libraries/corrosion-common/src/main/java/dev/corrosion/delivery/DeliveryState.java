@@ -234,8 +234,7 @@ final class DeliveryState {
             return;
         }
         List<ActorId> forgotten = instance == null ? List.of() : instances.forgotten(now);
-        boolean suspends = instances.yieldsToEarlierVersion(isStopping, now);
-        effects.add(new DeliveryEffect.Write(outbox.write(instance, forgotten, instances.size(now), suspends, now)));
+        effects.add(new DeliveryEffect.Write(outbox.write(instance, forgotten, instances.size(now), now)));
     }
 
     private void wake(long now, List<DeliveryEffect> effects) {

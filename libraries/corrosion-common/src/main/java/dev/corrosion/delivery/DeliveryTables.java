@@ -220,10 +220,6 @@ public final class DeliveryTables {
                         listener,
                         key)));
         batch.failures().forEach(failure -> statements.add(failure(failure, millis)));
-        if (batch.suspends()) {
-            statements.add(
-                    Statement.of("UPDATE " + FAILED + " SET retry = 0 WHERE listener = ? AND " + WAITING, listener));
-        }
         batch.forgotten().forEach(node -> statements.add(leave(node)));
         Instance instance = batch.instance();
         if (instance != null) {

@@ -28,18 +28,14 @@ record Instance(
         boolean leaving,
         List<Long> versions) {
 
-    /**
-     * Bit in {@code query} that says that the instance saves undelivered rows and writes {@link Receipts}. Earlier
-     * releases of Corrosion do neither, so the two kinds must not handle rows at the same time. The bit ensures that,
-     * because earlier releases take the number for that of another query.
-     */
+    /** Bit in {@code query} that says that the instance saves undelivered rows and writes {@link Receipts}. Jobs do neither. */
     static final int KEEPS = 1 << 24;
 
     /**
-     * Word in the column {@code accepted} that says that the instance takes the rows of those that cannot write. Earlier releases
-     * do not, and ignore the word as an unknown run.
+     * Word in the column {@code accepted}. An instance of release 3269f15c that cannot write leaves its rows only to instances that
+     * have it.
      */
-    static final String TAKES_OVER = "+";
+    private static final String TAKES_OVER = "+";
 
     Instance {
         accepted = Set.copyOf(accepted);
@@ -76,10 +72,6 @@ record Instance(
 
     String versionsText() {
         return versions.stream().map(String::valueOf).collect(Collectors.joining(" "));
-    }
-
-    boolean takesOver() {
-        return accepted.contains(TAKES_OVER);
     }
 
     boolean keeps() {

@@ -176,7 +176,6 @@ final class Instances {
                 .map(Map.Entry::getKey)
                 .toList();
         isRelieved = unwritable.contains(self)
-                && live.values().stream().allMatch(other -> other.leaving() || other.takesOver())
                 && (!unwritable.containsAll(staying)
                         || members.values().stream().anyMatch(this::mayHaveNewInstance));
         if (isRelieved && relievedAmong == null) {
@@ -282,39 +281,10 @@ final class Instances {
                 : Assignment.NOTHING;
     }
 
-    /**
-     * Returns whether this instance must save rows that leave the result before their call. It must if its query is the
-     * one in use, and no instance without {@link Instance#KEEPS} handles rows.
-     */
+    /** Returns whether this instance must save rows that leave the result before their call: if its query is the one in use. */
     boolean keeps(long now) {
         Map<ActorId, Instance> live = live(now);
-        return own.keeps()
-                && live.getOrDefault(latest(live), own).query() == own.query()
-                && live.values().stream()
-                        .allMatch(other -> other.keeps() || other.leaving() || hasYielded(other, live, now));
-    }
-
-    /**
-     * Returns whether an instance with an earlier release of Corrosion has stopped handling rows. It stops as soon as
-     * it learns of an instance that was started later, even if its acknowledgement is delayed.
-     */
-    private boolean hasYielded(Instance earlier, Map<ActorId, Instance> live, long now) {
-        return earlier.accepted().contains(own.run())
-                || (publishedAt >= 0 && now >= settledAt())
-                || live.values().stream()
-                        .anyMatch(other -> other.keeps()
-                                && other.started() > earlier.started()
-                                && earlier.accepted().contains(other.run()));
-    }
-
-    /** Returns whether instances with an earlier release of Corrosion handle the rows, or will after this one stops. */
-    boolean yieldsToEarlierVersion(boolean isStopping, long now) {
-        return own.keeps()
-                && live(now).values().stream()
-                        .filter(other -> !other.leaving() && (isStopping || other.started() > own.started()))
-                        .max(Comparator.comparingLong(Instance::started))
-                        .filter(latest -> !latest.keeps())
-                        .isPresent();
+        return own.keeps() && live.getOrDefault(latest(live), own).query() == own.query();
     }
 
     /** Returns whether no other instance stays. */

@@ -14,8 +14,8 @@ import java.util.stream.Collectors;
  * <em>qualified</em> one, such as {@code billing/mailer}. The claims are {@link Note}s, whose order is the same on all
  * nodes.
  *
- * <p>A <em>nameless</em> instance does not tell its application, because it has no application name or runs an earlier
- * version of Corrosion. It always uses the plain name, and may be the previous release of this application. So an
+ * <p>A <em>nameless</em> instance does not tell its application, because it has no application name.
+ * It always uses the plain name, and may be the previous release of this application. So an
  * application shares the plain name while such instances run, and copies its marks to the qualified name when they are
  * gone.
  *

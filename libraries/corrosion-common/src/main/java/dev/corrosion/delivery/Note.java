@@ -7,7 +7,7 @@ import java.util.Objects;
 
 /**
  * Row of {@code corrosion_listener_queries}. With a positive number it is a query that the listener has used. With a
- * negative number it records a fact for {@link Names} or {@link FirstDeployment}, which earlier versions ignore. Such
+ * negative number it records a fact for {@link Names} or {@link FirstDeployment}. Such
  * notes have random numbers and never change, so concurrent ones do not overwrite each other.
  *
  * @param kind one of the constants

@@ -175,7 +175,7 @@ final class Outbox {
     }
 
     /** @param instances number of instances */
-    Batch write(@Nullable Instance instance, List<ActorId> forgotten, int instances, boolean suspends, long now) {
+    Batch write(@Nullable Instance instance, List<ActorId> forgotten, int instances, long now) {
         sentMarks = marks.size();
         Map<String, Long> all = new LinkedHashMap<>(marks);
         all.putAll(copies);
@@ -185,7 +185,6 @@ final class Outbox {
                 List.copyOf(retried),
                 List.copyOf(stored.values()),
                 List.copyOf(receipts.values()),
-                suspends,
                 instance,
                 List.copyOf(forgotten));
         marks.clear();

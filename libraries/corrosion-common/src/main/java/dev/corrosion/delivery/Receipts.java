@@ -12,7 +12,7 @@ import java.util.Locale;
  * overwritten. Without the receipt it would deliver the row again.
  *
  * <p>Receipts are rows of {@code corrosion_deliveries} under the name {@code <listener> left <day>}, which no instance
- * holds in memory and earlier versions ignore. They are valid on that day and the next. After that, writing new
+ * holds in memory. They are valid on that day and the next. After that, writing new
  * receipts deletes them.
  */
 final class Receipts {

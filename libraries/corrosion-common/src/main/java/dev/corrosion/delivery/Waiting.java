@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Tracks why this instance may not start calls, and since when. Either running instances have not acknowledged it, or
- * one was started later with another query. Instances usually answer within milliseconds, but one with a full disk
- * never does, and an earlier version does not announce that.
+ * one was started later with another query. Instances usually answer within milliseconds, but one whose disk hangs
+ * does not.
  */
 final class Waiting {
 

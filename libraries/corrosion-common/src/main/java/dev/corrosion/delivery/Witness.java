@@ -22,10 +22,6 @@ import reactor.core.Disposables;
  */
 final class Witness implements Disposable {
 
-    private static final String UNSURE =
-            "It left the result while an earlier version of Corrosion was running, which may have"
-                    + " handled it: set retry = 1 to deliver it, or forget it";
-
     private final DeliveryNode node;
     private final DeliveryOptions options;
     private final DeliveryLog log;
@@ -38,13 +34,6 @@ final class Witness implements Disposable {
     /** Rows that have left the result and returned. A record that they were handled may concern their earlier stay. */
     private final Set<String> returned = new HashSet<>();
 
-    /**
-     * Nodes whose release of Corrosion writes no {@link Receipts}. Once there are any, {@link #marked} collects the
-     * rows that are seen to be handled.
-     */
-    private final Set<String> earlier = new HashSet<>();
-
-    private final Set<String> marked = new HashSet<>();
     private boolean isFull;
 
     /** @param isDeployed false while the first deployment skips rows */
@@ -60,38 +49,15 @@ final class Witness implements Disposable {
      * so old that the records of their handling have expired.
      */
     void open() {
-        follow(
-                Statement.of(
-                        "SELECT node FROM corrosion_listeners WHERE listener = ? AND query < ? AND node <> ?",
-                        options.name(),
-                        Instance.KEEPS,
-                        node.id().toString()),
-                Witness::first,
-                (all, nodes) -> found(nodes.keySet()));
         if (!options.joinTimeout().isZero()) {
             watch(false);
         }
     }
 
-    private void found(Set<String> nodes) {
-        if (earlier.isEmpty() && !nodes.isEmpty()) {
-            follow(new DeliveryTables(options.name(), 0).marks(), Witness::first, (all, marks) -> {
-                if (marked.size() < Departures.MAX_UNSTORED) {
-                    marked.addAll(marks.keySet());
-                }
-            });
-        }
-        earlier.addAll(nodes);
-    }
-
-    private static String first(Row row) {
-        return String.valueOf(row.get(0));
-    }
-
     /** Subscribes anew, since an earlier subscription may still be reporting the changes of the first copy. */
     void watch(boolean isSynced) {
         Set<String> left = new HashSet<>();
-        follow(options.query(), row -> SharedDelivery.key(options.key(), row), (all, rows) -> {
+        ResultFeed feed = new ResultFeed(node, options.query(), row -> SharedDelivery.key(options.key(), row), (all, rows) -> {
             watching.complete(null);
             if (!all && isDeployed.getAsBoolean()) {
                 rows.forEach((key, row) -> {
@@ -107,6 +73,8 @@ final class Witness implements Disposable {
                 });
             }
         });
+        feeds.add(feed);
+        feed.open();
     }
 
     private void add(String key, ChangedRow row) {
@@ -116,12 +84,6 @@ final class Witness implements Disposable {
             isFull = true;
             log.tooManyBeforeBegin();
         }
-    }
-
-    private void follow(Statement statement, Function<Row, String> key, ResultFeed.Listener listener) {
-        ResultFeed feed = new ResultFeed(node, statement, key, listener);
-        feeds.add(feed);
-        feed.open();
     }
 
     CompletionStage<Void> watching() {
@@ -143,24 +105,20 @@ final class Witness implements Disposable {
     List<Statement> end(String name, boolean isSettled, int query) {
         dispose();
         DeliveryTables tables = new DeliveryTables(name, query);
-        boolean isSure = earlier.isEmpty() || !name.equals(options.name());
         String reason = isSettled ? Request.LEFT : Request.STOPPED + query;
         List<Statement> statements = new ArrayList<>();
         changed.forEach((key, row) -> {
-            // If a node without receipts took the row out of the result, its listener has probably handled it.
-            boolean isHandled = !isSure && (marked.contains(key) || earlier.contains(String.valueOf(row.author())));
-            if (row.isDeleted() && (!known.contains(key) || returned.contains(key)) && !isHandled) {
+            if (row.isDeleted() && (!known.contains(key) || returned.contains(key))) {
                 List<Long> states = List.of(RowState.of(query, row.row()));
-                boolean waits = isSure && statements.size() < Departures.MAX_WAITING;
+                boolean waits = statements.size() < Departures.MAX_WAITING;
                 statements.add(tables.store(
-                        new Batch.Stored(key, row.row(), states, false, isSure ? reason : UNSURE, waits),
+                        new Batch.Stored(key, row.row(), states, false, reason, waits),
                         node.millis()));
             }
         });
         changed.clear();
         known.clear();
         returned.clear();
-        marked.clear();
         return statements;
     }
 

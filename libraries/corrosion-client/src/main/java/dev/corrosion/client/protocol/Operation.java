@@ -100,7 +100,7 @@ public sealed interface Operation {
         }
     }
 
-    /** Endless. Agents of earlier versions do not support it. */
+    /** Endless. */
     record States() implements Operation {
         @Override
         public Class<?> resultType() {
@@ -108,7 +108,7 @@ public sealed interface Operation {
         }
     }
 
-    /** Endless; each result is complete. Agents of earlier versions do not support it. */
+    /** Endless; each result is complete. Agents of release 3269f15c do not support it. */
     record RefusedPorts() implements Operation {
         @Override
         public Class<?> resultType() {

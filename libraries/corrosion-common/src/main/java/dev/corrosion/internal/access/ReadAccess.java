@@ -37,10 +37,8 @@ public final class ReadAccess {
 
     private static final Set<String> QUERIES = Set.of("SELECT", "VALUES", "WITH");
 
-    /** Queries by which the command line, and earlier versions of it, ask for the columns of one table. */
-    private static final Set<String> COLUMN_QUERIES = Set.of(
-            "SELECT name, type, \"notnull\", pk, hidden FROM pragma_table_xinfo(?) ORDER BY cid",
-            "SELECT name, type, \"notnull\", pk FROM pragma_table_info(?) ORDER BY cid");
+    /** Query by which the command line asks for the columns of one table. Each token with access to the table may run it. */
+    public static final String COLUMNS = "SELECT name, type, \"notnull\", pk, hidden FROM pragma_table_xinfo(?) ORDER BY cid";
 
     /** Query by which the command line asks for the packed keys of the rows that one table hides. */
     public static final String HIDDEN_KEYS = "SELECT pk FROM __corrosion_hidden WHERE tbl = ? COLLATE NOCASE";
@@ -95,7 +93,7 @@ public final class ReadAccess {
         if (hiddenKeys) {
             caller.require(Scope.READ);
         }
-        if ((hiddenKeys || COLUMN_QUERIES.contains(query.sql()))
+        if ((hiddenKeys || COLUMNS.equals(query.sql()))
                 && !caller.scopes().isEmpty()
                 && query.named().isEmpty()
                 && query.parameters().size() == 1

@@ -13,11 +13,9 @@ public final class HiddenKeys {
 
     private HiddenKeys() {}
 
-    /** Returns their packed keys; none if the agent is of an earlier version that cannot tell them. */
+    /** Returns their packed keys. */
     public static Flux<ByteBuffer> of(CorrosionClient client, String table) {
         return client.rows(Statement.of(ReadAccess.HIDDEN_KEYS, table))
-                .map(row -> ByteBuffer.wrap((byte[]) Objects.requireNonNull(row.get(0))))
-                .onErrorComplete(e -> Stream.of("no such table", "__corrosion_hidden")
-                        .anyMatch(String.valueOf(e.getMessage())::contains));
+                .map(row -> ByteBuffer.wrap((byte[]) Objects.requireNonNull(row.get(0))));
     }
 }

@@ -8,6 +8,7 @@ import dev.corrosion.Statement;
 import dev.corrosion.TextFile;
 import dev.corrosion.cli.support.Cells;
 import dev.corrosion.client.CorrosionClient;
+import dev.corrosion.internal.access.ReadAccess;
 import dev.corrosion.sql.Affinity;
 import dev.corrosion.sql.UncheckedWrites;
 import java.text.Normalizer;
@@ -24,10 +25,6 @@ import java.util.stream.Collectors;
  * @param all its columns, including generated ones
  */
 public record TableShape(String name, List<Column> all) {
-
-    /** Agents answer exactly this query for every token that has access to the table. */
-    private static final String QUERY =
-            "SELECT name, type, \"notnull\", pk, hidden FROM pragma_table_xinfo(?) ORDER BY cid";
 
     /**
      * Column of a table.
@@ -59,7 +56,7 @@ public record TableShape(String name, List<Column> all) {
 
     /** Reads the columns; throws a {@link CorrosionException} if the table does not exist. */
     public static TableShape read(CorrosionClient client, String table) {
-        List<Row> rows = client.query(Statement.of(QUERY, table));
+        List<Row> rows = client.query(Statement.of(ReadAccess.COLUMNS, table));
         if (rows.isEmpty()) {
             throw new CorrosionException("there is no table " + table + "; 'corrosion tables' lists them");
         }
