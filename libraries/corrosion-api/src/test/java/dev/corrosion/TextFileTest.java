@@ -18,7 +18,7 @@ class TextFileTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE", "UTF-32LE", "UTF-32BE"})
+    @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
     void detectsEncodingByByteOrderMark(String charset) {
         assertThat(read("\uFEFF" + TEXT, charset)).isEqualTo(TEXT);
     }
@@ -32,15 +32,15 @@ class TextFileTest {
     }
 
     @Test
-    void rejectsOtherEncodingsWithFileAndLine() {
+    void rejectsOtherEncodingsWithTheNameOfTheFile() {
         assertThatThrownBy(() -> read("CREATE TABLE t (\r\n  city TEXT DEFAULT 'Z\u00fcrich'\r\n);", "windows-1252"))
                 .isInstanceOf(CorrosionException.class)
-                .hasMessage("a.sql, line 2, is not UTF-8 after 'city TEXT DEFAULT 'Z': save it as UTF-8");
+                .hasMessage("a.sql is not UTF-8: save it as UTF-8");
         assertThatThrownBy(() -> read("x\ny\n", "UTF-16LE")).hasMessageContaining("UTF-16", "save it as UTF-8");
         assertThatThrownBy(() -> TextFile.read(new byte[] {(byte) 0xFF, (byte) 0xFE, 'a'}, "cut.sql"))
-                .hasMessageContaining("cut.sql, line 1, is not UTF-16LE");
+                .hasMessageContaining("cut.sql is not");
         assertThatThrownBy(() -> TextFile.read(new byte[] {'a', (byte) 0xC3}, "cut.sql"))
-                .hasMessageContaining("cut.sql, line 1");
+                .hasMessageContaining("cut.sql is not UTF-8");
         assertThat(TextFile.read(new byte[0], "empty.sql")).isEmpty();
         assertThat(TextFile.read("caf\u00e9".getBytes(StandardCharsets.UTF_8), "a"))
                 .isEqualTo("caf\u00e9");

@@ -1,6 +1,7 @@
 package dev.corrosion.cli.data;
 
 import dev.corrosion.CorrosionException;
+import dev.corrosion.TextFile;
 import dev.corrosion.cli.data.TableShape.Column;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -77,6 +78,7 @@ final class DataFile {
         }
         in.reset();
         String beginning = buffer.flip().toString();
+        TextFile.requireNoNul(beginning.substring(0, Math.min(2, beginning.length())), name); // a value may have NUL
         if (count < 0 && beginning.isBlank()) {
             if (!mayBeEmpty) {
                 throw new CorrosionException(

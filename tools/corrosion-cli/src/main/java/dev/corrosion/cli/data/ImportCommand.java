@@ -7,11 +7,17 @@ import dev.corrosion.client.CorrosionClient;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.InputStreamReader;
+import java.io.Reader;
 import java.io.SequenceInputStream;
+import java.nio.charset.CharacterCodingException;
 import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
+import org.yaml.snakeyaml.reader.UnicodeReader;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -86,18 +92,27 @@ public final class ImportCommand extends AgentCommand {
                     write(data, new SequenceInputStream(beginning, in), batches, 0);
                 }
             }
-        } catch (CorrosionException e) {
-            throw new CorrosionException(
-                    e.getMessage() + ". " + batches.written() + " rows before it were imported", e);
+        } catch (CorrosionException | CharacterCodingException e) {
+            String problem = e instanceof CorrosionException
+                    ? e.getMessage()
+                    : data.name + " is not " + Objects.requireNonNullElse(encoding, StandardCharsets.UTF_8)
+                            + ": save it as UTF-8, or name its encoding with --encoding";
+            throw new CorrosionException(problem + ". " + batches.written() + " rows before it were imported", e);
         }
         data.printNotes(output.err());
         output.err().println(batches.written() + " rows imported into " + table);
         return SUCCESS;
     }
 
+    private Reader text(InputStream in) {
+        return encoding == null || encoding.equals(StandardCharsets.UTF_8)
+                ? new UnicodeReader(in)
+                : new InputStreamReader(in, encoding.newDecoder());
+    }
+
     /** Reads all rows without writing them, and returns their number. */
     private long check(DataFile data, InputStream in) throws IOException {
-        return data.check(new DecodedText(in, data.name, encoding));
+        return data.check(text(in));
     }
 
     /** @param rows number of rows, or 0 if it is not known */
@@ -105,7 +120,7 @@ public final class ImportCommand extends AgentCommand {
 
         long all = rows > RowBatches.MAX_ROWS ? rows : 0;
         try (in) {
-            data.read(new DecodedText(in, data.name, encoding), row -> {
+            data.read(text(in), row -> {
                 if (batches.add(row)) {
                     ProgressBar.show(output.err(), batches.written(), all, " rows");
                 }

@@ -4,6 +4,7 @@ import dev.corrosion.CorrosionException;
 import dev.corrosion.cli.data.TableShape.Column;
 import dev.corrosion.cli.support.CsvRecords;
 import dev.corrosion.cli.support.CsvRecords.Field;
+import java.io.IOException;
 import java.io.Reader;
 import java.io.StringWriter;
 import java.util.function.Consumer;
@@ -15,6 +16,7 @@ import tools.jackson.core.JsonToken;
 import tools.jackson.core.ObjectReadContext;
 import tools.jackson.core.ObjectWriteContext;
 import tools.jackson.core.StreamReadConstraints;
+import tools.jackson.core.exc.JacksonIOException;
 import tools.jackson.core.json.JsonFactory;
 
 /** Reads the rows of a file with a JSON object per line, once. */
@@ -34,7 +36,7 @@ final class JsonFile {
         this.values = file.values(',');
     }
 
-    void read(Reader text, Consumer<DataFile.Line> receiver) {
+    void read(Reader text, Consumer<DataFile.Line> receiver) throws IOException {
         long line = 1;
         try (JsonParser json = JSON.createParser(ObjectReadContext.empty(), text)) {
             while (json.nextToken() != null) {
@@ -44,6 +46,8 @@ final class JsonFile {
                 }
                 receiver.accept(row(line, json));
             }
+        } catch (JacksonIOException e) {
+            throw e.getCause();
         } catch (JacksonException e) {
             long at = e.getLocation() == null
                     ? line

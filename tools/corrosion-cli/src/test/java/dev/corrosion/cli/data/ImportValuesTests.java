@@ -201,7 +201,7 @@ class ImportValuesTests {
         load("t", "id;n\n3;n/a\n1", "--lenient");
 
         assertThat(agent.values("SELECT n FROM t ORDER BY id")).containsExactly(12000L, 12L, "n/a");
-        assertThat(load("t", "id,a\n1,ü", "--encoding=US-ASCII").err()).contains("line 2, is not US-ASCII");
+        assertThat(load("t", "id,a\n1,ü", "--encoding=US-ASCII").err()).contains("is not US-ASCII");
     }
 
     @Test
