@@ -12,8 +12,8 @@ import java.util.regex.Pattern;
  */
 public record IpNetwork(InetAddress address, int bits) {
 
-    /** Matches address literals only, so that {@link InetAddress#getByName} never resolves a name. */
-    private static final Pattern LITERAL = Pattern.compile("[0-9.]+|[0-9a-fA-F:.]*:[0-9a-fA-F:.]*");
+    private static final String IPV6 = "[\\p{XDigit}.]*:[\\p{XDigit}:.]*(%[^]]+)?";
+    private static final Pattern LITERAL = Pattern.compile("[0-9.]+|" + IPV6 + "|\\[" + IPV6 + "]");
 
     public IpNetwork {
         if (bits < 0 || bits > address.getAddress().length * Byte.SIZE) {
@@ -44,8 +44,16 @@ public record IpNetwork(InetAddress address, int bits) {
         return "'" + text + "' is not a network in CIDR notation, such as 10.0.0.0/8 or fd00::/8";
     }
 
-    private static InetAddress literal(String text) throws UnknownHostException {
-        if (!LITERAL.matcher(text).matches()) {
+    /** Returns whether a host has the form of an IP address, and not that of a name. */
+    @Internal
+    public static boolean isLiteral(String host) {
+        return LITERAL.matcher(host).matches();
+    }
+
+    /** Like {@link InetAddress#getByName}, but refuses a name instead of resolving it. */
+    @Internal
+    public static InetAddress literal(String text) throws UnknownHostException {
+        if (!isLiteral(text)) {
             throw new UnknownHostException(text);
         }
         return InetAddress.getByName(text);

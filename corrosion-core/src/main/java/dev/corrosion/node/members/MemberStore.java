@@ -1,6 +1,7 @@
 package dev.corrosion.node.members;
 
 import dev.corrosion.ActorId;
+import dev.corrosion.IpNetwork;
 import dev.corrosion.Member;
 import dev.corrosion.protocol.membership.MemberRecord;
 import dev.corrosion.schema.ProvidedViews;
@@ -30,8 +31,6 @@ public final class MemberStore {
     /** Name under which subscriptions observe the table, in lower case. */
     public static final String TABLE = "__corrosion_member";
 
-    /** Numeric address; anything else would cause a DNS lookup. */
-    private static final Pattern LITERAL = Pattern.compile("[0-9.]+|[0-9a-fA-F:.]*:[0-9a-fA-F:.]*");
 
     /** A view protects the table against accidental writes. */
     private static final String VIEW = "CREATE VIEW " + ProvidedViews.MEMBERS + " (" + ProvidedViews.MEMBER_COLUMNS
@@ -130,12 +129,9 @@ public final class MemberStore {
 
     private static InetAddress address(String host) throws SQLException {
         try {
-            if (LITERAL.matcher(host).matches()) {
-                return InetAddress.getByName(host);
-            }
+            return IpNetwork.literal(host);
         } catch (UnknownHostException e) {
             throw new SQLException("a stored member has the address '" + host + "'", e);
         }
-        throw new SQLException("a stored member has the address '" + host + "'");
     }
 }

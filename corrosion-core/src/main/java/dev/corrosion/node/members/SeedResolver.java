@@ -2,6 +2,7 @@ package dev.corrosion.node.members;
 
 import dev.corrosion.CorrosionException;
 import dev.corrosion.CorrosionOptions;
+import dev.corrosion.IpNetwork;
 import dev.corrosion.Member;
 import dev.corrosion.internal.HostAndPort;
 import dev.corrosion.internal.QueuedLog;
@@ -40,8 +41,6 @@ public final class SeedResolver implements AutoCloseable {
     /** Some resolvers cut an answer at 512 bytes, which hold about this many IPv6 addresses. */
     private static final int UNCUT_ANSWER = 15;
 
-    /** Hosts that always resolve alike: IP addresses and {@code localhost}. */
-    private static final Pattern FIXED_HOST = Pattern.compile("[0-9.]+|.*:.*|(?i)localhost");
 
     /**
      * Result of the last lookup.
@@ -162,7 +161,7 @@ public final class SeedResolver implements AutoCloseable {
     }
 
     static boolean isFixed(String host) {
-        return FIXED_HOST.matcher(host).matches();
+        return IpNetwork.isLiteral(host) || host.equalsIgnoreCase("localhost");
     }
 
     /** Returns whether a lookup may have another result than the last. */

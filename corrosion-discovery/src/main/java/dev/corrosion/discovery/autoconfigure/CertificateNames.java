@@ -31,7 +31,6 @@ record CertificateNames(List<String> names, List<String> addresses) {
     /** A common name that is a host name, in the format of RFC 2253. */
     private static final Pattern COMMON_NAME = Pattern.compile("(?:^|[,+])CN=([A-Za-z0-9*.-]+)(?:$|[,+])");
 
-    private static final Pattern ADDRESS = Pattern.compile("[0-9.]+|.*:.*");
 
     /** Returns the names of each certificate that a server with this bundle may present. */
     static List<CertificateNames> of(SslBundle bundle) throws GeneralSecurityException {
@@ -68,13 +67,9 @@ record CertificateNames(List<String> names, List<String> addresses) {
                 .toList();
     }
 
-    static boolean isAddress(String host) {
-        return ADDRESS.matcher(host).matches();
-    }
-
     /** Returns whether the certificate is valid for a name or an address. A wildcard stands for one label. */
     boolean cover(String host) {
-        if (isAddress(host)) {
+        if (IpNetwork.isLiteral(host)) {
             IpNetwork address = IpNetwork.parse(host);
             return addresses.stream().map(IpNetwork::parse).anyMatch(address::equals);
         }

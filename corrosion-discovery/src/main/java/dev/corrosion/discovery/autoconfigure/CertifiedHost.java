@@ -64,7 +64,7 @@ final class CertifiedHost {
             log.debug("Cannot compare the certificate of {} with {}, so that host is registered", property, host, e);
             return host;
         }
-        Optional<String> name = configured || !CertificateNames.isAddress(host)
+        Optional<String> name = configured || !IpNetwork.isLiteral(host)
                 ? Optional.empty()
                 : findName(IpNetwork.parse(host).address(), all);
         if (name.isPresent()) {

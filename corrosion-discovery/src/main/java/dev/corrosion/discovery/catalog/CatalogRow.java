@@ -2,6 +2,7 @@ package dev.corrosion.discovery.catalog;
 
 import static dev.corrosion.discovery.catalog.Columns.text;
 
+import dev.corrosion.IpNetwork;
 import dev.corrosion.Row;
 import dev.corrosion.discovery.CatalogTables;
 import dev.corrosion.discovery.ServiceStatus;
@@ -31,7 +32,6 @@ public record CatalogRow(
         boolean refused) {
 
     private static final Pattern HOST = Pattern.compile("[]\\[A-Za-z0-9._:%-]+");
-    private static final Pattern IP_ADDRESS = Pattern.compile("[0-9.]*|.*:.*");
     private static final int MAX_PORT = 65_535;
 
     /** Returns a row whose standing is not known yet. */
@@ -74,7 +74,7 @@ public record CatalogRow(
                 && standing(nodes) != Standing.OUT
                 && !CatalogTables.EUREKA.equals(row.get("source"))
                 && row.get("host") instanceof String host
-                && IP_ADDRESS.matcher(host).matches();
+                && (host.isEmpty() || IpNetwork.isLiteral(host));
     }
 
     /** Returns whether another instance at the same address is of another service, and of a node that has started later. */

@@ -51,9 +51,9 @@ class CertifiedHostTests {
                 .map(one -> List.of(one.split(" ")))
                 .map(hosts -> new CertificateNames(
                         hosts.stream()
-                                .filter(host -> !CertificateNames.isAddress(host))
+                                .filter(host -> !IpNetwork.isLiteral(host))
                                 .toList(),
-                        hosts.stream().filter(CertificateNames::isAddress).toList()))
+                        hosts.stream().filter(IpNetwork::isLiteral).toList()))
                 .toList();
         return new CertifiedHost("server.ssl", () -> all, RESOLVER);
     }

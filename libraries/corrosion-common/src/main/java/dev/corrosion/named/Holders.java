@@ -2,6 +2,7 @@ package dev.corrosion.named;
 
 import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionException;
+import dev.corrosion.IpNetwork;
 import dev.corrosion.Member;
 import dev.corrosion.NodeStatus;
 import dev.corrosion.Row;
@@ -72,8 +73,6 @@ final class Holders implements SeedRegistry {
     /** Entries that one transaction removes. */
     private static final int MAX_REMOVED = 1000;
 
-    /** Numeric address; anything else would cause a DNS lookup. */
-    private static final Pattern LITERAL = Pattern.compile("\\d{1,3}(\\.\\d{1,3}){3}|[0-9a-fA-F]*:[0-9a-fA-F:.]*");
 
     /**
      * A holder.
@@ -302,7 +301,7 @@ final class Holders implements SeedRegistry {
     private static List<InetSocketAddress> addresses(List<Entry> all, Map<String, Member> members) {
         return all.stream()
                 .filter(entry -> isRunning(entry, members)
-                        && LITERAL.matcher(entry.host()).matches())
+                        && IpNetwork.isLiteral(entry.host()))
                 .map(entry -> new InetSocketAddress(entry.host(), entry.port()))
                 .filter(address -> !address.isUnresolved())
                 .toList();

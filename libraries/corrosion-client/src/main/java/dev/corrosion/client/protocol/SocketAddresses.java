@@ -1,5 +1,6 @@
 package dev.corrosion.client.protocol;
 
+import dev.corrosion.IpNetwork;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
@@ -8,7 +9,6 @@ import java.util.regex.Pattern;
 /** Parses the text form of addresses: {@code host:port} or {@code [ipv6]:port}. */
 final class SocketAddresses {
 
-    private static final Pattern NUMERIC = Pattern.compile("[0-9.]+|[0-9a-fA-F:.]*:[0-9a-fA-F:.]*(%\\w+)?");
 
     private SocketAddresses() {}
 
@@ -17,11 +17,8 @@ final class SocketAddresses {
         int colon = text.lastIndexOf(':');
         String host = text.substring(0, colon).replaceAll("^\\[|]$", "");
         int port = Integer.parseInt(text.substring(colon + 1));
-        if (!NUMERIC.matcher(host).matches()) {
-            return InetSocketAddress.createUnresolved(host, port);
-        }
         try {
-            return new InetSocketAddress(InetAddress.getByName(host), port);
+            return new InetSocketAddress(IpNetwork.literal(host), port);
         } catch (UnknownHostException e) {
             return InetSocketAddress.createUnresolved(host, port);
         }
