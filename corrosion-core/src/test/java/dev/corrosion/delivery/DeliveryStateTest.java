@@ -61,7 +61,7 @@ class DeliveryStateTest {
     }
 
     private static Member member(ActorId id, Member.State state) {
-        return new Member(id, "node", ADDRESS, state, 0, Instant.ofEpochMilli(500));
+        return new Member(id, "node", "", ADDRESS, state, 0, Instant.ofEpochMilli(500), null);
     }
 
     private static Row row(String id, long total) {
@@ -222,7 +222,7 @@ class DeliveryStateTest {
         start(
                 Map.of(),
                 Map.of(),
-                List.of(new Member(OTHER, "node", ADDRESS, Member.State.ALIVE, 0, Instant.ofEpochMilli(2000))));
+                List.of(new Member(OTHER, "node", "", ADDRESS, Member.State.ALIVE, 0, Instant.ofEpochMilli(2000), null)));
         other(instance("other", QUERY, 2000, Set.of("me"), Set.of(), false));
         put("a", 1);
         delete("a", 1);
@@ -336,7 +336,7 @@ class DeliveryStateTest {
         start(Map.of(), Map.of("a", 1L), List.of(member(OTHER, Member.State.ALIVE)));
         assertThat(calls).hasSize(1);
         send(new DeliveryEvent.Members(
-                List.of(new Member(OTHER, "node", ADDRESS, Member.State.ALIVE, 0, Instant.ofEpochMilli(500_000)))));
+                List.of(new Member(OTHER, "node", "", ADDRESS, Member.State.ALIVE, 0, Instant.ofEpochMilli(500_000), null))));
         other(instance("other", QUERY + 1, 500_000, Set.of("me"), Set.of(), false)); // has a later query, and takes all
 
         Instance told = lastWrite().instance();
@@ -465,7 +465,7 @@ class DeliveryStateTest {
     void namesInstancesThatDoNotAnswerAndGoesOn() {
         start(Map.of(), Map.of("a", 1L), List.of());
         calls.clear();
-        Member member = new Member(OTHER, "node", ADDRESS, Member.State.ALIVE, 0, Instant.ofEpochMilli(500));
+        Member member = new Member(OTHER, "node", "", ADDRESS, Member.State.ALIVE, 0, Instant.ofEpochMilli(500), null);
         send(new DeliveryEvent.Members(List.of(member)));
         other(instance("other", QUERY, 500, Set.of(), Set.of(), false));
         passes(Duration.ofSeconds(29));
@@ -500,7 +500,7 @@ class DeliveryStateTest {
     void saysThatAnotherInstanceHasALaterQuery() {
         start(Map.of(), Map.of("a", 1L), List.of());
         send(new DeliveryEvent.Members(
-                List.of(new Member(OTHER, "node", ADDRESS, Member.State.ALIVE, 0, Instant.ofEpochMilli(500_000)))));
+                List.of(new Member(OTHER, "node", "", ADDRESS, Member.State.ALIVE, 0, Instant.ofEpochMilli(500_000), null))));
         other(instance("other", QUERY + 1, 500_000, Set.of("me"), Set.of(), false));
         passes(Duration.ofSeconds(30));
         passes(Duration.ofSeconds(30));

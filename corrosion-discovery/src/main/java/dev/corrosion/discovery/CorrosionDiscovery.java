@@ -71,11 +71,6 @@ public final class CorrosionDiscovery implements AutoCloseable {
     /** The rows of the index. Used by the listener of the source only. */
     private SnapshotMap<Catalog.Service> indexed = SnapshotMap.empty();
 
-    /** Creates the catalogue with {@link DiscoveryOptions#DEFAULT}. */
-    public CorrosionDiscovery(Corrosion corrosion, LiveStreams liveStreams) {
-        this(corrosion, liveStreams, DiscoveryOptions.DEFAULT);
-    }
-
     /** Reads the catalogue and starts to follow its changes. Does not take ownership of {@code corrosion}. */
     public CorrosionDiscovery(Corrosion corrosion, LiveStreams liveStreams, DiscoveryOptions options) {
         this(corrosion, liveStreams, options, LiveCatalog.ofNamespace(corrosion, options.namespace()), true);

@@ -13,10 +13,6 @@ public final class CorrosionDiscoveryClient implements DiscoveryClient {
     private final int order;
     private final OtherDiscoveryClients others;
 
-    public CorrosionDiscoveryClient(CorrosionDiscovery discovery, int order) {
-        this(discovery, order, OtherDiscoveryClients.NONE);
-    }
-
     /** For the auto-configuration: until there is a snapshot, the client does not hold up the answers of others. */
     @Internal
     public CorrosionDiscoveryClient(CorrosionDiscovery discovery, int order, OtherDiscoveryClients others) {

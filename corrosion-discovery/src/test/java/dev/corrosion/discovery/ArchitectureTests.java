@@ -33,8 +33,6 @@ class ArchitectureTests {
             entry("ServiceStatus", "terms"),
             entry("Standing", "terms"),
             entry("consul.CatalogEntities", "entries"),
-            entry("consul.CatalogReader", "entries"),
-            entry("consul.CatalogSource", "entries"),
             entry("consul.CatalogView", "entries"),
             entry("consul.EntityMapper", "entries"),
             entry("AbsentNodeReaper", "registration"));

@@ -56,7 +56,7 @@ class CatalogOracleTests {
         try (FakeCluster cluster = new FakeCluster()) {
             RandomCatalogHistory history = new RandomCatalogHistory(cluster, seed);
             LiveStreams streams = new LiveStreams();
-            try (CorrosionDiscovery first = new CorrosionDiscovery(history.localNode(), streams);
+            try (CorrosionDiscovery first = new CorrosionDiscovery(history.localNode(), streams, DiscoveryOptions.DEFAULT);
                     CorrosionDiscovery second =
                             new CorrosionDiscovery(history.localNode(), streams, options("second", false));
                     CorrosionDiscovery everything =
@@ -67,7 +67,7 @@ class CatalogOracleTests {
                     assertAnswers(cluster, second, "second", description);
                     assertAllInstances(cluster, everything, description);
                 }
-                try (CorrosionDiscovery reopened = new CorrosionDiscovery(history.localNode(), streams)) {
+                try (CorrosionDiscovery reopened = new CorrosionDiscovery(history.localNode(), streams, DiscoveryOptions.DEFAULT)) {
                     assertThat(contents(reopened)).as("seed " + seed).isEqualTo(contents(first));
                 }
             }
@@ -85,7 +85,7 @@ class CatalogOracleTests {
 
     private static void assertAnswers(
             FakeCluster cluster, CorrosionDiscovery discovery, String namespace, String description) {
-        CorrosionDiscoveryClient client = new CorrosionDiscoveryClient(discovery, 0);
+        CorrosionDiscoveryClient client = new CorrosionDiscoveryClient(discovery, 0, OtherDiscoveryClients.NONE);
         List<String> services = cluster
                 .query(Statement.of(
                         "SELECT DISTINCT service FROM healthy_instances WHERE namespace = ? ORDER BY service",

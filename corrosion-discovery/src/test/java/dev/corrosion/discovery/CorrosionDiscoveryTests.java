@@ -54,7 +54,7 @@ class CorrosionDiscoveryTests {
         remoteRegistry = registry(remoteNode);
         remoteRegistry.register(registration(remoteNode, "orders", 9000));
         liveStreams = new LiveStreams();
-        discovery = new CorrosionDiscovery(localNode, liveStreams);
+        discovery = new CorrosionDiscovery(localNode, liveStreams, DiscoveryOptions.DEFAULT);
     }
 
     @AfterEach
@@ -65,7 +65,7 @@ class CorrosionDiscoveryTests {
     }
 
     private List<ServiceInstance> orders() {
-        return new CorrosionDiscoveryClient(discovery, 0).getInstances("orders");
+        return new CorrosionDiscoveryClient(discovery, 0, OtherDiscoveryClients.NONE).getInstances("orders");
     }
 
     @Test
@@ -76,7 +76,7 @@ class CorrosionDiscoveryTests {
             assertThat(instance.getInstanceId())
                     .isEqualTo("orders:" + remoteNode.actorId().shortId() + ":9000");
         });
-        assertThat(new CorrosionDiscoveryClient(discovery, 0).getServices()).containsExactly("orders");
+        assertThat(new CorrosionDiscoveryClient(discovery, 0, OtherDiscoveryClients.NONE).getServices()).containsExactly("orders");
     }
 
     @Test
@@ -93,7 +93,7 @@ class CorrosionDiscoveryTests {
 
     @Test
     void excludesRowsFromEarlierRunOfRestartedNode() {
-        var client = new CorrosionDiscoveryClient(discovery, 0);
+        var client = new CorrosionDiscoveryClient(discovery, 0, OtherDiscoveryClients.NONE);
         cluster.write(ServiceRows.instance(cluster.join(4, START), "mail", "mail:1", 25));
         assertThat(client.getInstances("mail")).hasSize(1);
         Corrosion restarted = cluster.join(4, START.plusSeconds(60));
@@ -130,7 +130,7 @@ class CorrosionDiscoveryTests {
     void excludesInstancesWithoutPort() {
         remoteRegistry.register(registration(remoteNode, "worker", 0));
 
-        assertThat(new CorrosionDiscoveryClient(discovery, 0).getInstances("worker"))
+        assertThat(new CorrosionDiscoveryClient(discovery, 0, OtherDiscoveryClients.NONE).getInstances("worker"))
                 .isEmpty();
         assertThat(cluster.query(Statement.of("SELECT * FROM services WHERE service = 'worker'")))
                 .hasSize(1);
@@ -188,7 +188,7 @@ class CorrosionDiscoveryTests {
 
     @Test
     void keepsLastSnapshotAndFailsProbeWhenSubscriptionFails() {
-        var client = new CorrosionDiscoveryClient(discovery, 0);
+        var client = new CorrosionDiscoveryClient(discovery, 0, OtherDiscoveryClients.NONE);
         client.probe();
 
         cluster.failFeeds(new CorrosionException("disk failure"));
@@ -205,7 +205,7 @@ class CorrosionDiscoveryTests {
 
     @Test
     void keepsLastSnapshotWhileNodeIsStoppedAndResumesAfterwards() {
-        var client = new CorrosionDiscoveryClient(discovery, 0);
+        var client = new CorrosionDiscoveryClient(discovery, 0, OtherDiscoveryClients.NONE);
 
         remoteRegistry.close(); // it would restore its row
         cluster.write(ServiceRows.instance(remoteNode, "orders", "one", 9000));
@@ -237,12 +237,12 @@ class CorrosionDiscoveryTests {
     void lookupsOfNewNodeWaitForTheCatalogue() throws Exception {
         Corrosion joining = nodeWithStates();
         enter(Phase.JOINING, "it is copying");
-        try (CorrosionDiscovery early = new CorrosionDiscovery(joining, liveStreams)) {
+        try (CorrosionDiscovery early = new CorrosionDiscovery(joining, liveStreams, DiscoveryOptions.DEFAULT)) {
             var reactive = new CorrosionReactiveDiscoveryClient(early, 0)
                     .getInstances("mail")
                     .collectList()
                     .toFuture();
-            var blocking = new FutureTask<>(() -> new CorrosionDiscoveryClient(early, 0).getInstances("mail"));
+            var blocking = new FutureTask<>(() -> new CorrosionDiscoveryClient(early, 0, OtherDiscoveryClients.NONE).getInstances("mail"));
             Thread caller = new Thread(blocking);
             caller.start();
             await().until(() -> caller.getState() == Thread.State.WAITING);
@@ -280,7 +280,7 @@ class CorrosionDiscoveryTests {
                         .delaySubscription(subscriptionsFollow.asMono()))
                 .when(late)
                 .subscribe(Mockito.any(Statement.class), Mockito.any());
-        try (CorrosionDiscovery discovery = new CorrosionDiscovery(late, liveStreams)) {
+        try (CorrosionDiscovery discovery = new CorrosionDiscovery(late, liveStreams, DiscoveryOptions.DEFAULT)) {
             assertThat(discovery.currentCatalog().orElseThrow()).containsKey("orders");
 
             enter(Phase.JOINING, "it is installing a snapshot");

@@ -42,7 +42,7 @@ class DiscoveryClientTests {
                 ServiceRows.set("orders-2", "zone = 'north', host = '10.0.0.2', secure = 1, scheme = 'https'"),
                 ServiceRows.instance(node, "mail", "mail-1", 25),
                 ServiceRows.set("mail-1", "host = 'fd00::1'"));
-        discovery = new CorrosionDiscovery(node, new LiveStreams());
+        discovery = new CorrosionDiscovery(node, new LiveStreams(), DiscoveryOptions.DEFAULT);
     }
 
     @AfterAll
@@ -74,7 +74,7 @@ class DiscoveryClientTests {
     class CorrosionClient extends DiscoveryClientContract {
         @Override
         DiscoveryClient client() {
-            return new CorrosionDiscoveryClient(discovery, ORDER);
+            return new CorrosionDiscoveryClient(discovery, ORDER, OtherDiscoveryClients.NONE);
         }
     }
 

@@ -33,7 +33,7 @@ class FailingDiskTests {
 
     private final TestCluster cluster = CatalogClusters.start(3);
     private final Corrosion caller = cluster.node(0).corrosion();
-    private final CorrosionDiscovery discovery = new CorrosionDiscovery(caller, new LiveStreams());
+    private final CorrosionDiscovery discovery = new CorrosionDiscovery(caller, new LiveStreams(), DiscoveryOptions.DEFAULT);
 
     @AfterEach
     void close() {

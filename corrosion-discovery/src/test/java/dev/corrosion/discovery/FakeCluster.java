@@ -201,7 +201,7 @@ public final class FakeCluster implements AutoCloseable {
     private void member(ActorId id, Member.State state, Instant startedAt) {
         InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), 1);
         synchronized (this) {
-            members.put(id, new Member(id, "node", address, state, 0, startedAt));
+            members.put(id, new Member(id, "node", "", address, state, 0, startedAt, null));
             write(Statement.of(
                     "INSERT INTO corrosion_members VALUES (?, 'node', '', '127.0.0.1', 1, ?, 0, ?, ?)"
                             + " ON CONFLICT DO UPDATE SET state = excluded.state, started_at = excluded.started_at,"
@@ -313,24 +313,7 @@ public final class FakeCluster implements AutoCloseable {
 
         @Override
         public NodeStatus status() {
-            return new NodeStatus(
-                    id,
-                    "node",
-                    new InetSocketAddress(hosts.getOrDefault(id, "127.0.0.1"), 1),
-                    startedAt,
-                    database,
-                    0,
-                    "development",
-                    others(id),
-                    List.of(),
-                    Map.of(),
-                    List.of(),
-                    Map.of(),
-                    List.of(),
-                    List.of(),
-                    List.of(),
-                    NodeActivity.NONE,
-                    NodeStatus.Certificates.NONE);
+            return new NodeStatus(id, "node", new InetSocketAddress(hosts.getOrDefault(id, "127.0.0.1"), 1), startedAt, database, 0, "development", others(id), List.of(), Map.of(), List.of(), Map.of(), List.of(), List.of(), List.of(), NodeActivity.NONE, NodeStatus.Certificates.NONE, NodeStatus.UNKNOWN_SOFTWARE);
         }
 
         @Override

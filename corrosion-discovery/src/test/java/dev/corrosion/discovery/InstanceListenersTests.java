@@ -29,7 +29,7 @@ class InstanceListenersTests {
     void createNode() throws SQLException {
         cluster = new FakeCluster();
         node = cluster.join(1, Instant.EPOCH);
-        discovery = new CorrosionDiscovery(node, new LiveStreams());
+        discovery = new CorrosionDiscovery(node, new LiveStreams(), DiscoveryOptions.DEFAULT);
     }
 
     @AfterEach

@@ -45,7 +45,7 @@ class InstanceSelectionTests {
                 ServiceRows.instance(south, "orders", "s2", 80),
                 ServiceRows.set("s2", "zone = 'south', version = '2.1', service_group = 'g', secure = 1"));
         streams = new LiveStreams();
-        discovery = new CorrosionDiscovery(north, streams);
+        discovery = new CorrosionDiscovery(north, streams, DiscoveryOptions.DEFAULT);
     }
 
     @AfterEach

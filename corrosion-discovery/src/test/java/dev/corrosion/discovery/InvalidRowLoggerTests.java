@@ -33,7 +33,7 @@ class InvalidRowLoggerTests {
                     ServiceRows.set("d", "metadata = 'none', zone = 'north'"),
                     ServiceRows.set("e", "tags = '{', scheme = 'ht tp'"),
                     ServiceRows.set("f", "port = 'web'"));
-            try (CorrosionDiscovery discovery = new CorrosionDiscovery(node, new LiveStreams())) {
+            try (CorrosionDiscovery discovery = new CorrosionDiscovery(node, new LiveStreams(), DiscoveryOptions.DEFAULT)) {
                 cluster.write(ServiceRows.set("a", "updated_at = 1"));
 
                 assertThat(discovery.instances("orders"))
@@ -55,7 +55,7 @@ class InvalidRowLoggerTests {
             for (int i = 0; i < InvalidRowLogger.MAX_WARNINGS + 5; i++) {
                 cluster.write(ServiceRows.instance(node, "orders", "i" + i, -1));
             }
-            new CorrosionDiscovery(node, new LiveStreams()).close();
+            new CorrosionDiscovery(node, new LiveStreams(), DiscoveryOptions.DEFAULT).close();
 
             assertThat(StringUtils.countOccurrencesOf(output.getOut(), WARNING))
                     .isEqualTo(InvalidRowLogger.MAX_WARNINGS);

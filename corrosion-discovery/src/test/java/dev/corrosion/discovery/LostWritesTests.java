@@ -68,7 +68,7 @@ class LostWritesTests {
         client = closing(CorrosionClient.connect(
                 ClientOptions.of(List.of(toFirst.address(), serve(next).address()))
                         .withTimeouts(Duration.ofMinutes(2), Duration.ofHours(1))));
-        discovery = closing(new CorrosionDiscovery(client, new LiveStreams()));
+        discovery = closing(new CorrosionDiscovery(client, new LiveStreams(), DiscoveryOptions.DEFAULT));
         registry = Registrations.registry(client);
         resources.push(registry::close);
         resources.push(client); // ends the calls that still wait
@@ -99,7 +99,7 @@ class LostWritesTests {
 
         addStock("UP");
         await().until(() -> discovery.instances("stock").size() == 1);
-        try (CorrosionDiscovery another = new CorrosionDiscovery(client, new LiveStreams())) {
+        try (CorrosionDiscovery another = new CorrosionDiscovery(client, new LiveStreams(), DiscoveryOptions.DEFAULT)) {
             assertThat(another.instances("stock")).hasSize(1);
         }
 

@@ -32,7 +32,7 @@ class ManagementServerTests {
     void start() throws SQLException {
         cluster = new FakeCluster();
         node = cluster.join(1, Instant.EPOCH);
-        discovery = new CorrosionDiscovery(node, new LiveStreams());
+        discovery = new CorrosionDiscovery(node, new LiveStreams(), DiscoveryOptions.DEFAULT);
     }
 
     @AfterEach
@@ -55,7 +55,7 @@ class ManagementServerTests {
     }
 
     private void assertListed(String... services) {
-        assertThat(new CorrosionDiscoveryClient(discovery, 0).getServices()).containsExactly(services);
+        assertThat(new CorrosionDiscoveryClient(discovery, 0, OtherDiscoveryClients.NONE).getServices()).containsExactly(services);
         assertThat(new CorrosionReactiveDiscoveryClient(discovery, 0)
                         .getServices()
                         .toIterable())

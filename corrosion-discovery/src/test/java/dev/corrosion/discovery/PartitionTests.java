@@ -30,7 +30,7 @@ class PartitionTests {
     }
 
     private static CorrosionDiscovery discovery(TestNode node) {
-        return new CorrosionDiscovery(node.corrosion(), new LiveStreams());
+        return new CorrosionDiscovery(node.corrosion(), new LiveStreams(), DiscoveryOptions.DEFAULT);
     }
 
     @Test

@@ -141,7 +141,7 @@ class ReactiveStreamsTests {
 
     @TestFactory
     Stream<DynamicContainer> discovery() {
-        CorrosionDiscovery discovery = closing(new CorrosionDiscovery(node, streams));
+        CorrosionDiscovery discovery = closing(new CorrosionDiscovery(node, streams, DiscoveryOptions.DEFAULT));
         CorrosionReactiveDiscoveryClient client = new CorrosionReactiveDiscoveryClient(discovery, 0);
         keepWriting(ServiceRows.set("other-0", "port = port % 60000 + 1"));
         return Stream.of(

@@ -48,7 +48,7 @@ class ServiceNameSpellingTests {
         cluster.write(
                 ServiceRows.instance(node, "Order-Service", "new", 80),
                 ServiceRows.instance(node, "Order Service", "old", 81));
-        discovery = new CorrosionDiscovery(node, new LiveStreams());
+        discovery = new CorrosionDiscovery(node, new LiveStreams(), DiscoveryOptions.DEFAULT);
     }
 
     @AfterEach
@@ -68,7 +68,7 @@ class ServiceNameSpellingTests {
                 "order.service"
             })
     void findsAllInstancesByAnySpelling(String spelling) {
-        assertThat(new CorrosionDiscoveryClient(discovery, 0).getInstances(spelling))
+        assertThat(new CorrosionDiscoveryClient(discovery, 0, OtherDiscoveryClients.NONE).getInstances(spelling))
                 .extracting(ServiceInstance::getInstanceId)
                 .containsExactly("new", "old");
         assertThat(new CorrosionReactiveDiscoveryClient(discovery, 0)

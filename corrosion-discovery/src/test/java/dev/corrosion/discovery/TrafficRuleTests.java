@@ -39,7 +39,7 @@ class TrafficRuleTests {
         earlier = cluster.node(2);
         writers.add(new TrafficRuleWriter(first.corrosion()));
         writers.add(new TrafficRuleWriter(cluster.node(1).corrosion()));
-        caller = new CorrosionDiscovery(earlier.corrosion(), new LiveStreams());
+        caller = new CorrosionDiscovery(earlier.corrosion(), new LiveStreams(), DiscoveryOptions.DEFAULT);
         register("a", "127.0.0.1", "1");
         register("b", "127.0.0.2", "1");
         register("c", "127.0.0.3", "2");

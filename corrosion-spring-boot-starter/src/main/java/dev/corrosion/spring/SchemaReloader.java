@@ -22,12 +22,12 @@ public final class SchemaReloader {
     private final Supplier<CorrosionOptions> options;
     private final Map<String, Supplier<SchemaPlan>> named;
 
-    /** @param options reads the schema files each time */
-    public SchemaReloader(Corrosion corrosion, Supplier<CorrosionOptions> options) {
-        this(corrosion, options, Map.of());
-    }
-
-    /** @param named reloads each named database */
+    /**
+     * Creates a reloader.
+     *
+     * @param options reads the schema files each time
+     * @param named reloads each named database
+     */
     public SchemaReloader(
             Corrosion corrosion, Supplier<CorrosionOptions> options, Map<String, Supplier<SchemaPlan>> named) {
         this.named = Map.copyOf(named);

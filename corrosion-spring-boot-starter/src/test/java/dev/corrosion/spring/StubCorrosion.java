@@ -95,7 +95,7 @@ public final class StubCorrosion implements Corrosion {
 
     @Override
     public SubscriptionPlan explain(Statement statement) {
-        return new SubscriptionPlan(1, "", List.of("todos"), columns);
+        return new SubscriptionPlan(1, "", List.of("todos"), columns, null);
     }
 
     @Override
@@ -117,24 +117,7 @@ public final class StubCorrosion implements Corrosion {
     public NodeStatus status() {
         statusCalls.incrementAndGet();
         onStatus.run();
-        return new NodeStatus(
-                actorId(),
-                "stub",
-                new InetSocketAddress(InetAddress.getLoopbackAddress(), 8787),
-                Instant.EPOCH,
-                Path.of("data", "corrosion.db"),
-                4096,
-                "development",
-                members,
-                List.of("todos"),
-                versions,
-                List.of(),
-                counters,
-                problems,
-                warnings,
-                verifications,
-                activity,
-                NodeStatus.Certificates.NONE);
+        return new NodeStatus(actorId(), "stub", new InetSocketAddress(InetAddress.getLoopbackAddress(), 8787), Instant.EPOCH, Path.of("data", "corrosion.db"), 4096, "development", members, List.of("todos"), versions, List.of(), counters, problems, warnings, verifications, activity, NodeStatus.Certificates.NONE, NodeStatus.UNKNOWN_SOFTWARE);
     }
 
     @Override

@@ -133,57 +133,6 @@ public record CorrosionOptions(
         }
     }
 
-    /** Creates options without {@link #application} and {@link #waitForSync}. */
-    public CorrosionOptions(
-            Path database,
-            List<SchemaSource> schema,
-            boolean allowDestructiveSchema,
-            String name,
-            String region,
-            Cluster cluster,
-            @Nullable String secret,
-            Duration syncInterval,
-            boolean keepIdentity,
-            Synchronous synchronous,
-            Duration writeTimeout,
-            Duration queryTimeout,
-            Duration tombstoneRetention,
-            Duration verifyInterval,
-            MembershipOptions membership,
-            long maxBytesPerSecond,
-            SubscriptionLimits subscriptions,
-            List<WriteRule> writeRules,
-            List<String> acceptedSecrets,
-            @Nullable CertificateSource certificates,
-            List<String> revoked,
-            @Nullable Path revokedFile) {
-        this(
-                database,
-                schema,
-                allowDestructiveSchema,
-                name,
-                region,
-                cluster,
-                secret,
-                syncInterval,
-                keepIdentity,
-                synchronous,
-                writeTimeout,
-                queryTimeout,
-                tombstoneRetention,
-                verifyInterval,
-                membership,
-                maxBytesPerSecond,
-                subscriptions,
-                writeRules,
-                acceptedSecrets,
-                certificates,
-                revoked,
-                revokedFile,
-                "",
-                null);
-    }
-
     /** Omits the secrets, so that they cannot reach a log. */
     @Override
     public String toString() {
@@ -266,16 +215,6 @@ public record CorrosionOptions(
             advertisedHost = advertisedHost == null || advertisedHost.isBlank() ? null : advertisedHost;
             bootstrap = List.copyOf(bootstrap);
             networks = List.copyOf(networks);
-        }
-
-        /** Creates an instance without networks. */
-        public Cluster(
-                String id,
-                @Nullable String host,
-                @Nullable Integer port,
-                @Nullable String advertisedHost,
-                List<String> bootstrap) {
-            this(id, host, port, advertisedHost, bootstrap, List.of());
         }
     }
 

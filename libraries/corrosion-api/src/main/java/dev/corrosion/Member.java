@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param state state in the SWIM protocol
  * @param incarnation number that the member increases to refute a suspicion or to rejoin
  * @param startedAt time at which its process opened the database, which changes with a restart
- * @param software version of Corrosion; null if unknown, as for nodes of the first release
+ * @param software version of Corrosion; null if unknown
  */
 public record Member(
         ActorId id,
@@ -32,24 +32,6 @@ public record Member(
 
     /** Prefix of regions that members have determined themselves. */
     public static final String FOUND_REGION = "~";
-
-    /** Creates a member that runs an unknown version. */
-    public Member(
-            ActorId id,
-            String name,
-            String region,
-            InetSocketAddress address,
-            State state,
-            long incarnation,
-            Instant startedAt) {
-        this(id, name, region, address, state, incarnation, startedAt, null);
-    }
-
-    /** Creates a member of an unknown region. */
-    public Member(
-            ActorId id, String name, InetSocketAddress address, State state, long incarnation, Instant startedAt) {
-        this(id, name, "", address, state, incarnation, startedAt);
-    }
 
     /** State of a member in the SWIM protocol. */
     public enum State {

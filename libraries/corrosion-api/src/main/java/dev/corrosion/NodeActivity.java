@@ -59,12 +59,7 @@ public record NodeActivity(
             Optional<String> unavailable) {
 
         /** No comparison yet. */
-        public static final Sync NONE = new Sync(0, 0, Optional.empty(), false);
-
-        /** Creates the state of a node that answers clients. */
-        public Sync(long completed, long failed, Optional<Instant> last, boolean synced) {
-            this(completed, failed, last, synced, false, Optional.empty());
-        }
+        public static final Sync NONE = new Sync(0, 0, Optional.empty(), false, false, Optional.empty());
     }
 
     /**

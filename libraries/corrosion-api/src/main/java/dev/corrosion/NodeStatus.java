@@ -57,46 +57,6 @@ public record NodeStatus(
     /** Value for an unknown version of Corrosion. */
     public static final String UNKNOWN_SOFTWARE = "unknown";
 
-    /** Creates the status of a node that runs an unknown version. */
-    public NodeStatus(
-            ActorId actorId,
-            String name,
-            InetSocketAddress address,
-            Instant startedAt,
-            Path database,
-            long databaseBytes,
-            String security,
-            List<Member> members,
-            List<String> tables,
-            Map<ActorId, Versions> versions,
-            List<Subscription> subscriptions,
-            Map<String, Long> counters,
-            List<String> problems,
-            List<String> warnings,
-            List<Verification> verifications,
-            NodeActivity activity,
-            Certificates certificates) {
-        this(
-                actorId,
-                name,
-                address,
-                startedAt,
-                database,
-                databaseBytes,
-                security,
-                members,
-                tables,
-                versions,
-                subscriptions,
-                counters,
-                problems,
-                warnings,
-                verifications,
-                activity,
-                certificates,
-                UNKNOWN_SOFTWARE);
-    }
-
     /**
      * Versions of one actor that this node has: 1 to {@code head}, without the gaps.
      *

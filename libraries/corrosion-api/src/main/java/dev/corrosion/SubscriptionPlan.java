@@ -20,11 +20,6 @@ public record SubscriptionPlan(
         List<String> columns,
         @Nullable Key key) {
 
-    /** Creates a plan without a key. */
-    public SubscriptionPlan(int tier, String reason, List<String> tables, List<String> columns) {
-        this(tier, reason, tables, columns, null);
-    }
-
     /**
      * Identity of the rows of a result.
      *

@@ -101,7 +101,6 @@ class ModuleDependenciesTests {
                             "dev.corrosion.client.internal",
                             "dev.corrosion.spring.internal",
                             "dev.corrosion.spring",
-                            "dev.corrosion.http.AccessToken", // in deprecated signatures only
                             "dev.corrosion.spring.autoconfigure",
                             "dev.corrosion.store.sqlite.NativeLibrary",
                             "dev.corrosion.store.sqlite.ConnectionExtension")),

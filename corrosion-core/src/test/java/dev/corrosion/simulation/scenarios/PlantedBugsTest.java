@@ -122,14 +122,7 @@ class PlantedBugsTest {
     }
 
     private static Member with(Member member, Member.State state) {
-        return new Member(
-                member.id(),
-                member.name(),
-                member.region(),
-                member.address(),
-                state,
-                member.incarnation(),
-                member.startedAt());
+        return new Member(member.id(), member.name(), member.region(), member.address(), state, member.incarnation(), member.startedAt(), null);
     }
 
     /** Violates I2. */

@@ -77,16 +77,7 @@ public record CorrosionDiscoveryProperties(
      */
     public record Agent(
             @DefaultValue("true") boolean enabled,
-            @DefaultValue("dc1") String datacenter) {
-
-        @ConstructorBinding
-        public Agent {}
-
-        /** Creates properties with Consul's default datacenter. */
-        public Agent(boolean enabled) {
-            this(enabled, "dc1");
-        }
-    }
+            @DefaultValue("dc1") String datacenter) {}
 
     /**
      * Discovery of Spring Cloud Config Servers during startup.

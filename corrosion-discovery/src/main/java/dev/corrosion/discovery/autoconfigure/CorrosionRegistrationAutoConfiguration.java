@@ -1,5 +1,6 @@
 package dev.corrosion.discovery.autoconfigure;
 
+import dev.corrosion.IpNetwork;
 import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.client.CorrosionClient;
@@ -16,7 +17,6 @@ import dev.corrosion.discovery.registration.CorrosionServiceRegistry;
 import dev.corrosion.discovery.registration.HandMadeRegistrations;
 import dev.corrosion.discovery.registration.HealthSource;
 import dev.corrosion.discovery.registration.Machine;
-import dev.corrosion.discovery.registration.Network;
 import dev.corrosion.discovery.registration.OtherRegistrationStatus;
 import dev.corrosion.discovery.registration.ProcessMarker;
 import dev.corrosion.discovery.registration.RegistrationCallbacks;
@@ -100,11 +100,11 @@ public final class CorrosionRegistrationAutoConfiguration {
             return new CorrosionServiceRegistry(corrosion, machine);
         }
         Environment environment = context.getEnvironment();
-        List<Network> networks = PreferredNetworks.of(properties, environment).values().stream()
-                .map(Network::parse)
+        List<IpNetwork> networks = PreferredNetworks.of(properties, environment).values().stream()
+                .map(IpNetwork::parse)
                 .toList();
         Corrosion impatient = corrosion instanceof CorrosionClient client ? client.withoutWaiting() : corrosion;
-        Function<List<Network>, String> search =
+        Function<List<IpNetwork>, String> search =
                 hostSearch(impatient, properties, environment, server(context), network);
         return new CorrosionServiceRegistry(corrosion, machine, () -> search.apply(networks));
     }
@@ -147,7 +147,7 @@ public final class CorrosionRegistrationAutoConfiguration {
                                 network)));
     }
 
-    private static Function<List<Network>, String> hostSearch(
+    private static Function<List<IpNetwork>, String> hostSearch(
             Corrosion corrosion,
             CorrosionRegistrationProperties properties,
             Environment environment,

@@ -1,6 +1,6 @@
 package dev.corrosion.discovery.autoconfigure;
 
-import dev.corrosion.discovery.registration.Network;
+import dev.corrosion.IpNetwork;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Function;
@@ -35,10 +35,10 @@ record PreferredNetworks(String property, List<String> values) {
     }
 
     /** Returns the host that the search finds in these networks; failures name the property. */
-    String find(Function<List<Network>, String> search) {
+    String find(Function<List<IpNetwork>, String> search) {
         return RegistrationPropertyValidator.convertProperty(
                 property,
                 values,
-                () -> search.apply(values.stream().map(Network::parse).toList()));
+                () -> search.apply(values.stream().map(IpNetwork::parse).toList()));
     }
 }

@@ -1,7 +1,7 @@
 package dev.corrosion.discovery.autoconfigure;
 
+import dev.corrosion.IpNetwork;
 import dev.corrosion.discovery.CallableHost;
-import dev.corrosion.discovery.registration.Network;
 import java.time.Duration;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -39,7 +39,7 @@ final class RegistrationPropertyValidator {
                 "management.suffix",
                 "",
                 "must not be empty, since the management server needs a service name of its own");
-        properties.preferredNetworks().forEach(text -> convert("preferred-networks", text, () -> Network.parse(text)));
+        properties.preferredNetworks().forEach(text -> convert("preferred-networks", text, () -> IpNetwork.parse(text)));
         validateHost("ip-address", properties.ipAddress());
         if (!properties.preferIpAddress()) {
             validateHost("hostname", properties.hostname());

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * for one lookup. Gives the answers of the SQL views. Its lists create each instance when it is read, so that a lookup need not
  * hold all of them. Not thread-safe.
  */
-public final class CatalogView implements CatalogSource {
+public final class CatalogView {
 
     /** @param best whether it is callable and has the best standing */
     private record Choice(CatalogRow row, boolean best, Shares.@Nullable Weight weight) {}
@@ -40,7 +40,7 @@ public final class CatalogView implements CatalogSource {
         this.catalog = catalog;
     }
 
-    @Override
+    /** Returns the instances of all services in a namespace, sorted by ID. */
     public List<Instance> instances(String namespace) {
         return instancesWhere(namespace, row -> true);
     }
@@ -62,7 +62,7 @@ public final class CatalogView implements CatalogSource {
         return instances(all);
     }
 
-    @Override
+    /** Returns the instances of a service, sorted by ID. */
     public List<Instance> instances(String namespace, String service) {
         List<Choice> all = new ArrayList<>();
         choose(
@@ -135,7 +135,7 @@ public final class CatalogView implements CatalogSource {
         return tags;
     }
 
-    @Override
+    /** Returns all nodes of the cluster, sorted by name. */
     public List<Node> nodes() {
         return catalog.nodes().keySet().stream()
                 .map(this::node)

@@ -26,9 +26,6 @@ import reactor.core.publisher.Mono;
  */
 public final class ConsulAgentApi implements ApiExtension, NodeFollower {
 
-    /** Consul's default datacenter. */
-    public static final String DEFAULT_DATACENTER = "dc1";
-
     private static final String ROOT = "/v1/";
     private static final String AGENT = ROOT + "agent/";
     private static final String CATALOG = ROOT + "catalog/";
@@ -76,47 +73,21 @@ public final class ConsulAgentApi implements ApiExtension, NodeFollower {
     private final AgentReadEndpoints agentReads;
     private final CatalogReadEndpoints catalogReads;
     private final LiveCatalog catalog;
-    private final boolean ownsCatalog;
     private final Answers answers;
     private final BlockingQueries queries;
     private volatile boolean running;
 
-    /** @param namespace namespace of requests that do not specify one */
-    public ConsulAgentApi(Corrosion corrosion, ForeignRegistry registry, String namespace) {
-        this(corrosion, registry, namespace, DEFAULT_DATACENTER);
-    }
-
     /**
-     * Creates the API of a node. It follows the catalogue until it is {@linkplain #stop stopped}.
+     * Creates the API of a node.
      *
      * @param namespace namespace of requests that do not specify one
      * @param datacenter datacenter that is reported to clients and accepted in requests
      */
-    public ConsulAgentApi(Corrosion corrosion, ForeignRegistry registry, String namespace, String datacenter) {
-        this(
-                corrosion,
-                registry,
-                new ReadParameters.Defaults(namespace, datacenter),
-                LiveCatalog.complete(corrosion),
-                true);
-    }
-
-    /** For the auto-configuration, whose beans share one catalogue; not part of the API. */
     public ConsulAgentApi(
             Corrosion corrosion, ForeignRegistry registry, String namespace, String datacenter, LiveCatalog catalog) {
-        this(corrosion, registry, new ReadParameters.Defaults(namespace, datacenter), catalog, false);
-    }
-
-    private ConsulAgentApi(
-            Corrosion corrosion,
-            ForeignRegistry registry,
-            ReadParameters.Defaults defaults,
-            LiveCatalog catalog,
-            boolean ownsCatalog) {
-        ConsulJsonMapper mapper = new ConsulJsonMapper(defaults.datacenter());
-        this.defaults = defaults;
+        ConsulJsonMapper mapper = new ConsulJsonMapper(datacenter);
+        this.defaults = new ReadParameters.Defaults(namespace, datacenter);
         this.catalog = catalog;
-        this.ownsCatalog = ownsCatalog;
         this.answers = new Answers(catalog, Runtime.getRuntime().maxMemory() / 16);
         this.agentWrites = new AgentWriteEndpoints(registry, catalog, defaults);
         this.agentReads = new AgentReadEndpoints(corrosion, registry, mapper);
@@ -248,9 +219,6 @@ public final class ConsulAgentApi implements ApiExtension, NodeFollower {
 
     @Override
     public void start() {
-        if (ownsCatalog) {
-            catalog.start();
-        }
         queries.start();
         running = true;
     }
@@ -260,9 +228,6 @@ public final class ConsulAgentApi implements ApiExtension, NodeFollower {
     public void stop() {
         running = false;
         queries.stop();
-        if (ownsCatalog) {
-            catalog.close();
-        }
     }
 
     @Override

@@ -85,23 +85,6 @@ public sealed interface CheckKind {
             }
         }
 
-        /** Creates a check that follows redirects. */
-        public Http(
-                URI url,
-                String method,
-                Map<String, String> headers,
-                String body,
-                Tls tls,
-                Duration interval,
-                Duration timeout) {
-            this(url, method, headers, body, tls, interval, timeout, true);
-        }
-
-        /** Creates a check without a body and with default TLS options. */
-        public Http(URI url, String method, Map<String, String> headers, Duration interval, Duration timeout) {
-            this(url, method, headers, "", Tls.DEFAULT, interval, timeout);
-        }
-
         @Override
         public String word() {
             return "http";

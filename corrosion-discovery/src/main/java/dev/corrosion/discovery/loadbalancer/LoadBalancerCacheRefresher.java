@@ -58,14 +58,6 @@ public final class LoadBalancerCacheRefresher implements SmartLifecycle {
 
     private CorrosionDiscovery.@Nullable Listening listener;
 
-    /** Creates the bean for clients that use the registered spellings of service names. */
-    public LoadBalancerCacheRefresher(
-            CorrosionDiscovery discovery,
-            ObjectProvider<LoadBalancerCacheManager> caches,
-            Predicate<String> isOnlyProvider) {
-        this(discovery, caches, isOnlyProvider, discovery::services);
-    }
-
     /**
      * Creates the bean, which follows changes while it is running.
      *

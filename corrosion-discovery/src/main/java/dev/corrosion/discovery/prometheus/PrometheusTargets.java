@@ -6,8 +6,6 @@ import dev.corrosion.discovery.ServiceName;
 import dev.corrosion.discovery.catalog.LiveCatalog;
 import dev.corrosion.discovery.catalog.LookupMemory;
 import dev.corrosion.discovery.consul.CatalogEntities.Instance;
-import dev.corrosion.discovery.consul.CatalogReader;
-import dev.corrosion.discovery.consul.CatalogSource;
 import dev.corrosion.discovery.consul.CatalogView;
 import dev.corrosion.http.ApiException;
 import dev.corrosion.http.ApiExtension;
@@ -33,40 +31,19 @@ public final class PrometheusTargets implements ApiExtension {
     private static final String HEALTHY = "healthy";
     private static final Set<String> PARAMETERS = Set.of(SERVICE, TAG, HEALTHY);
 
-    private final Function<Set<String>, CatalogSource> catalog;
-    private final Supplier<Optional<String>> problem;
+    private final LiveCatalog catalog;
     private final String namespace;
 
-    /**
-     * Creates the endpoint, which reads the database for each request.
-     *
-     * @param namespace namespace whose services are returned
-     */
-    public PrometheusTargets(Corrosion corrosion, String namespace) {
-        this.catalog = services -> new CatalogReader(corrosion);
-        this.problem = Optional::empty;
-        this.namespace = namespace;
-    }
-
-    /** For the auto-configuration, whose beans share one catalogue; not part of the API. */
+    /** @param namespace namespace whose services are returned */
     public PrometheusTargets(String namespace, LiveCatalog catalog) {
-        this.catalog = services -> {
-            if (!catalog.isLoaded()) {
-                catalog.whenLoaded().onErrorComplete().block();
-            }
-            CatalogView view = new CatalogView(catalog.current());
-            catalog.unconnected().requireAny();
-            services.forEach(service -> catalog.unconnected().require(namespace, service));
-            return view;
-        };
-        this.problem = () -> Optional.ofNullable(catalog.problem()).map(Throwable::getMessage);
+        this.catalog = catalog;
         this.namespace = namespace;
     }
 
     @Internal
     @Override
     public Optional<String> problem() {
-        return problem.get();
+        return Optional.ofNullable(catalog.problem()).map(Throwable::getMessage);
     }
 
     @Internal
@@ -100,15 +77,23 @@ public final class PrometheusTargets implements ApiExtension {
                 instance -> (names.isEmpty() || names.contains(ServiceName.normalize(instance.service())))
                         && tags.stream().allMatch(tag -> hasTag(instance, tag))
                         && (!onlyHealthy || instance.chosen());
-        CatalogSource source = catalog.apply(names);
+        CatalogView view = view(names);
         try (LookupMemory.Lease memory = LookupMemory.SHARED.lease()) {
             memory.reserveLarge();
-            List<Instance> instances = source instanceof CatalogView view && !names.isEmpty()
-                    ? view.instancesOf(namespace, names)
-                    : source.instances(namespace);
+            List<Instance> instances = names.isEmpty() ? view.instances(namespace) : view.instancesOf(namespace, names);
             byte[] json = memory.encode(LookupMemory.array(targets(instances, wanted)));
             return new ApiResponse(OK, ApiResponse.json(OK, "").headers(), new ApiResponse.Content(json));
         }
+    }
+
+    private CatalogView view(Set<String> services) {
+        if (!catalog.isLoaded()) {
+            catalog.whenLoaded().onErrorComplete().block();
+        }
+        CatalogView view = new CatalogView(catalog.current());
+        catalog.unconnected().requireAny();
+        services.forEach(service -> catalog.unconnected().require(namespace, service));
+        return view;
     }
 
     private static Stream<Map<String, Object>> targets(List<Instance> instances, Predicate<Instance> wanted) {

@@ -1,5 +1,6 @@
 package dev.corrosion.discovery.registration;
 
+import dev.corrosion.IpNetwork;
 import dev.corrosion.Internal;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -33,7 +34,7 @@ public record AdvertisedHost(
         @Nullable String hostname,
         @Nullable String ipAddress,
         boolean preferIpAddress,
-        List<Network> preferredNetworks,
+        List<IpNetwork> preferredNetworks,
         @Nullable InetAddress serverAddress,
         InetSocketAddress nodeAddress,
         boolean networkIsConfigured,

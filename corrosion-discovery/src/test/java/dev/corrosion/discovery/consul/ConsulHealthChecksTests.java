@@ -2,6 +2,7 @@ package dev.corrosion.discovery.consul;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.corrosion.http.ApiRequest;
 import dev.corrosion.Corrosion;
 import dev.corrosion.Member;
 import dev.corrosion.Statement;
@@ -199,7 +200,7 @@ class ConsulHealthChecksTests {
         Corrosion node = nodes.get(0);
         try (LiveCatalog catalog = LiveCatalog.complete(node)) {
             ConsulAgentApi api = new ConsulAgentApi(node, new ForeignRegistry(node), "default", "dc1", catalog);
-            ApiResponse response = api.answer(new Call("GET", "/v1/" + parts[0], query, new byte[0], ALL));
+            ApiResponse response = api.answer(new Call("GET", "/v1/" + parts[0], query, ApiRequest.each(query), new byte[0], ALL));
             api.stop();
             return JSON.readTree(((ApiResponse.Content) response.body()).bytes());
         }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import dev.corrosion.http.ApiRequest;
 import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.CorrosionOptions;
@@ -236,8 +237,8 @@ class LookupOracleTests {
     }
 
     private static void assertEqualsViews(Corrosion node, LiveCatalog catalog, String description) {
-        CatalogSource views = new CatalogReader(node);
-        CatalogSource memory = new CatalogView(catalog.current());
+        CatalogReader views = new CatalogReader(node);
+        CatalogView memory = new CatalogView(catalog.current());
         assertThat(memory.nodes()).as(description).isEqualTo(views.nodes());
         for (String namespace : List.of("default", "second")) {
             assertThat(memory.instances(namespace)).as(description).isEqualTo(views.instances(namespace));
@@ -247,10 +248,6 @@ class LookupOracleTests {
                     .as(description)
                     .isEqualTo(views.instances("default", service));
         }
-        Call targets = call("prometheus/targets");
-        assertThat(text(new PrometheusTargets("default", catalog).answer(targets)))
-                .as(description)
-                .isEqualTo(text(new PrometheusTargets(node, "default").answer(targets)));
     }
 
     private static ConsulAgentApi api(Corrosion node, LiveCatalog catalog) {
@@ -275,7 +272,7 @@ class LookupOracleTests {
             String[] parameter = (parts[i] + "=").split("=", -1);
             query.put(parameter[0], parameter[1]);
         }
-        return new Call("GET", "/v1/" + parts[0], query, new byte[0], ALL);
+        return new Call("GET", "/v1/" + parts[0], query, ApiRequest.each(query), new byte[0], ALL);
     }
 
     private static String text(ApiResponse response) {

@@ -3,6 +3,7 @@ package dev.corrosion.discovery.consul;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import dev.corrosion.http.ApiRequest;
 import dev.corrosion.http.ApiExtension.Call;
 import java.time.Clock;
 import java.time.Duration;
@@ -87,7 +88,7 @@ class ResponseIndexesTests {
 
     private static BlockingQueryOptions options(Map<String, String> query) {
         return BlockingQueryOptions.of(
-                new Call("GET", "/v1/catalog/services", query, new byte[0], null), new Random(1));
+                new Call("GET", "/v1/catalog/services", query, ApiRequest.each(query), new byte[0], null), new Random(1));
     }
 
     private static boolean isCurrent(Map<String, String> query, String content) {

@@ -64,7 +64,7 @@ final class TestConsulAgent implements AutoCloseable {
                 true,
                 HttpApiLimits.DEFAULT);
         catalog = LiveCatalog.complete(node);
-        api = new ConsulAgentApi(node, registry, "default", ConsulAgentApi.DEFAULT_DATACENTER, catalog);
+        api = new ConsulAgentApi(node, registry, "default", "dc1", catalog);
         httpApi = new HttpApi(node, options, List.of(api));
         server = HttpServer.start(httpApi, HttpServerOptions.of("127.0.0.1", 0));
         // Right after the start, the node is not in the table of members yet.

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.entry;
 import static org.awaitility.Awaitility.await;
 
+import dev.corrosion.discovery.DiscoveryOptions;
 import dev.corrosion.Corrosion;
 import dev.corrosion.OverloadedException;
 import dev.corrosion.Row;
@@ -78,7 +79,7 @@ class EurekaApiTests {
                         "metadata", Map.of("zone", "north", "weight", "3", "rack", "7")));
         agent.register("SHOP", "starting", Map.of("vipAddress", "orders", "status", "STARTING"));
 
-        try (CorrosionDiscovery discovery = new CorrosionDiscovery(agent.node, new LiveStreams())) {
+        try (CorrosionDiscovery discovery = new CorrosionDiscovery(agent.node, new LiveStreams(), DiscoveryOptions.DEFAULT)) {
             assertThat(discovery.instances("orders")).hasSize(1);
             ServiceInstance instance = discovery.instances("orders").get(0);
             assertThat(instance.getInstanceId()).isEqualTo("a:orders:8443");

@@ -166,7 +166,7 @@ class CheckExecutorTests {
     }
 
     private CheckExecutor.Result tls(URI url, CheckKind.Tls tls) {
-        return executor.execute(new CheckKind.Http(url, "GET", Map.of(), "", tls, INTERVAL, LONG_TIMEOUT))
+        return executor.execute(new CheckKind.Http(url, "GET", Map.of(), "", tls, INTERVAL, LONG_TIMEOUT, true))
                 .join();
     }
 
@@ -209,14 +209,7 @@ class CheckExecutorTests {
     }
 
     private CheckExecutor.Result execute(int port, String path, String method, Map<String, String> headers) {
-        return executor.execute(new CheckKind.Http(
-                        URI.create("http://127.0.0.1:" + port + path),
-                        method,
-                        headers,
-                        "hello",
-                        CheckKind.Tls.DEFAULT,
-                        SHORT_INTERVAL,
-                        LONG_TIMEOUT))
+        return executor.execute(new CheckKind.Http(URI.create("http://127.0.0.1:" + port + path), method, headers, "hello", CheckKind.Tls.DEFAULT, SHORT_INTERVAL, LONG_TIMEOUT, true))
                 .join();
     }
 
@@ -234,7 +227,7 @@ class CheckExecutorTests {
     }
 
     private CheckExecutor.Result http(String url, Duration timeout) {
-        return executor.execute(new CheckKind.Http(URI.create(url), "GET", Map.of("X-Key", "token"), INTERVAL, timeout))
+        return executor.execute(new CheckKind.Http(URI.create(url), "GET", Map.of("X-Key", "token"), "", CheckKind.Tls.DEFAULT, INTERVAL, timeout, true))
                 .join();
     }
 

@@ -3,6 +3,7 @@ package dev.corrosion.discovery.loadbalancer;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.corrosion.discovery.DiscoveryOptions;
 import dev.corrosion.Corrosion;
 import dev.corrosion.discovery.CorrosionDiscovery;
 import dev.corrosion.discovery.FakeCluster;
@@ -39,7 +40,7 @@ class LoadBalancerCacheRefresherTests {
     void registerInstanceAndAwaitFirstRefresh() throws SQLException {
         cluster = new FakeCluster();
         Corrosion node = cluster.join(1, Instant.EPOCH);
-        discovery = new CorrosionDiscovery(node, new LiveStreams());
+        discovery = new CorrosionDiscovery(node, new LiveStreams(), DiscoveryOptions.DEFAULT);
         LoadBalancerCacheManager manager = new DefaultLoadBalancerCacheManager(new LoadBalancerCacheProperties());
         ObjectProvider<LoadBalancerCacheManager> caches = new ObjectProvider<>() {
             @Override

@@ -3,6 +3,9 @@ package dev.corrosion.discovery.prometheus;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import static org.awaitility.Awaitility.await;
+import dev.corrosion.discovery.catalog.LiveCatalog;
+import dev.corrosion.http.ApiRequest;
 import dev.corrosion.Corrosion;
 import dev.corrosion.Statement;
 import dev.corrosion.discovery.CatalogTables;
@@ -39,13 +42,13 @@ class PrometheusTargetsTests {
 
     private static TestCluster cluster;
     private static Corrosion node;
+    private static LiveCatalog catalog;
     private static PrometheusTargets targets;
 
     @BeforeAll
     static void start() {
         cluster = TestCluster.of(1).schema(CatalogTables.SCHEMA.sql()).start();
         node = cluster.node(0).corrosion();
-        targets = new PrometheusTargets(node, "default");
         insert("a", "orders", "10.0.0.7", 8080, "UP", "[\"blue\", \"v1\"]", "{\"rack-no.\": \"7\"}");
         insert(
                 "b",
@@ -57,6 +60,8 @@ class PrometheusTargetsTests {
                 "{\"management.port\": \"9090\", \"management.context-path\": \"/actuator\"}");
         insert("c", "jobs", "10.0.0.8", 0, "UP", "[]", "{}");
         insert("d", "db", "10.0.0.9", 5432, "UP", "[]", "{\"metrics-path\": \"probe\"}");
+        catalog = LiveCatalog.complete(node);
+        targets = new PrometheusTargets("default", catalog);
     }
 
     private static void insert(
@@ -77,6 +82,7 @@ class PrometheusTargetsTests {
 
     @AfterAll
     static void stop() {
+        catalog.close();
         cluster.close();
     }
 
@@ -103,12 +109,14 @@ class PrometheusTargetsTests {
                  "management.context-path": "/"}""");
         insert("f", "shop-management", "127.0.0.2", 9090, "UP", "[]", "{\"management-server\": \"true\"}");
         try {
-            assertThat(get("")).containsOnlyOnce("127.0.0.2:9090").contains("shop-management");
+            await().until(() -> get("").contains("shop-management"));
+            assertThat(get("")).containsOnlyOnce("127.0.0.2:9090");
             JSONAssert.assertEquals("""
                     [{"targets": ["127.0.0.2:9090"], "labels": {"__scheme__": "https", "__metrics_path__": "/prometheus"}}]
                     """, get("service=shop"), false);
         } finally {
             node.write(Statement.of("DELETE FROM services WHERE instance_id IN ('e', 'f')"));
+            await().until(() -> !get("").contains("shop"));
         }
     }
 
@@ -157,10 +165,10 @@ class PrometheusTargetsTests {
     void refusesOtherRequests() {
         assertThatThrownBy(() -> get("services=a")).hasMessageContaining("Unknown parameter services");
         assertThatThrownBy(() -> get("healthy=maybe")).hasMessageContaining("must be true or false");
-        assertThatThrownBy(() -> targets.answer(new Call("POST", "/v1/prometheus/targets", Map.of(), new byte[0], ALL)))
+        assertThatThrownBy(() -> targets.answer(new Call("POST", "/v1/prometheus/targets", Map.of(), Map.of(), new byte[0], ALL)))
                 .isInstanceOfSatisfying(
                         ApiException.class, e -> assertThat(e.status()).isEqualTo(405));
-        assertThatThrownBy(() -> targets.answer(new Call("GET", "/v1/prometheus/targetsX", Map.of(), new byte[0], ALL)))
+        assertThatThrownBy(() -> targets.answer(new Call("GET", "/v1/prometheus/targetsX", Map.of(), Map.of(), new byte[0], ALL)))
                 .isInstanceOfSatisfying(
                         ApiException.class, e -> assertThat(e.status()).isEqualTo(404));
     }

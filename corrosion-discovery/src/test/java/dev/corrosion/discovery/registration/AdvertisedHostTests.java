@@ -3,6 +3,7 @@ package dev.corrosion.discovery.registration;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.corrosion.IpNetwork;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
@@ -23,7 +24,7 @@ class AdvertisedHostTests {
     private String hostname;
     private String ipAddress;
     private boolean preferIpAddress;
-    private final List<Network> networks = new ArrayList<>();
+    private final List<IpNetwork> networks = new ArrayList<>();
     private InetAddress serverAddress;
     private InetSocketAddress nodeAddress = new InetSocketAddress("10.1.2.3", 1);
     private boolean networkIsConfigured;
@@ -55,7 +56,7 @@ class AdvertisedHostTests {
         assertThat(find()).isEqualTo("192.168.1.5");
         networkIsConfigured = true;
         assertThat(find()).isEqualTo("first");
-        networks.add(Network.parse("172.16.0.0/12"));
+        networks.add(IpNetwork.parse("172.16.0.0/12"));
         assertThat(find()).isEqualTo("172.17.0.1");
         ipAddress = "[fd00::9]";
         assertThat(find()).isEqualTo("fd00::9");
@@ -67,24 +68,24 @@ class AdvertisedHostTests {
 
     @Test
     void prefersNetworksInConfiguredOrder() {
-        networks.addAll(List.of(Network.parse("fd00::/8"), Network.parse("10.0.0.0/8")));
+        networks.addAll(List.of(IpNetwork.parse("fd00::/8"), IpNetwork.parse("10.0.0.0/8")));
         assertThat(find()).isEqualTo("fd00:0:0:0:0:0:0:7");
-        networks.add(0, Network.parse("192.168.0.0/16"));
+        networks.add(0, IpNetwork.parse("192.168.0.0/16"));
         assertThat(find()).isEqualTo("192.168.1.5");
     }
 
     /** The first matching address is that of docker0, which other machines cannot reach. */
     @Test
     void prefersNodeAddressWithinNetwork() {
-        networks.add(Network.parse("0.0.0.0/0"));
+        networks.add(IpNetwork.parse("0.0.0.0/0"));
         assertThat(find()).isEqualTo("10.1.2.3");
-        networks.add(0, Network.parse("192.168.0.0/16"));
+        networks.add(0, IpNetwork.parse("192.168.0.0/16"));
         assertThat(find()).isEqualTo("192.168.1.5");
     }
 
     @Test
     void failsWithoutAddressInPreferredNetworks() {
-        networks.add(Network.parse("203.0.113.0/24"));
+        networks.add(IpNetwork.parse("203.0.113.0/24"));
         assertThatThrownBy(this::find)
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("203.0.113.0/24")
@@ -103,14 +104,14 @@ class AdvertisedHostTests {
         "2001:db8::/33, 2001:db8:8000::1, false",
     })
     void networkContainsAddressesWithItsPrefix(String network, String address, boolean contained) {
-        assertThat(Network.parse(network).contains(addresses(address).get(0))).isEqualTo(contained);
+        assertThat(IpNetwork.parse(network).contains(addresses(address).get(0))).isEqualTo(contained);
     }
 
     @ParameterizedTest
     @ValueSource(
             strings = {"", "eth0", "10.0.0.0/33", "10.0.0.0/-1", "10.0.0.0/8/8", "example.org/8", "fd00::/129", "10/x"})
     void rejectsInvalidNetworks(String text) {
-        assertThatThrownBy(() -> Network.parse(text)).isInstanceOf(IllegalArgumentException.class);
+        assertThatThrownBy(() -> IpNetwork.parse(text)).isInstanceOf(IllegalArgumentException.class);
     }
 
     private static List<InetAddress> addresses(String... literals) {

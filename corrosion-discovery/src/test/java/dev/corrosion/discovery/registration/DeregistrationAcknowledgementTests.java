@@ -49,7 +49,7 @@ class DeregistrationAcknowledgementTests {
     private void members(Member.State state, int count) {
         for (int i = 0; i < count; i++) {
             ActorId id = new ActorId(new UUID(2, members.size()));
-            members.add(new Member(id, "n", new InetSocketAddress(1), state, 0, Instant.EPOCH));
+            members.add(new Member(id, "n", "", new InetSocketAddress(1), state, 0, Instant.EPOCH, null));
         }
     }
 

@@ -39,11 +39,6 @@ public final class CorrosionEndpoint {
     private final Corrosion corrosion;
     private final @Nullable BackupSchedule backups;
 
-    /** Creates an endpoint without backups. */
-    public CorrosionEndpoint(Corrosion corrosion) {
-        this(corrosion, null);
-    }
-
     /** @param backups null if there are none */
     public CorrosionEndpoint(Corrosion corrosion, @Nullable BackupSchedule backups) {
         this.corrosion = corrosion;

@@ -44,10 +44,6 @@ public final class CorrosionMetrics implements MeterBinder {
     /** Strong references, because meters hold their source only weakly. */
     private final List<RecentMetrics> bound = new CopyOnWriteArrayList<>();
 
-    public CorrosionMetrics(Corrosion corrosion) {
-        this(corrosion, Map.of());
-    }
-
     /** Creates the meters of several databases. Unless there are no named ones, each meter has the tag {@code database}. */
     public CorrosionMetrics(Corrosion global, Map<String, Corrosion> named) {
         this.global = global;

@@ -39,32 +39,6 @@ public record CorrosionReport(
         ActivityView activity,
         Map<String, Long> software) {
 
-    /** A report that names no versions of Corrosion. */
-    public CorrosionReport(
-            Node node,
-            List<MemberView> members,
-            List<String> tables,
-            Map<String, VersionsView> versions,
-            List<NodeStatus.Subscription> subscriptions,
-            Map<String, Long> counters,
-            List<String> problems,
-            List<String> warnings,
-            List<VerificationView> verifications,
-            ActivityView activity) {
-        this(
-                node,
-                members,
-                tables,
-                versions,
-                subscriptions,
-                counters,
-                problems,
-                warnings,
-                verifications,
-                activity,
-                Map.of());
-    }
-
     /**
      * This node.
      *
@@ -81,28 +55,6 @@ public record CorrosionReport(
             String security,
             @Nullable Instant certificateExpires,
             String software) {
-
-        /** A node that runs an unknown version. */
-        public Node(
-                String id,
-                String name,
-                String address,
-                Instant startedAt,
-                String database,
-                long databaseBytes,
-                String security,
-                @Nullable Instant certificateExpires) {
-            this(
-                    id,
-                    name,
-                    address,
-                    startedAt,
-                    database,
-                    databaseBytes,
-                    security,
-                    certificateExpires,
-                    NodeStatus.UNKNOWN_SOFTWARE);
-        }
     }
 
     /**
@@ -126,32 +78,6 @@ public record CorrosionReport(
             long missing,
             @Nullable Instant certificateExpires,
             @Nullable String software) {
-
-        /** A member that runs an unknown version. */
-        public MemberView(
-                String id,
-                String name,
-                String region,
-                String address,
-                Member.State state,
-                long incarnation,
-                Instant startedAt,
-                @Nullable Double roundTripMillis,
-                long missing,
-                @Nullable Instant certificateExpires) {
-            this(
-                    id,
-                    name,
-                    region,
-                    address,
-                    state,
-                    incarnation,
-                    startedAt,
-                    roundTripMillis,
-                    missing,
-                    certificateExpires,
-                    null);
-        }
     }
 
     /** Versions of one actor that are applied here. Gaps have the form {@code first-last}. */

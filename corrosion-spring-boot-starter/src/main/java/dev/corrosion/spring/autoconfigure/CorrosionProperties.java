@@ -162,33 +162,8 @@ public record CorrosionProperties(
             @DefaultValue("128MB") DataSize maxBytesPerSecond,
             @DefaultValue List<String> network) {
 
-        @ConstructorBinding
         public Cluster {
             network = List.copyOf(network);
-        }
-
-        /** Creates properties without networks. */
-        public Cluster(
-                String id,
-                @Nullable String host,
-                @Nullable Integer port,
-                @Nullable String advertisedHost,
-                List<String> bootstrap,
-                Duration syncInterval,
-                Duration verifyInterval,
-                Membership membership,
-                DataSize maxBytesPerSecond) {
-            this(
-                    id,
-                    host,
-                    port,
-                    advertisedHost,
-                    bootstrap,
-                    syncInterval,
-                    verifyInterval,
-                    membership,
-                    maxBytesPerSecond,
-                    List.of());
         }
     }
 
@@ -287,46 +262,6 @@ public record CorrosionProperties(
                     orElse(gossipFanout, preset.options().gossipFanout()),
                     orElse(compareInterval, preset.options().compareInterval()),
                     orElse(retention, preset.options().retention()));
-        }
-
-        /** Creates properties with all values set. */
-        public Membership(
-                Duration smallProbeInterval,
-                Duration probeInterval,
-                Duration maxProbeInterval,
-                Duration probeTimeout,
-                Duration probeSlack,
-                Duration maxProbeTimeout,
-                int indirectProbes,
-                int maxHealthMultiplier,
-                Duration minSuspicion,
-                int suspicionMultiplier,
-                int suspicionStretch,
-                int confirmations,
-                int retransmitMultiplier,
-                Duration gossipInterval,
-                int gossipFanout,
-                Duration compareInterval,
-                Duration retention) {
-            this(
-                    MembershipPreset.LAN,
-                    smallProbeInterval,
-                    probeInterval,
-                    maxProbeInterval,
-                    probeTimeout,
-                    probeSlack,
-                    maxProbeTimeout,
-                    indirectProbes,
-                    maxHealthMultiplier,
-                    minSuspicion,
-                    suspicionMultiplier,
-                    suspicionStretch,
-                    confirmations,
-                    retransmitMultiplier,
-                    gossipInterval,
-                    gossipFanout,
-                    compareInterval,
-                    retention);
         }
 
         private static Duration orElse(@Nullable Duration value, Duration preset) {
@@ -502,18 +437,7 @@ public record CorrosionProperties(
             @DefaultValue("true") boolean enabled,
             @DefaultValue("1s") Duration firstRetry,
             @DefaultValue("1m") Duration lastRetry,
-            @DefaultValue("10") int maxAttempts) {
-
-        private static final int DEFAULT_MAX_ATTEMPTS = 10;
-
-        @ConstructorBinding
-        public Listener {}
-
-        /** Creates properties with the default number of attempts. */
-        public Listener(boolean enabled, Duration firstRetry, Duration lastRetry) {
-            this(enabled, firstRetry, lastRetry, DEFAULT_MAX_ATTEMPTS);
-        }
-    }
+            @DefaultValue("10") int maxAttempts) {}
 
     /**
      * Condition for accepting traffic.

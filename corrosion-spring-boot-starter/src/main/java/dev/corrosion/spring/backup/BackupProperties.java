@@ -32,7 +32,6 @@ public record BackupProperties(
     /** Value of {@code cron} that disables the schedule, as for {@code @Scheduled}. */
     private static final String DISABLED = "-";
 
-    @ConstructorBinding
     public BackupProperties {
         try {
             FileMode.parse(fileMode);
@@ -50,11 +49,6 @@ public record BackupProperties(
                     cron,
                     "It must have six fields, such as \"0 30 3 * * *\" for 03:30 each day, or be @daily.");
         }
-    }
-
-    /** Creates properties for backups that only their owner can read. */
-    public BackupProperties(@Nullable Path directory, String cron, int keep) {
-        this(directory, cron, keep, "0600");
     }
 
     Path requireDirectory() {

@@ -75,17 +75,6 @@ public final class BackupSchedule implements NodeFollower {
 
     private List<String> warnings = List.of();
 
-    /**
-     * Creates a schedule.
-     *
-     * @deprecated the node knows whether it belongs to a cluster
-     */
-    @Deprecated
-    @SuppressWarnings("InlineMeSuggester")
-    public BackupSchedule(Corrosion corrosion, BackupProperties properties, boolean hasSeeds, Clock clock) {
-        this(corrosion, properties, clock);
-    }
-
     /** Creates a schedule, which begins with {@link #start}. */
     public BackupSchedule(Corrosion corrosion, BackupProperties properties, Clock clock) {
         this.corrosion = corrosion;

@@ -14,12 +14,6 @@ public class CorrosionJdbcDialect extends DialectWithoutUpsert implements JdbcDi
     /** Creates a dialect. */
     public CorrosionJdbcDialect() {}
 
-    /** Declared here, since the method that the compiler would add for the superclass has no generic type. */
-    @Override
-    public Collection<Object> getConverters() {
-        return ValueConverters.all();
-    }
-
     @Override
     public UpsertRenderContext getUpsertRenderContext() {
         return PostgresUpsertRenderContext.INSTANCE; // same ON CONFLICT clause

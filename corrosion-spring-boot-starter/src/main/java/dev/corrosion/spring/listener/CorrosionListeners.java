@@ -41,7 +41,6 @@ public final class CorrosionListeners implements NodeFollower, AutoCloseable {
     private static final int MAX_QUEUED_TASKS_PER_THREAD = Schedulers.DEFAULT_BOUNDED_ELASTIC_QUEUESIZE;
 
     private static final int IDLE_SECONDS = 60;
-    private static final int DEFAULT_MAX_ATTEMPTS = 10;
 
     private static final QueuedLog log = new QueuedLog(CorrosionListeners.class);
     private static final Duration FIRST_RESULT = Duration.ofSeconds(10);
@@ -71,14 +70,6 @@ public final class CorrosionListeners implements NodeFollower, AutoCloseable {
      *
      * @param firstRetry delay before a failed method is called again
      * @param lastRetry maximum delay
-     */
-    public CorrosionListeners(CorrosionTemplate template, Duration firstRetry, Duration lastRetry) {
-        this(template, firstRetry, lastRetry, DEFAULT_MAX_ATTEMPTS, Duration.ZERO);
-    }
-
-    /**
-     * Creates an instance without listeners.
-     *
      * @param maxAttempts number of failures after which a change of a shared listener is given up
      * @param joinTimeout how long shared listeners wait for the data of other nodes at the start; zero if there are none
      */

@@ -47,18 +47,12 @@ class ActuateTests {
     }
 
     private static Member member(long id, Member.State state) {
-        return new Member(
-                new ActorId(new UUID(0, id)),
-                "n" + id,
-                new InetSocketAddress(InetAddress.getLoopbackAddress(), 1),
-                state,
-                0,
-                Instant.EPOCH);
+        return new Member(new ActorId(new UUID(0, id)), "n" + id, "", new InetSocketAddress(InetAddress.getLoopbackAddress(), 1), state, 0, Instant.EPOCH, null);
     }
 
     @Test
     void endpointReportsTheStatus() {
-        CorrosionReport report = new CorrosionEndpoint(node).report();
+        CorrosionReport report = new CorrosionEndpoint(node, null).report();
 
         assertThat(report.node().address()).isEqualTo("127.0.0.1:8787");
         assertThat(report.members())
@@ -71,7 +65,7 @@ class ActuateTests {
     void endpointShowsMembersThatCannotWrite() {
         node.rows = List.of(Row.of(List.of("id"), node.members.get(0).id().toString()));
 
-        CorrosionEndpoint endpoint = new CorrosionEndpoint(node);
+        CorrosionEndpoint endpoint = new CorrosionEndpoint(node, null);
         assertThat(endpoint.part("unwritable"))
                 .isEqualTo(endpoint.report().members().subList(0, 1));
     }
@@ -84,14 +78,14 @@ class ActuateTests {
 
         assertThat(new CorrosionHealthIndicator(node).health().getDetails())
                 .containsEntry("warnings", List.of("rows have diverged"));
-        assertThat(new CorrosionEndpoint(node).report().verifications())
+        assertThat(new CorrosionEndpoint(node, null).report().verifications())
                 .containsExactly(
                         new CorrosionReport.VerificationView("todos", peer.toString(), Instant.EPOCH, 10, 2, 1, ""));
     }
 
     @Test
     void endpointReturnsSections() {
-        CorrosionEndpoint endpoint = new CorrosionEndpoint(node);
+        CorrosionEndpoint endpoint = new CorrosionEndpoint(node, null);
         node.operations.tables = List.of(
                 new TableStatus("todos", OptionalLong.of(3), OptionalLong.of(1), "abc", ""),
                 new TableStatus("large", OptionalLong.empty(), OptionalLong.empty(), "", "not counted"));
@@ -123,14 +117,14 @@ class ActuateTests {
                 List.of(),
                 Map.of());
 
-        assertThat(new CorrosionEndpoint(node).report().members().get(0))
+        assertThat(new CorrosionEndpoint(node, null).report().members().get(0))
                 .returns(1.235, CorrosionReport.MemberView::roundTripMillis)
                 .returns(2L, CorrosionReport.MemberView::missing);
     }
 
     @Test
     void endpointStartsOperationsByName() {
-        CorrosionEndpoint endpoint = new CorrosionEndpoint(node);
+        CorrosionEndpoint endpoint = new CorrosionEndpoint(node, null);
         ActorId member = new ActorId(new UUID(0, 3));
 
         assertThat(endpoint.run("rejoin", null)).isEqualTo(new Operations.Started(true, "rejoin"));
@@ -155,7 +149,7 @@ class ActuateTests {
                 metric("corrosion.sync.rounds", NodeMetric.Kind.COUNTER, Map.of(), 5));
         MockClock clock = new MockClock();
         SimpleMeterRegistry registry = new SimpleMeterRegistry(SimpleConfig.DEFAULT, clock);
-        new CorrosionMetrics(node).bindTo(registry);
+        new CorrosionMetrics(node, Map.of()).bindTo(registry);
         clock.add(Duration.ofSeconds(10));
         node.operations.reads = 0;
 
@@ -187,7 +181,7 @@ class ActuateTests {
     @Test
     void durationsAreRecordedInTimers() {
         SimpleMeterRegistry registry = new SimpleMeterRegistry();
-        new CorrosionMetrics(node).bindTo(registry);
+        new CorrosionMetrics(node, Map.of()).bindTo(registry);
 
         node.operations.observers.forEach(observer -> {
             observer.took(Timing.REPLICATION_PUSHED, 2_000_000);

@@ -38,18 +38,12 @@ class HealthTests {
     }
 
     private static Member member(long id, Member.State state) {
-        return new Member(
-                new ActorId(new UUID(0, id)),
-                "n" + id,
-                new InetSocketAddress(InetAddress.getLoopbackAddress(), 1),
-                state,
-                0,
-                Instant.EPOCH);
+        return new Member(new ActorId(new UUID(0, id)), "n" + id, "", new InetSocketAddress(InetAddress.getLoopbackAddress(), 1), state, 0, Instant.EPOCH, null);
     }
 
     private static NodeActivity with(Part part, String problem, List<String> stalls) {
         return new NodeActivity(
-                new NodeActivity.Sync(4, 1, Optional.of(Instant.EPOCH), true),
+                new NodeActivity.Sync(4, 1, Optional.of(Instant.EPOCH), true, false, Optional.empty()),
                 new NodeActivity.Storage(4000, 96, 0, Optional.of(5L)),
                 List.of(),
                 List.of(),

@@ -70,7 +70,7 @@ class BackupScheduleTests {
 
     private BackupSchedule schedule(Corrosion corrosion, int keep) {
         BackupSchedule schedule =
-                new BackupSchedule(corrosion, new BackupProperties(backups, DAILY, keep), new Clock() {
+                new BackupSchedule(corrosion, new BackupProperties(backups, DAILY, keep, "0600"), new Clock() {
                     @Override
                     public ZoneId getZone() {
                         return ZoneOffset.UTC;
@@ -203,10 +203,10 @@ class BackupScheduleTests {
 
     @Test
     void explainsInvalidProperties() {
-        assertThatThrownBy(() -> new BackupProperties(backups, "3:00", 7))
+        assertThatThrownBy(() -> new BackupProperties(backups, "3:00", 7, "0600"))
                 .isInstanceOf(InvalidConfigurationPropertyValueException.class)
                 .hasMessageContaining("corrosion.backup.cron");
-        assertThatThrownBy(() -> new BackupProperties(backups, DAILY, 0)).hasMessageContaining("corrosion.backup.keep");
+        assertThatThrownBy(() -> new BackupProperties(backups, DAILY, 0, "0600")).hasMessageContaining("corrosion.backup.keep");
     }
 
     @Test

@@ -25,7 +25,7 @@ class AgentListenerTests {
     void aNameNeedsANodeInTheApplication(Delivery delivery) throws Exception {
         CorrosionTemplate template = new CorrosionTemplate(Mockito.mock(CorrosionClient.class), new LiveStreams());
         try (CorrosionListeners listeners =
-                new CorrosionListeners(template, Duration.ofSeconds(1), Duration.ofSeconds(1))) {
+                new CorrosionListeners(template, Duration.ofSeconds(1), Duration.ofSeconds(1), 10, Duration.ZERO)) {
             ListenerMethod method =
                     ListenerMethod.of(new Mailer(), Mailer.class, Mailer.class.getDeclaredMethod("mail", Change.class));
             ListenerSettings settings = new ListenerSettings(

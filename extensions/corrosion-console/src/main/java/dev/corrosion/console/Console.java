@@ -47,11 +47,6 @@ public final class Console implements ApiHandler, AutoCloseable {
     private final Map<String, Console> named = new HashMap<>();
     private @Nullable HttpApi api;
 
-    /** @param corrosion the node; it is not closed with the console */
-    public Console(Corrosion corrosion, ConsoleOptions options) {
-        this(corrosion, Map.of(), options);
-    }
-
     /** Creates the console of the global database, with one for each named database below {@code /databases/NAME/}. */
     public Console(Corrosion global, Map<String, Corrosion> named, ConsoleOptions options) {
         this(global, DatabaseNames.GLOBAL, named.keySet().stream().sorted().toList(), options, options.path());

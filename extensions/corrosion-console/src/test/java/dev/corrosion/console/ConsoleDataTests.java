@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import dev.corrosion.http.ApiRequest;
 import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionOptions;
 import dev.corrosion.Row;
@@ -72,7 +73,7 @@ class ConsoleDataTests {
             public void requireWrite(String table) {}
         };
         ApiResponse response = data.answer(
-                new ApiExtension.Call(method, "/api/" + path, query, body.getBytes(StandardCharsets.UTF_8), all));
+                new ApiExtension.Call(method, "/api/" + path, query, ApiRequest.each(query), body.getBytes(StandardCharsets.UTF_8), all));
         byte[] json = ((ApiResponse.Content) response.body()).bytes();
         return StandardJsonParser.INSTANCE.parseMap(new String(json, StandardCharsets.UTF_8));
     }

@@ -2,6 +2,7 @@ package dev.corrosion.dns;
 
 import static org.awaitility.Awaitility.await;
 
+import dev.corrosion.discovery.DiscoveryOptions;
 import dev.corrosion.Corrosion;
 import dev.corrosion.Statement;
 import dev.corrosion.discovery.CatalogTables;
@@ -25,7 +26,7 @@ public final class Catalogue implements AutoCloseable {
 
     public Catalogue(Corrosion node, ZoneOptions options) {
         this.node = node;
-        this.discovery = new CorrosionDiscovery(node, new LiveStreams());
+        this.discovery = new CorrosionDiscovery(node, new LiveStreams(), DiscoveryOptions.DEFAULT);
         this.follower = new CatalogFollower(node, discovery, options);
     }
 

@@ -116,11 +116,6 @@ public interface ApiExtension {
             byte[] body,
             Permissions permissions) {
 
-        /** Creates a request whose query parameters have one value each. */
-        public Call(String method, String path, Map<String, String> query, byte[] body, Permissions permissions) {
-            this(method, path, query, ApiRequest.each(query), body, permissions);
-        }
-
         /** Returns the body, decoded as UTF-8. */
         public String text() {
             return new String(body, StandardCharsets.UTF_8);

@@ -93,21 +93,14 @@ public final class HttpApi implements ApiHandler, AutoCloseable {
 
     /** Creates the API with extensions. */
     public HttpApi(Corrosion corrosion, HttpApiOptions options, List<ApiExtension> extensions) {
-        this(corrosion, options, extensions, List.of());
-    }
-
-    /**
-     * Creates the API with extensions, and with handlers of other paths.
-     *
-     * @param corrosion the node; it is not closed with the API
-     */
-    public HttpApi(Corrosion corrosion, HttpApiOptions options, List<ApiExtension> extensions, List<ApiMount> mounts) {
-        this(corrosion, options, extensions, mounts, Map.of());
+        this(corrosion, options, extensions, List.of(), Map.of());
     }
 
     /**
      * Creates the API of a node that holds named databases.
      *
+     * @param corrosion the node; it is not closed with the API
+     * @param mounts handlers of other paths
      * @param named their APIs, which are served below {@code /v1/databases/NAME/} and closed with this one
      */
     public HttpApi(

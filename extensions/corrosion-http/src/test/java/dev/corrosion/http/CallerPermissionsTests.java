@@ -24,18 +24,6 @@ class CallerPermissionsTests {
     }
 
     @Test
-    @SuppressWarnings("deprecation")
-    void releasedSqlAccessStillRefusesWithStatus403() {
-        AccessToken token = new AccessToken("limited", "k3J9-0123456789-xQ7", Set.of(Scope.WRITE), Set.of("todo"));
-        SqlAccess access = new SqlAccess(mock(), mock(), token);
-
-        access.requireWrite("DELETE FROM todo");
-        assertThatThrownBy(() -> access.requireWrite("DELETE FROM other")).hasFieldOrPropertyWithValue("status", 403);
-        assertThatThrownBy(() -> access.requireRead("SELECT 1", 0)).hasFieldOrPropertyWithValue("status", 403);
-    }
-
-    @Test
-    @SuppressWarnings("deprecation")
     void applicationMayRegisterButNotWriteWhatOperatorsDecide() {
         AccessToken token = new AccessToken("shop", "k3J9-0123456789-xQ7", Set.of(Scope.APPLICATION), Set.of());
         CallerPermissions caller = new CallerPermissions(token.caller());
@@ -46,8 +34,5 @@ class CallerPermissionsTests {
         for (String table : Set.of("*", "Config", "traffic_rules")) {
             assertThatThrownBy(() -> caller.requireWrite(table)).hasMessageContaining("lacks the scope write");
         }
-        // Its user runs the statement, so nothing would check the tables that it changes.
-        assertThatThrownBy(() -> new SqlAccess(mock(), mock(), token).requireWrite("DELETE FROM todo"))
-                .hasFieldOrPropertyWithValue("status", 403);
     }
 }

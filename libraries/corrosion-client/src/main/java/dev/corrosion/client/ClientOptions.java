@@ -56,17 +56,6 @@ public record ClientOptions(
         database = DatabaseNames.GLOBAL.equals(database) ? null : database;
     }
 
-    /** Creates options for the global database. */
-    public ClientOptions(
-            List<URI> agents,
-            String name,
-            @Nullable String token,
-            @Nullable Supplier<SSLContext> tls,
-            Duration connectTimeout,
-            Duration requestTimeout) {
-        this(agents, name, token, tls, connectTimeout, requestTimeout, null);
-    }
-
     /**
      * Creates options without a token.
      *
@@ -74,8 +63,7 @@ public record ClientOptions(
      * @throws IllegalArgumentException if an address is invalid
      */
     public static ClientOptions of(List<String> agents) {
-        return new ClientOptions(
-                agents.stream().map(ClientOptions::address).toList(), "", null, null, DEFAULT_TIMEOUT, DEFAULT_TIMEOUT);
+        return new ClientOptions(agents.stream().map(ClientOptions::address).toList(), "", null, null, DEFAULT_TIMEOUT, DEFAULT_TIMEOUT, null);
     }
 
     public ClientOptions withName(String newName) {

@@ -87,12 +87,8 @@ class DiagnosisTests {
         List<AccessToken> tokens = List.of(
                 new AccessToken("operator", OPERATOR, Set.of(AccessToken.Scope.READ), Set.of()),
                 new AccessToken("limited", LIMITED, Set.of(AccessToken.Scope.READ), Set.of("machines")));
-        console = new Console(node, new ConsoleOptions("/console", tokens, Set.of(), false));
-        api = new HttpApi(
-                node,
-                new HttpApiOptions(tokens, false, HttpApiLimits.DEFAULT),
-                List.of(),
-                List.of(console.onPortOfApi()));
+        console = new Console(node, Map.of(), new ConsoleOptions("/console", tokens, Set.of(), false));
+        api = new HttpApi(node, new HttpApiOptions(tokens, false, HttpApiLimits.DEFAULT), List.of(), List.of(console.onPortOfApi()), Map.of());
         server = HttpServer.start(api, HttpServerOptions.of("127.0.0.1", 0));
         // The first connection loads classes, which takes longer on a busy machine than the command line waits.
         connect(OPERATOR).close();
@@ -110,13 +106,7 @@ class DiagnosisTests {
     void allNameTroublesOfOthersAndStayUpWhileTheWriterIsHeld() throws Exception {
         start(
                 CorrosionOptions.builder(),
-                new Member(
-                        new ActorId(new UUID(1, 2)),
-                        "web-2",
-                        new InetSocketAddress("127.0.0.2", 7),
-                        Member.State.DOWN,
-                        1,
-                        Instant.EPOCH));
+                new Member(new ActorId(new UUID(1, 2)), "web-2", "", new InetSocketAddress("127.0.0.2", 7), Member.State.DOWN, 1, Instant.EPOCH, null));
         instance("a1", "a", "UP", "");
         instance("a2", "A", "DOWN", "");
         instance("b0", "b", "OUT_OF_SERVICE", "maintenance");
@@ -185,12 +175,11 @@ class DiagnosisTests {
         InetSocketAddress address = new InetSocketAddress("127.0.0.2", 7);
         start(
                 CorrosionOptions.builder(),
-                new Member(new ActorId(new UUID(1, 2)), "web-2", address, Member.State.DOWN, 1, Instant.EPOCH),
-                new Member(new ActorId(new UUID(1, 3)), "web-2", address, Member.State.ALIVE, 1, Instant.EPOCH));
+                new Member(new ActorId(new UUID(1, 2)), "web-2", "", address, Member.State.DOWN, 1, Instant.EPOCH, null),
+                new Member(new ActorId(new UUID(1, 3)), "web-2", "", address, Member.State.ALIVE, 1, Instant.EPOCH, null));
         assertThat(Diagnosis.current(node).findings(node.status())).isEmpty();
 
-        Member formerSelf = new Member(
-                new ActorId(new UUID(1, 4)), "web-1", node.status().address(), Member.State.DOWN, 1, Instant.EPOCH);
+        Member formerSelf = new Member(new ActorId(new UUID(1, 4)), "web-1", "", node.status().address(), Member.State.DOWN, 1, Instant.EPOCH, null);
         assertThat(Diagnosis.current(node).findings(with(node.status(), List.of(formerSelf))))
                 .isEmpty();
     }
@@ -205,8 +194,7 @@ class DiagnosisTests {
                     .bootstrap(List.of("127.0.0.1:" + peer.status().address().getPort())));
             await().until(() -> node.status().activity().sync().synced());
         }
-        Member author = new Member(
-                new ActorId(new UUID(1, 2)), "web-2", node.status().address(), Member.State.DOWN, 1, Instant.EPOCH);
+        Member author = new Member(new ActorId(new UUID(1, 2)), "web-2", "", node.status().address(), Member.State.DOWN, 1, Instant.EPOCH, null);
         Map<ActorId, NodeStatus.Versions> gap =
                 Map.of(author.id(), new NodeStatus.Versions(3, List.of(new NodeStatus.Range(2, 2)), List.of()));
 
@@ -364,23 +352,6 @@ class DiagnosisTests {
     }
 
     private static NodeStatus with(NodeStatus s, List<Member> members, Map<ActorId, NodeStatus.Versions> versions) {
-        return new NodeStatus(
-                s.actorId(),
-                s.name(),
-                s.address(),
-                s.startedAt(),
-                s.database(),
-                s.databaseBytes(),
-                s.security(),
-                members,
-                s.tables(),
-                versions,
-                s.subscriptions(),
-                s.counters(),
-                s.problems(),
-                s.warnings(),
-                s.verifications(),
-                s.activity(),
-                s.certificates());
+        return new NodeStatus(s.actorId(), s.name(), s.address(), s.startedAt(), s.database(), s.databaseBytes(), s.security(), members, s.tables(), versions, s.subscriptions(), s.counters(), s.problems(), s.warnings(), s.verifications(), s.activity(), s.certificates(), NodeStatus.UNKNOWN_SOFTWARE);
     }
 }

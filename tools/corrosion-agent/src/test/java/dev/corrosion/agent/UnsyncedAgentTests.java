@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import dev.corrosion.discovery.DiscoveryOptions;
 import dev.corrosion.Corrosion;
 import dev.corrosion.Statement;
 import dev.corrosion.build.FailingDisk;
@@ -131,7 +132,7 @@ class UnsyncedAgentTests {
     void isNotReadyButDropsStoppedInstancesWhileItCannotWrite() throws Exception {
         try (ConfigurableApplicationContext agent = run("full", "", context -> {});
                 CorrosionClient client = CorrosionClient.connect(client(agent));
-                CorrosionDiscovery ofClient = new CorrosionDiscovery(client, new LiveStreams())) {
+                CorrosionDiscovery ofClient = new CorrosionDiscovery(client, new LiveStreams(), DiscoveryOptions.DEFAULT)) {
             Corrosion node = agent.getBean(Corrosion.class);
             try (ConfigurableApplicationContext other =
                     run("other", "127.0.0.1:" + node.status().address().getPort(), Duration.ZERO, context -> {})) {

@@ -3,6 +3,7 @@ package dev.corrosion.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.corrosion.discovery.DiscoveryOptions;
 import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionOptions;
 import dev.corrosion.WriteRule;
@@ -169,7 +170,7 @@ class TrafficTests {
     void applicationOfAnAgentFollowsTheRules() {
         ClientOptions options = ClientOptions.of(List.of(agent.address())).withToken(READER);
         try (CorrosionClient client = CorrosionClient.connect(options);
-                CorrosionDiscovery discovery = new CorrosionDiscovery(client, new LiveStreams())) {
+                CorrosionDiscovery discovery = new CorrosionDiscovery(client, new LiveStreams(), DiscoveryOptions.DEFAULT)) {
             run("services drain orders --instance o1");
             run("services weight orders --version 2 20%");
 

@@ -55,9 +55,4 @@ public record HttpServerOptions(
         return new HttpServerOptions(
                 host, port, null, false, 1024, 16 << 10, Duration.ofSeconds(30), Duration.ofSeconds(75));
     }
-
-    public HttpServerOptions withTls(Supplier<SslContext> context, boolean clientCertificate) {
-        return new HttpServerOptions(
-                host, port, context, clientCertificate, maxConnections, maxHeaderBytes, requestTimeout, idleTimeout);
-    }
 }

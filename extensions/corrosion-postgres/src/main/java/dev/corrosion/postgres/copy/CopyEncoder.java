@@ -11,10 +11,6 @@ import org.jspecify.annotations.Nullable;
 /** Writes the data of COPY TO STDOUT. A row is what is written between two calls of {@link #endRow}. */
 public interface CopyEncoder {
 
-    static CopyEncoder of(CopyOptions format) {
-        return of(format, ZoneOffset.UTC);
-    }
-
     static CopyEncoder of(CopyOptions format, ZoneId zone) {
         return format.format() == CopyOptions.Format.BINARY ? new BinaryEncoder() : new LineEncoder(format, zone);
     }

@@ -1,6 +1,5 @@
 package dev.corrosion.postgres.server;
 
-import dev.corrosion.http.AccessToken;
 import dev.corrosion.internal.access.Scope;
 import dev.corrosion.internal.access.Token;
 import java.util.List;
@@ -33,35 +32,6 @@ public record PostgresOptions(
             throw new IllegalArgumentException("client certificates require TLS: set an SSL bundle");
         }
         users = List.copyOf(users);
-    }
-
-    /** @deprecated use the canonical constructor, which needs no type of the HTTP API */
-    @Deprecated
-    @SuppressWarnings("InlineMeSuggester")
-    public PostgresOptions(
-            String host,
-            int port,
-            @Nullable TlsUpgrade tls,
-            boolean requiresCertificate,
-            List<AccessToken> tokens,
-            PostgresLimits limits) {
-        this(host, port, tls, requiresCertificate, limits, converted(tokens));
-    }
-
-    private static List<Token> converted(List<AccessToken> tokens) {
-        return tokens.stream()
-                .map(t -> new Token(t.name(), t.secret(), Scope.convert(t.scopes(), Scope.class), t.tables()))
-                .toList();
-    }
-
-    /** @deprecated use {@link #users()} */
-    @Deprecated
-    @SuppressWarnings("InlineMeSuggester")
-    public List<AccessToken> tokens() {
-        return users.stream()
-                .map(t -> new AccessToken(
-                        t.name(), t.secret(), Scope.convert(t.scopes(), AccessToken.Scope.class), t.tables()))
-                .toList();
     }
 
     /** Returns options without TLS and tokens, for clients on the same machine. */

@@ -2,7 +2,6 @@ package dev.corrosion.postgres.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.corrosion.http.AccessToken;
 import dev.corrosion.internal.access.Scope;
 import dev.corrosion.internal.access.Token;
 import java.util.List;
@@ -14,15 +13,12 @@ class PostgresOptionsTests {
     private static final String SECRET = "k3J9-0123456789-xQ7";
 
     @Test
-    @SuppressWarnings("deprecation")
-    void takesAndReturnsTokensOfTheHttpApi() {
-        AccessToken token = new AccessToken("writer", SECRET, Set.of(AccessToken.Scope.WRITE), Set.of("Todo"));
+    void doesNotPrintSecrets() {
+        Token token = new Token("writer", SECRET, Set.of(Scope.WRITE), Set.of());
 
         PostgresOptions options =
-                new PostgresOptions("127.0.0.1", 0, null, false, List.of(token), PostgresLimits.DEFAULT);
+                new PostgresOptions("127.0.0.1", 0, null, false, PostgresLimits.DEFAULT, List.of(token));
 
-        assertThat(options.users()).containsExactly(new Token("writer", SECRET, Set.of(Scope.WRITE), Set.of("todo")));
-        assertThat(options.tokens()).containsExactly(token);
-        assertThat(options.toString()).doesNotContain(SECRET);
+        assertThat(options.toString()).contains("writer").doesNotContain(SECRET);
     }
 }

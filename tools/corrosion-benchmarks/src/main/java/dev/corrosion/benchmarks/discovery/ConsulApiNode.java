@@ -1,5 +1,6 @@
 package dev.corrosion.benchmarks.discovery;
 
+import dev.corrosion.discovery.catalog.LiveCatalog;
 import dev.corrosion.Corrosion;
 import dev.corrosion.Statement;
 import dev.corrosion.benchmarks.support.Answers;
@@ -57,7 +58,7 @@ public final class ConsulApiNode implements Answers.Answerer {
         ForeignRegistry registry = new ForeignRegistry(opened);
         registry.start();
         HttpApi api =
-                new HttpApi(opened, HttpApiOptions.DEFAULT, List.of(new ConsulAgentApi(opened, registry, "default")));
+                new HttpApi(opened, HttpApiOptions.DEFAULT, List.of(new ConsulAgentApi(opened, registry, "default", "dc1", LiveCatalog.complete(opened))));
         HttpServer server = HttpServer.start(api, HttpServerOptions.of("127.0.0.1", 0));
         return Nodes.address(opened) + " " + server.address().getPort();
     }

@@ -13,8 +13,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Reads the catalogue from the views of the database, with SQL queries for each call. */
-public final class CatalogReader implements CatalogSource {
+/** Reads the catalogue from the views of the database, with SQL queries for each call. The oracle of {@link CatalogView}. */
+public final class CatalogReader {
 
     private static final String NODES = "SELECT " + Columns.NODE + """
             , CASE n.standing WHEN 0 THEN 'UP' WHEN 1 THEN 'SUSPECT' WHEN 2 THEN 'KEPT' ELSE 'OUT' END AS standing
@@ -40,19 +40,16 @@ public final class CatalogReader implements CatalogSource {
         this.corrosion = corrosion;
     }
 
-    @Override
     public List<Node> nodes() {
         return Untraced.query(corrosion, Statement.of(NODES)).stream()
                 .map(row -> EntityMapper.node(row, standing(row)))
                 .toList();
     }
 
-    @Override
     public List<Instance> instances(String namespace) {
         return read("", Map.of("namespace", namespace));
     }
 
-    @Override
     public List<Instance> instances(String namespace, String service) {
         return read(SERVICE_CONDITION, Map.of("namespace", namespace, "service", service));
     }
