@@ -21,13 +21,18 @@
   <dependencies>
     <dependency>
       <groupId>dev.corrosion</groupId>
-      <artifactId>corrosion-http</artifactId>
+      <artifactId>corrosion-spring-boot-starter</artifactId>
     </dependency>
     <dependency>
       <groupId>tools.jackson.core</groupId>
       <artifactId>jackson-core</artifactId>
     </dependency>
 
+    <dependency>
+      <groupId>dev.corrosion</groupId>
+      <artifactId>corrosion-http</artifactId>
+      <scope>test</scope>
+    </dependency>
     <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-starter-test</artifactId>

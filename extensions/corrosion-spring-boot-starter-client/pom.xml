@@ -17,17 +17,6 @@
   </properties>
 
   <dependencies>
-    <!-- Direct, so that this path without the node is shorter than that through the test starter. -->
-    <dependency>
-      <groupId>dev.corrosion</groupId>
-      <artifactId>corrosion-client</artifactId>
-      <exclusions>
-        <exclusion>
-          <groupId>dev.corrosion</groupId>
-          <artifactId>corrosion-core</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
     <dependency>
       <groupId>dev.corrosion</groupId>
       <artifactId>corrosion-spring-boot-starter</artifactId>

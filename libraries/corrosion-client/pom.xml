@@ -22,11 +22,6 @@
       <artifactId>corrosion-common</artifactId>
     </dependency>
     <dependency>
-      <!-- Not used here. Applications that depend on this module may rely on getting it. -->
-      <groupId>dev.corrosion</groupId>
-      <artifactId>corrosion-core</artifactId>
-    </dependency>
-    <dependency>
       <groupId>tools.jackson.core</groupId>
       <artifactId>jackson-core</artifactId>
     </dependency>

@@ -32,6 +32,10 @@
     </dependency>
     <dependency>
       <groupId>dev.corrosion</groupId>
+      <artifactId>corrosion-http</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.corrosion</groupId>
       <artifactId>corrosion-postgres</artifactId>
     </dependency>
     <dependency>

@@ -25,16 +25,13 @@
       <artifactId>corrosion-client</artifactId>
     </dependency>
     <dependency>
+      <groupId>dev.corrosion</groupId>
+      <artifactId>corrosion-core</artifactId>
+    </dependency>
+    <dependency>
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
       <version>${picocli.version}</version>
-    </dependency>
-    <dependency>
-      <!-- Only for the jar of an earlier version, when it runs with the libraries of this one. -->
-      <groupId>de.siegmar</groupId>
-      <artifactId>fastcsv</artifactId>
-      <version>4.1.0</version>
-      <scope>runtime</scope>
     </dependency>
     <dependency>
       <groupId>io.pebbletemplates</groupId>

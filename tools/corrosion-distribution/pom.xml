@@ -21,12 +21,6 @@
     <dependency>
       <groupId>dev.corrosion</groupId>
       <artifactId>corrosion-cli</artifactId>
-      <exclusions>
-        <exclusion>
-          <groupId>de.siegmar</groupId>
-          <artifactId>fastcsv</artifactId>
-        </exclusion>
-      </exclusions>
     </dependency>
     <dependency>
       <!-- Log of the command line, which has no configuration to load. -->

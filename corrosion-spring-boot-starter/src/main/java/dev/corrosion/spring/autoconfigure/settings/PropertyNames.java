@@ -53,13 +53,20 @@ public final class PropertyNames {
                 names.stream()
                         .filter(name -> KnownProperties.ROOT.isAncestorOf(name)
                                 && !OF_TESTS.isAncestorOf(name)
-                                && !known.contains(name))
+                                && !known.contains(name)
+                                && !isUserOfPostgres(name, known))
                         .distinct()
                         .flatMap(name -> (variables ? ofVariable(name, known) : of(name, known)).stream())
                         .forEach(warning -> warnings.add(warning + " (in " + describe(source) + ")"));
             }
         }
         return warnings;
+    }
+
+    /** The PostgreSQL port reads the tokens of the HTTP API, also without that module. */
+    private static boolean isUserOfPostgres(ConfigurationPropertyName name, KnownProperties known) {
+        return ConfigurationPropertyName.of("corrosion.http.tokens").isAncestorOf(name)
+                && known.hasAnyBelow(ConfigurationPropertyName.of("corrosion.postgres"));
     }
 
     /** Returns the name of a property source, without any values. */

@@ -3,6 +3,11 @@ package dev.corrosion.spring.autoconfigure.settings;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.InstanceOfAssertFactories.STRING;
 
+import org.junit.jupiter.api.io.TempDir;
+import java.nio.file.Path;
+import java.nio.file.Files;
+import java.net.URLClassLoader;
+import java.net.URL;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -38,6 +43,22 @@ class PropertyNamesTests {
         assertThat(unknown(Map.of(), Map.of("CORROSION_CLUSTER_BOOTSTRAPS", "a")))
                 .singleElement(STRING)
                 .contains("did you mean corrosion.cluster.bootstrap?");
+    }
+
+    @Test
+    void tokensServeThePostgresPortWithoutTheHttpModule(@TempDir Path module) throws IOException {
+        Map<String, Object> token = Map.of("corrosion.http.tokens[0].name", "dashboard");
+        assertThat(unknown(token, Map.of())).singleElement(STRING).contains("corrosion-http is not on the class path");
+
+        Files.writeString(
+                Files.createDirectory(module.resolve("META-INF")).resolve("spring-configuration-metadata.json"),
+                "{\"properties\": [{\"name\": \"corrosion.postgres.port\"}]}");
+        StandardEnvironment environment = new StandardEnvironment();
+        environment.getPropertySources().addLast(new MapPropertySource("application.yaml", token));
+        ConfigurationPropertySources.attach(environment);
+        try (URLClassLoader loader = new URLClassLoader(new URL[] {module.toUri().toURL()}, getClass().getClassLoader())) {
+            assertThat(PropertyNames.unknown(environment, KnownProperties.read(loader))).isEmpty();
+        }
     }
 
     @Test
