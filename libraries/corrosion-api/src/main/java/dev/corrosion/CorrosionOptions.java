@@ -1,5 +1,6 @@
 package dev.corrosion;
 
+import java.util.stream.Stream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -9,61 +10,8 @@ import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Options for opening a node. Immutable; see {@link #builder()}.
- *
- * @param database SQLite file; created if it does not exist
- * @param schema sources of the schema, in order
- * @param allowDestructiveSchema whether the schema may drop or change columns and tables that contain data
- * @param name display name of this node
- * @param region region of this node, at most {@link Member#MAX_REGION_BYTES} in UTF-8; empty to determine it by
- *     round-trip times
- * @param cluster addresses of this node and of the seed nodes
- * @param secret secret of the cluster, or null to admit only the nodes of this user on this machine, on loopback
- * @param syncInterval interval of anti-entropy with one peer
- * @param keepIdentity whether a database that was copied, moved or restored keeps its actor ID
- * @param synchronous whether a write returns only when it is on disk
- * @param writeTimeout maximum time for a write to wait and run; then it is rolled back and fails. The wait for its flush
- *     gets this time again
- * @param queryTimeout maximum time for a query to wait and run; then it is cancelled and fails
- * @param tombstoneRetention minimum time for which deletions are remembered
- * @param verifyInterval interval of the comparisons of all rows with those of another node; zero for none
- * @param membership parameters of membership
- * @param maxBytesPerSecond maximum number of bytes sent per second for changes and snapshots
- * @param subscriptions limits of subscriptions
- * @param writeRules restrictions of write access to tables
- * @param acceptedSecrets secrets accepted from members besides {@code secret}, while a secret is being replaced
- * @param certificates source of the node's key and certificates; null with a secret, or without security
- * @param revoked revoked nodes and certificates; see {@link Builder#revoked}
- * @param revokedFile file with further revoked nodes and certificates, which is read again when it changes; or null
- * @param application name of the application that declares the schema; see {@link Builder#application}
- * @param waitForSync see {@link Builder#waitForSync}
- */
-public record CorrosionOptions(
-        Path database,
-        List<SchemaSource> schema,
-        boolean allowDestructiveSchema,
-        String name,
-        String region,
-        Cluster cluster,
-        @Nullable String secret,
-        Duration syncInterval,
-        boolean keepIdentity,
-        Synchronous synchronous,
-        Duration writeTimeout,
-        Duration queryTimeout,
-        Duration tombstoneRetention,
-        Duration verifyInterval,
-        MembershipOptions membership,
-        long maxBytesPerSecond,
-        SubscriptionLimits subscriptions,
-        List<WriteRule> writeRules,
-        List<String> acceptedSecrets,
-        @Nullable CertificateSource certificates,
-        List<String> revoked,
-        @Nullable Path revokedFile,
-        String application,
-        @Nullable Duration waitForSync) {
+/** Options for opening a node. Immutable. The methods of the {@link Builder} describe each option. */
+public final class CorrosionOptions {
 
     /** Maximum number of accepted secrets besides the node's own. */
     public static final int MAX_ACCEPTED_SECRETS = 4;
@@ -85,76 +33,143 @@ public record CorrosionOptions(
     /** Default port. */
     public static final int DEFAULT_PORT = 8787;
 
-    public CorrosionOptions {
-        schema = List.copyOf(schema);
-        secret = secret == null ? null : requireSecret(secret, "corrosion.security.secret");
-        acceptedSecrets = acceptedSecrets.stream()
-                .map(accepted -> requireSecret(accepted, "corrosion.security.accepted-secrets"))
-                .toList();
-        revoked = List.copyOf(revoked);
-        if (certificates != null && (secret != null || !acceptedSecrets.isEmpty())) {
-            throw new IllegalArgumentException(
-                    "both a cluster secret and certificates are configured: remove one of them"
-                            + " (corrosion.security.secret with accepted-secrets, or corrosion.security.bundle), the same on"
-                            + " all nodes");
-        }
-        writeRules = List.copyOf(writeRules);
-        if (writeRules.size() > WriteRule.MAX_RULES) {
-            throw new IllegalArgumentException(
-                    "there are " + writeRules.size() + " write rules, more than the maximum of " + WriteRule.MAX_RULES
-                            + ": combine tables with the same writers in one rule");
-        }
-        if (acceptedSecrets.size() > MAX_ACCEPTED_SECRETS) {
-            throw new IllegalArgumentException(acceptedSecrets.size() + " accepted secrets, more than the maximum of "
-                    + MAX_ACCEPTED_SECRETS + ": remove those that no node uses any more");
-        }
-        if (secret == null && !acceptedSecrets.isEmpty()) {
-            throw new IllegalArgumentException(
-                    "accepted secrets are configured, but the node has no secret of its own: set corrosion.security.secret");
-        }
-        if (region.getBytes(StandardCharsets.UTF_8).length > Member.MAX_REGION_BYTES) {
-            throw new IllegalArgumentException("the region '" + region + "' is longer than " + Member.MAX_REGION_BYTES
-                    + " bytes in UTF-8: shorten it on all nodes of the region");
-        }
-        if (region.startsWith(Member.FOUND_REGION)) {
-            throw new IllegalArgumentException("the region '" + region + "' starts with '" + Member.FOUND_REGION
-                    + "', which is reserved for regions found by the nodes: choose another name, or none");
-        }
-        DurationRange.refuse(DurationRange.INTERVAL.problem(syncInterval), "corrosion.cluster.sync-interval");
-        DurationRange.refuse(DurationRange.TIMEOUT.problem(writeTimeout), "corrosion.store.write-timeout");
-        DurationRange.refuse(DurationRange.TIMEOUT.problem(queryTimeout), "corrosion.store.query-timeout");
-        DurationRange.refuse(DurationRange.TIMEOUT.problem(tombstoneRetention), "corrosion.store.tombstone-retention");
-        DurationRange.refuse(
-                DurationRange.TIMEOUT.problemUnlessZero(verifyInterval), "corrosion.cluster.verify-interval");
-        if (maxBytesPerSecond < LEAST_MAX_BYTES_PER_SECOND) {
-            throw new IllegalArgumentException("at most " + maxBytesPerSecond
-                    + " bytes are to be sent in a second; nodes that catch up need at least "
-                    + LEAST_MAX_BYTES_PER_SECOND + " (1 MiB): raise corrosion.cluster.max-bytes-per-second");
-        }
+    private final OptionValues values;
+    private final Path database;
+    private final Cluster cluster;
+
+    private CorrosionOptions(OptionValues values) {
+        this.database = Objects.requireNonNull(values.database, "the database file is missing: call database(Path)");
+        values.check();
+        this.values = values;
+        this.cluster = new Cluster(
+                values.clusterId,
+                values.host,
+                values.port,
+                values.advertisedHost,
+                values.bootstrap,
+                values.readyNodes,
+                values.networks);
+    }
+
+    public static Builder builder() {
+        return new Builder(new OptionValues());
+    }
+
+    /** Returns a builder with all these options but the schema. */
+    @Internal
+    public Builder withoutSchema() {
+        OptionValues copy = values.copy();
+        copy.schema = List.of();
+        return new Builder(copy);
+    }
+
+    public Path database() {
+        return database;
+    }
+
+    public List<SchemaSource> schema() {
+        return values.schema;
+    }
+
+    public boolean allowDestructiveSchema() {
+        return values.allowDestructiveSchema;
+    }
+
+    public String name() {
+        return values.name;
+    }
+
+    public String region() {
+        return values.region;
+    }
+
+    public Cluster cluster() {
+        return cluster;
+    }
+
+    public @Nullable String secret() {
+        return values.secret;
+    }
+
+    public Duration syncInterval() {
+        return values.syncInterval;
+    }
+
+    public boolean keepIdentity() {
+        return values.keepIdentity;
+    }
+
+    public Synchronous synchronous() {
+        return values.synchronous;
+    }
+
+    public Duration writeTimeout() {
+        return values.writeTimeout;
+    }
+
+    public Duration queryTimeout() {
+        return values.queryTimeout;
+    }
+
+    public Duration tombstoneRetention() {
+        return values.tombstoneRetention;
+    }
+
+    public Duration verifyInterval() {
+        return values.verifyInterval;
+    }
+
+    public MembershipOptions membership() {
+        return values.membership;
+    }
+
+    public long maxBytesPerSecond() {
+        return values.maxBytesPerSecond;
+    }
+
+    public SubscriptionLimits subscriptions() {
+        return values.subscriptions;
+    }
+
+    public List<WriteRule> writeRules() {
+        return values.writeRules;
+    }
+
+    public List<String> acceptedSecrets() {
+        return values.acceptedSecrets;
+    }
+
+    public @Nullable CertificateSource certificates() {
+        return values.certificates;
+    }
+
+    public List<String> revoked() {
+        return values.revoked;
+    }
+
+    public @Nullable Path revokedFile() {
+        return values.revokedFile;
+    }
+
+    public String application() {
+        return values.application;
+    }
+
+    public @Nullable Duration waitForSync() {
+        return values.waitForSync;
     }
 
     /** Omits the secrets, so that they cannot reach a log. */
     @Override
     public String toString() {
-        return "CorrosionOptions[database=" + database + ", name=" + name + ", region=" + region + ", cluster="
-                + cluster + ", secret=" + (secret == null ? "none" : "******") + ", certificates="
-                + (certificates == null ? "none" : "given") + "]";
+        return "CorrosionOptions[database=" + database + ", name=" + name() + ", region=" + region() + ", cluster="
+                + cluster + ", secret=" + (secret() == null ? "none" : "******") + ", certificates="
+                + (certificates() == null ? "none" : "given") + "]";
     }
 
     /** Returns whether members must prove something that is not publicly known. */
     public boolean secured() {
-        return secret != null || certificates != null;
-    }
-
-    private static String requireSecret(String text, String setting) {
-        String secret = Secrets.requireClusterSecret(text, setting);
-        if (secret.length() < MIN_SECRET_LENGTH) {
-            throw new UnusableSecretException(
-                    setting,
-                    "has " + secret.length() + " characters, but needs at least " + MIN_SECRET_LENGTH + ": "
-                            + Secrets.howToMakeKey());
-        }
-        return secret;
+        return secret() != null || certificates() != null;
     }
 
     /**
@@ -192,6 +207,7 @@ public record CorrosionOptions(
      *     the source address of packets to the seed nodes, otherwise that of the default route
      * @param bootstrap seed nodes: {@code host:port}, {@code host} or {@code [ipv6]:port}; every address of a DNS name
      *     is tried
+     * @param readyNodes DNS name that lists only the ready nodes, while the seed nodes list all; null if there is none
      * @param networks networks of the cluster, best first: without a host, the node binds and advertises the address of
      *     this machine in the first of them that has one
      */
@@ -201,71 +217,37 @@ public record CorrosionOptions(
             @Nullable Integer port,
             @Nullable String advertisedHost,
             List<String> bootstrap,
+            @Nullable String readyNodes,
             List<IpNetwork> networks) {
 
         /** Maximum length of the id. */
         public static final int MAX_ID_BYTES = 64;
 
         public Cluster {
-            if (id.getBytes(StandardCharsets.UTF_8).length > MAX_ID_BYTES) {
-                throw new IllegalArgumentException("the id of the cluster, '" + id + "', is longer than " + MAX_ID_BYTES
-                        + " bytes in UTF-8: shorten it on all nodes");
-            }
-            Placeholder.refuse(id, "corrosion.cluster.id");
             advertisedHost = advertisedHost == null || advertisedHost.isBlank() ? null : advertisedHost;
             bootstrap = List.copyOf(bootstrap);
             networks = List.copyOf(networks);
         }
     }
 
-    public static Builder builder() {
-        return new Builder();
-    }
-
     /** Builder of options. Not thread-safe. */
     public static final class Builder {
 
-        private @Nullable Path database;
-        private final List<SchemaSource> schema = new ArrayList<>();
-        private boolean allowDestructiveSchema;
-        private @Nullable String name;
-        private String application = "";
-        private @Nullable Duration waitForSync;
-        private String region = "";
-        private String clusterId = "";
-        private @Nullable String host;
-        private @Nullable Integer port;
-        private @Nullable String advertisedHost;
-        private List<String> bootstrap = List.of();
-        private List<IpNetwork> networks = List.of();
-        private @Nullable String secret;
-        private Duration syncInterval = Duration.ofSeconds(5);
-        private boolean keepIdentity;
-        private Synchronous synchronous = Synchronous.FULL;
-        private Duration writeTimeout = DEFAULT_TIMEOUT;
-        private Duration queryTimeout = DEFAULT_TIMEOUT;
-        private Duration tombstoneRetention = Duration.ofHours(24);
-        private Duration verifyInterval = Duration.ofMinutes(10);
-        private MembershipOptions membership = MembershipOptions.DEFAULT;
-        private long maxBytesPerSecond = DEFAULT_MAX_BYTES_PER_SECOND;
-        private SubscriptionLimits subscriptions = SubscriptionLimits.DEFAULT;
-        private List<WriteRule> writeRules = List.of();
-        private List<String> acceptedSecrets = List.of();
-        private @Nullable CertificateSource certificates;
-        private List<String> revoked = List.of();
-        private @Nullable Path revokedFile;
+        private final OptionValues values;
 
-        private Builder() {}
+        private Builder(OptionValues values) {
+            this.values = values;
+        }
 
         /** Sets the SQLite file; it is created with its directories if necessary. Required. */
         public Builder database(Path database) {
-            this.database = database;
+            values.database = database;
             return this;
         }
 
         /** Adds a schema source. */
         public Builder schema(String sql) {
-            return schema(schema.isEmpty() ? "schema" : "schema[" + schema.size() + "]", sql);
+            return schema(values.schema.isEmpty() ? "schema" : "schema[" + values.schema.size() + "]", sql);
         }
 
         /** Adds a schema source with a name for error messages. */
@@ -275,7 +257,7 @@ public record CorrosionOptions(
 
         /** Adds a schema source that may replace parts of others. */
         public Builder schema(SchemaSource source) {
-            schema.add(source);
+            values.schema = Stream.concat(values.schema.stream(), Stream.of(source)).toList();
             return this;
         }
 
@@ -285,7 +267,7 @@ public record CorrosionOptions(
          * are no longer declared. {@link Corrosion#plan} shows it in advance.
          */
         public Builder allowDestructiveSchema(boolean allowDestructiveSchema) {
-            this.allowDestructiveSchema = allowDestructiveSchema;
+            values.allowDestructiveSchema = allowDestructiveSchema;
             return this;
         }
 
@@ -294,59 +276,67 @@ public record CorrosionOptions(
          * of a table from another application's table of the same name, which is reported. Default: none.
          */
         public Builder application(@Nullable String application) {
-            this.application = application == null ? "" : application;
+            values.application = application == null ? "" : application;
             return this;
         }
 
-        /** Sets the display name of this node. Default: the host name. */
+        /** Sets the display name of this node. Default: {@code node}. */
         public Builder name(@Nullable String name) {
-            this.name = name;
+            values.name = name == null ? OptionValues.DEFAULT_NAME : name;
             return this;
         }
 
         /**
-         * Sets the region of this node, for example a data centre: the same text on nodes that are near each other.
+         * Sets the region of this node, for example a data centre: the same text on nodes that are near each other, of
+         * at most {@link Member#MAX_REGION_BYTES} in UTF-8.
          * Changes are sent to each region once and distributed within it. Default: determined by round-trip times, in
          * clusters with more than 16 members.
          */
         public Builder region(@Nullable String region) {
-            this.region = region == null ? "" : region;
+            values.region = region == null ? "" : region;
             return this;
         }
 
         /** Sets {@link Cluster#host()}. */
         public Builder host(@Nullable String host) {
-            this.host = host;
+            values.host = host;
             return this;
         }
 
         /** Sets {@link Cluster#port()}. */
         public Builder port(@Nullable Integer port) {
-            this.port = port;
+            values.port = port;
             return this;
         }
 
         /** Sets {@link Cluster#advertisedHost()}. */
         public Builder advertisedHost(@Nullable String advertisedHost) {
-            this.advertisedHost = advertisedHost;
+            values.advertisedHost = advertisedHost;
             return this;
         }
 
         /** Sets {@link Cluster#bootstrap()}. */
         public Builder bootstrap(List<String> bootstrap) {
-            this.bootstrap = bootstrap;
+            return bootstrap(bootstrap, null);
+        }
+
+        /** Sets the seed nodes together with {@link Cluster#readyNodes()}, so that other seed nodes replace both. */
+        @Internal
+        public Builder bootstrap(List<String> bootstrap, @Nullable String readyNodes) {
+            values.bootstrap = List.copyOf(bootstrap);
+            values.readyNodes = readyNodes;
             return this;
         }
 
         /** Sets {@link Cluster#networks()}. Default: none. */
         public Builder networks(List<IpNetwork> networks) {
-            this.networks = networks;
+            values.networks = List.copyOf(networks);
             return this;
         }
 
-        /** Sets the secret shared by all nodes of the cluster. */
+        /** Sets the secret shared by all nodes of the cluster. Without one, a node admits only those of this user on this machine. */
         public Builder secret(@Nullable String secret) {
-            this.secret = secret;
+            values.secret = secret;
             return this;
         }
 
@@ -356,7 +346,7 @@ public record CorrosionOptions(
          * one accepted, then without the old one. Default: none.
          */
         public Builder acceptedSecrets(List<String> acceptedSecrets) {
-            this.acceptedSecrets = acceptedSecrets;
+            values.acceptedSecrets = List.copyOf(acceptedSecrets);
             return this;
         }
 
@@ -365,7 +355,7 @@ public record CorrosionOptions(
          * be replaced while the node runs. See {@link CertificateSource#files}.
          */
         public Builder certificates(@Nullable CertificateSource certificates) {
-            this.certificates = certificates;
+            values.certificates = certificates;
             return this;
         }
 
@@ -374,7 +364,7 @@ public record CorrosionOptions(
          * numbers of certificates, or SHA-256 fingerprints of certificates. Default: none.
          */
         public Builder revoked(List<String> revoked) {
-            this.revoked = revoked;
+            values.revoked = List.copyOf(revoked);
             return this;
         }
 
@@ -383,13 +373,13 @@ public record CorrosionOptions(
          * take effect within {@link CertificateSource#CHECK_SECONDS} seconds. Default: none.
          */
         public Builder revokedFile(@Nullable Path revokedFile) {
-            this.revokedFile = revokedFile;
+            values.revokedFile = revokedFile;
             return this;
         }
 
         /** Sets the write rules. Default: every member may write to every table. */
         public Builder writeRules(List<WriteRule> writeRules) {
-            this.writeRules = writeRules;
+            values.writeRules = List.copyOf(writeRules);
             return this;
         }
 
@@ -400,13 +390,13 @@ public record CorrosionOptions(
          * @param timeout how long to look for a member with data; it does not limit the copying
          */
         public Builder waitForSync(@Nullable Duration timeout) {
-            this.waitForSync = timeout;
+            values.waitForSync = timeout;
             return this;
         }
 
         /** Sets the interval of anti-entropy. Default: 5 s. */
         public Builder syncInterval(Duration syncInterval) {
-            this.syncInterval = syncInterval;
+            values.syncInterval = syncInterval;
             return this;
         }
 
@@ -417,7 +407,7 @@ public record CorrosionOptions(
          * transactions.
          */
         public Builder keepIdentity(boolean keepIdentity) {
-            this.keepIdentity = keepIdentity;
+            values.keepIdentity = keepIdentity;
             return this;
         }
 
@@ -427,7 +417,7 @@ public record CorrosionOptions(
          * merges what the copy lacks into it. Default: 24 h.
          */
         public Builder tombstoneRetention(Duration tombstoneRetention) {
-            this.tombstoneRetention = tombstoneRetention;
+            values.tombstoneRetention = tombstoneRetention;
             return this;
         }
 
@@ -436,7 +426,7 @@ public record CorrosionOptions(
          * differ although both nodes have the same versions; zero disables them. Default: 10 min.
          */
         public Builder verifyInterval(Duration verifyInterval) {
-            this.verifyInterval = verifyInterval;
+            values.verifyInterval = verifyInterval;
             return this;
         }
 
@@ -446,37 +436,37 @@ public record CorrosionOptions(
          * for one second. Default: 128 MiB; minimum: 1 MiB.
          */
         public Builder maxBytesPerSecond(long maxBytesPerSecond) {
-            this.maxBytesPerSecond = maxBytesPerSecond;
+            values.maxBytesPerSecond = maxBytesPerSecond;
             return this;
         }
 
         /** Sets which of the last writes survive a power failure. Default: {@link Synchronous#FULL}. */
         public Builder synchronous(Synchronous synchronous) {
-            this.synchronous = synchronous;
+            values.synchronous = synchronous;
             return this;
         }
 
-        /** Sets how long a write may wait and run. Default: 30 s. */
+        /** Sets how long a write may wait and run before it is rolled back. The wait for its flush gets this time again. Default: 30 s. */
         public Builder writeTimeout(Duration writeTimeout) {
-            this.writeTimeout = writeTimeout;
+            values.writeTimeout = writeTimeout;
             return this;
         }
 
         /** Sets how long a query may wait and run. Default: 30 s. */
         public Builder queryTimeout(Duration queryTimeout) {
-            this.queryTimeout = queryTimeout;
+            values.queryTimeout = queryTimeout;
             return this;
         }
 
         /** Sets the parameters of membership. Default: {@link MembershipOptions#DEFAULT}. */
         public Builder membership(MembershipOptions membership) {
-            this.membership = membership;
+            values.membership = membership;
             return this;
         }
 
         /** Sets the limits of subscriptions. Default: {@link SubscriptionLimits#DEFAULT}. */
         public Builder subscriptions(SubscriptionLimits subscriptions) {
-            this.subscriptions = subscriptions;
+            values.subscriptions = subscriptions;
             return this;
         }
 
@@ -485,36 +475,13 @@ public record CorrosionOptions(
          * empty.
          */
         public Builder clusterId(@Nullable String clusterId) {
-            this.clusterId = clusterId == null ? "" : clusterId;
+            values.clusterId = clusterId == null ? "" : clusterId;
             return this;
         }
 
+        /** @throws IllegalArgumentException if a value is invalid */
         public CorrosionOptions build() {
-            return new CorrosionOptions(
-                    Objects.requireNonNull(database, "the database file is missing: call database(Path)"),
-                    schema,
-                    allowDestructiveSchema,
-                    name == null ? "node" : name,
-                    region,
-                    new Cluster(clusterId, host, port, advertisedHost, bootstrap, networks),
-                    secret,
-                    syncInterval,
-                    keepIdentity,
-                    synchronous,
-                    writeTimeout,
-                    queryTimeout,
-                    tombstoneRetention,
-                    verifyInterval,
-                    membership,
-                    maxBytesPerSecond,
-                    subscriptions,
-                    writeRules,
-                    acceptedSecrets,
-                    certificates,
-                    revoked,
-                    revokedFile,
-                    application,
-                    waitForSync);
+            return new CorrosionOptions(values.copy());
         }
     }
 }

@@ -26,10 +26,10 @@ public record DataSourceOptions(
             new DataSourceOptions(Duration.ofSeconds(30), Duration.ofMinutes(5), Duration.ofSeconds(60));
 
     public DataSourceOptions {
-        idleTimeout = requirePositive("idle timeout", idleTimeout);
-        transactionTimeout = requirePositive("transaction timeout", transactionTimeout);
-        waitTimeout = requirePositive("wait timeout", waitTimeout);
-        urgentIdleTimeout = requirePositive("urgent idle timeout", urgentIdleTimeout);
+        idleTimeout = requirePositive("corrosion.datasource.idle-timeout", idleTimeout);
+        transactionTimeout = requirePositive("corrosion.datasource.transaction-timeout", transactionTimeout);
+        waitTimeout = requirePositive("corrosion.datasource.wait-timeout", waitTimeout);
+        urgentIdleTimeout = requirePositive("the urgent idle timeout", urgentIdleTimeout);
     }
 
     /** Creates options with which transactions do not give way to the service catalogue. */
@@ -59,9 +59,7 @@ public record DataSourceOptions(
     }
 
     private static Duration requirePositive(String name, Duration timeout) {
-        if (timeout.isNegative() || timeout.isZero()) {
-            throw new IllegalArgumentException("the " + name + " must be positive: " + timeout);
-        }
+        new OptionCheck("").require(timeout.compareTo(Duration.ZERO) > 0, name, timeout, "must be positive, not " + timeout);
         return timeout.compareTo(MAX) > 0 ? MAX : timeout;
     }
 }

@@ -20,7 +20,7 @@ public record DurationRange(Duration least, Duration most) {
     /** Range of timeouts and retention times. */
     public static final DurationRange TIMEOUT = INTERVAL;
 
-    /** Range of the intervals of probes and gossip. */
+    /** Range of times that may be very short, such as the intervals of probes and gossip. */
     public static final DurationRange PROBE = new DurationRange(Duration.ofMillis(1), AS_GOOD_AS_FOR_EVER);
 
     private static final int TYPED = 10;
@@ -52,12 +52,6 @@ public record DurationRange(Duration least, Duration most) {
     /** Returns the error where zero disables the feature. */
     public Optional<String> problemUnlessZero(Duration value) {
         return value.isZero() ? Optional.empty() : problem(value).map(why -> why + " (0 for none)");
-    }
-
-    static void refuse(Optional<String> problem, String property) {
-        problem.ifPresent(why -> {
-            throw new IllegalArgumentException(property + " " + why);
-        });
     }
 
     private static String text(Duration duration) {

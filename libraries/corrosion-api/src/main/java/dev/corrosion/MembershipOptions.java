@@ -19,9 +19,7 @@ import java.time.Duration;
  * @param suspicionMultiplier this time in probe intervals, multiplied by log10 of the size
  * @param suspicionStretch maximum factor by which the time to refute a suspicion is extended for a member that has refuted earlier ones
  * @param confirmations number of further accusers of a suspect that are passed on. Nodes of earlier versions wait for them
- * @param retransmitMultiplier has no effect, since each update is sent once to each neighbour
  * @param gossipInterval interval of gossip while there are updates to send
- * @param gossipFanout has no effect, since updates go to the neighbours
  * @param compareInterval interval at which the list of members is compared with one member's, and lost members are
  *     contacted; grows with log2 of the size beyond 64
  * @param retention time after which members that are gone are forgotten
@@ -39,13 +37,9 @@ public record MembershipOptions(
         int suspicionMultiplier,
         int suspicionStretch,
         int confirmations,
-        int retransmitMultiplier,
         Duration gossipInterval,
-        int gossipFanout,
         Duration compareInterval,
         Duration retention) {
-
-    private static final String PREFIX = "corrosion.cluster.membership.";
 
     /** Maximum size of a small cluster, in which each node has a link to each other. */
     public static final int SMALL = 16;
@@ -54,37 +48,24 @@ public record MembershipOptions(
     public static final MembershipOptions DEFAULT = builder().build();
 
     public MembershipOptions {
-        DurationRange.refuse(DurationRange.PROBE.problem(smallProbeInterval), PREFIX + "small-probe-interval");
-        DurationRange.refuse(DurationRange.PROBE.problem(probeInterval), PREFIX + "probe-interval");
-        DurationRange.refuse(DurationRange.PROBE.problem(probeTimeout), PREFIX + "probe-timeout");
-        DurationRange.refuse(DurationRange.PROBE.problem(gossipInterval), PREFIX + "gossip-interval");
-        DurationRange.refuse(DurationRange.INTERVAL.problem(minSuspicion), PREFIX + "min-suspicion");
-        DurationRange.refuse(DurationRange.INTERVAL.problem(compareInterval), PREFIX + "compare-interval");
-        DurationRange.refuse(DurationRange.TIMEOUT.problem(retention), PREFIX + "retention");
-        requireOrder(Duration.ofNanos(1), smallProbeInterval, maxProbeInterval, "probe interval of small clusters");
-        requireOrder(Duration.ofNanos(1), probeInterval, maxProbeInterval, "probe interval");
-        requireOrder(Duration.ofNanos(1), probeSlack, maxProbeTimeout, "probe slack");
-        requireOrder(Duration.ofNanos(1), probeTimeout, maxProbeTimeout, "probe timeout");
-        requireAtLeast(0, indirectProbes, "number of indirect probes");
-        requireAtLeast(1, maxHealthMultiplier, "health multiplier");
-        requireAtLeast(1, suspicionMultiplier, "suspicion multiplier");
-        requireAtLeast(1, suspicionStretch, "stretch of a suspicion");
-        requireAtLeast(0, confirmations, "number of confirmations");
-        requireAtLeast(1, retransmitMultiplier, "retransmit multiplier");
-        requireAtLeast(1, gossipFanout, "gossip fanout");
-    }
-
-    private static void requireOrder(Duration least, Duration value, Duration most, String what) {
-        if (value.compareTo(least) < 0 || value.compareTo(most) > 0) {
-            throw new IllegalArgumentException(
-                    "the " + what + " must be from " + least + " to " + most + ", not " + value);
-        }
-    }
-
-    private static void requireAtLeast(int least, int value, String what) {
-        if (value < least) {
-            throw new IllegalArgumentException("the " + what + " must be at least " + least + ", not " + value);
-        }
+        new OptionCheck("corrosion.cluster.membership.")
+                .within(DurationRange.PROBE, "small-probe-interval", smallProbeInterval)
+                .atMost("small-probe-interval", smallProbeInterval, "max-probe-interval", maxProbeInterval)
+                .within(DurationRange.PROBE, "probe-interval", probeInterval)
+                .atMost("probe-interval", probeInterval, "max-probe-interval", maxProbeInterval)
+                .within(DurationRange.PROBE, "probe-timeout", probeTimeout)
+                .atMost("probe-timeout", probeTimeout, "max-probe-timeout", maxProbeTimeout)
+                .within(DurationRange.PROBE, "probe-slack", probeSlack)
+                .atMost("probe-slack", probeSlack, "max-probe-timeout", maxProbeTimeout)
+                .atLeast("indirect-probes", indirectProbes, 0)
+                .atLeast("max-health-multiplier", maxHealthMultiplier, 1)
+                .within(DurationRange.INTERVAL, "min-suspicion", minSuspicion)
+                .atLeast("suspicion-multiplier", suspicionMultiplier, 1)
+                .atLeast("suspicion-stretch", suspicionStretch, 1)
+                .atLeast("confirmations", confirmations, 0)
+                .within(DurationRange.PROBE, "gossip-interval", gossipInterval)
+                .within(DurationRange.INTERVAL, "compare-interval", compareInterval)
+                .within(DurationRange.TIMEOUT, "retention", retention);
     }
 
     /** Returns a builder with the default values. */
@@ -107,9 +88,7 @@ public record MembershipOptions(
         private int suspicionMultiplier = 4;
         private int suspicionStretch = 6;
         private int confirmations = 3;
-        private int retransmitMultiplier = 4;
         private Duration gossipInterval = Duration.ofMillis(100);
-        private int gossipFanout = 3;
         private Duration compareInterval = Duration.ofSeconds(15);
         private Duration retention = Duration.ofHours(24);
 
@@ -175,18 +154,8 @@ public record MembershipOptions(
             return this;
         }
 
-        public Builder retransmitMultiplier(int retransmitMultiplier) {
-            this.retransmitMultiplier = retransmitMultiplier;
-            return this;
-        }
-
         public Builder gossipInterval(Duration gossipInterval) {
             this.gossipInterval = gossipInterval;
-            return this;
-        }
-
-        public Builder gossipFanout(int gossipFanout) {
-            this.gossipFanout = gossipFanout;
             return this;
         }
 
@@ -214,9 +183,7 @@ public record MembershipOptions(
                     suspicionMultiplier,
                     suspicionStretch,
                     confirmations,
-                    retransmitMultiplier,
                     gossipInterval,
-                    gossipFanout,
                     compareInterval,
                     retention);
         }

@@ -31,25 +31,16 @@ public record SubscriptionLimits(
     public static final SubscriptionLimits DEFAULT = builder().build();
 
     public SubscriptionLimits {
-        requirePositive(subscribers, "number of subscribers");
-        requirePositive(rows, "number of rows");
-        requirePositive(changes, "number of changes that are kept");
-        requirePositive(bytes, "size of changes that are kept");
-        requirePositive(age.toMillis(), "time that changes are kept");
-        requirePositive(totalBytes, "size of changes that are kept of all queries");
-        if (linger.isNegative()) {
-            throw new IllegalArgumentException(
-                    "the time that a query without subscribers lingers must not be negative: " + linger);
-        }
-        requirePositive(journalAge.toMillis(), "time that durable queries are kept");
-        requirePositive(journalBytes, "size of the journal");
-    }
-
-    private static void requirePositive(long value, String what) {
-        if (value <= 0) {
-            throw new IllegalArgumentException(
-                    "the " + what + " must be positive: " + value + "; that is a limit of subscriptions");
-        }
+        new OptionCheck("corrosion.subscription.")
+                .atLeast("max-subscribers", subscribers, 1)
+                .atLeast("max-rows", rows, 1)
+                .atLeast("kept-changes", changes, 1)
+                .atLeast("kept-bytes", bytes, 1)
+                .within(DurationRange.PROBE, "kept-for", age)
+                .atLeast("total-kept-bytes", totalBytes, 1)
+                .zeroOrWithin(DurationRange.PROBE, "linger", linger)
+                .within(DurationRange.PROBE, "journal-kept-for", journalAge)
+                .atLeast("max-journal-size", journalBytes, 1);
     }
 
     public static Builder builder() {

@@ -28,12 +28,13 @@ public record WriteRule(List<String> tables, Set<ActorId> nodes, Set<String> tag
         tables = List.copyOf(tables);
         nodes = Set.copyOf(nodes);
         tags = Set.copyOf(tags);
-        if (tables.isEmpty() || tables.stream().anyMatch(String::isBlank)) {
-            throw new IllegalArgumentException("a write rule needs the names of tables, such as 'config' or '*'");
-        }
-        if (tags.stream().anyMatch(String::isBlank)) {
-            throw new IllegalArgumentException("a tag of a write rule is empty");
-        }
+        new OptionCheck("corrosion.security.")
+                .require(
+                        !tables.isEmpty() && tables.stream().noneMatch(String::isBlank),
+                        "write-rules",
+                        tables,
+                        "needs the names of tables in each rule, such as 'config' or '*'")
+                .require(tags.stream().noneMatch(String::isBlank), "write-rules", tags, "must not have an empty tag");
         tables.forEach(table -> Placeholder.refuse(table, "corrosion.security.write-rules"));
         tags.forEach(tag -> Placeholder.refuse(tag, "corrosion.security.write-rules"));
     }

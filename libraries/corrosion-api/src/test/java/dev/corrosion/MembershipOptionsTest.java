@@ -25,9 +25,10 @@ class MembershipOptionsTest {
                 .isThrownBy(() -> MembershipOptions.builder()
                         .probeInterval(Duration.ofSeconds(2))
                         .build())
-                .withMessage("the probe interval must be from PT0.000000001S to PT1S, not PT2S");
+                .withMessage("corrosion.cluster.membership.probe-interval must not be longer than"
+ + " corrosion.cluster.membership.max-probe-interval (PT1S)");
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> MembershipOptions.builder().gossipFanout(0).build())
-                .withMessage("the gossip fanout must be at least 1, not 0");
+                .isThrownBy(() -> MembershipOptions.builder().suspicionStretch(0).build())
+                .withMessage("corrosion.cluster.membership.suspicion-stretch must be at least 1, not 0");
     }
 }

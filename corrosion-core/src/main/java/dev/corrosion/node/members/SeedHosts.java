@@ -25,8 +25,8 @@ public final class SeedHosts implements Supplier<List<InetAddress>> {
 
     private @Nullable Thread running;
 
-    public SeedHosts(List<String> bootstrap, NameLookup names, Duration patience) {
-        this.lookUps = SeedResolver.lookUps(bootstrap, names);
+    public SeedHosts(List<String> bootstrap, @Nullable String readyNodes, NameLookup names, Duration patience) {
+        this.lookUps = SeedResolver.lookUps(bootstrap, readyNodes, names);
         this.patience = patience;
     }
 

@@ -5,7 +5,6 @@ import dev.corrosion.CorrosionOptions;
 import dev.corrosion.Member;
 import dev.corrosion.internal.HostAndPort;
 import dev.corrosion.internal.QueuedLog;
-import dev.corrosion.internal.ReadyNodesName;
 import dev.corrosion.internal.SeedRegistry;
 import dev.corrosion.node.runtime.NameLookup;
 import dev.corrosion.protocol.membership.MemberRecord;
@@ -33,6 +32,8 @@ import org.jspecify.annotations.Nullable;
 public final class SeedResolver implements AutoCloseable {
 
     private static final QueuedLog log = new QueuedLog(SeedResolver.class);
+
+    static final String READY_NODES = "corrosion.readiness.ready-nodes";
 
     /** Addresses tried per round. */
     private static final int MAX_ADDRESSES = 64;
@@ -74,31 +75,28 @@ public final class SeedResolver implements AutoCloseable {
     /**
      * Parses the configured addresses.
      *
+     * @param readyNodes name that lists only the ready nodes; null if there is none
      * @param registry replaces the configured addresses, unless it is null; closed with this resolver
      * @param executor runs the lookups, which block; closed with this resolver
      * @throws CorrosionException if an entry is not {@code host}, {@code host:port} or {@code [ipv6]:port}
      */
     public SeedResolver(
-            List<String> bootstrap, @Nullable SeedRegistry registry, NameLookup names, ExecutorService executor) {
+            List<String> bootstrap, @Nullable String readyNodes, @Nullable SeedRegistry registry, NameLookup names, ExecutorService executor) {
         this.names = names;
         this.executor = executor;
         this.registry = registry;
         this.seeds = registry == null ? parse(bootstrap) : List.of();
-        this.readyNodes = readyNodes(bootstrap);
+        this.readyNodes = parseReady(readyNodes);
     }
 
-    private static Optional<HostAndPort> readyNodes(List<String> bootstrap) {
-        return bootstrap.stream()
-                .filter(entry -> entry.startsWith(ReadyNodesName.PREFIX))
-                .map(entry ->
-                        HostAndPort.parse(entry.substring(ReadyNodesName.PREFIX.length()), ReadyNodesName.PROPERTY))
-                .findFirst();
+    private static Optional<HostAndPort> parseReady(@Nullable String name) {
+        return Optional.ofNullable(name).map(entry -> HostAndPort.parse(entry, READY_NODES));
     }
 
     private static List<HostAndPort> parse(List<String> bootstrap) {
         return bootstrap.stream()
                 .map(String::strip)
-                .filter(entry -> !entry.isEmpty() && !entry.startsWith(ReadyNodesName.PREFIX))
+                .filter(entry -> !entry.isEmpty())
                 .map(entry -> HostAndPort.parse(entry, "corrosion.cluster.bootstrap"))
                 .toList();
     }
@@ -118,9 +116,9 @@ public final class SeedResolver implements AutoCloseable {
     }
 
     /** Returns a lookup for each seed node. */
-    static List<Supplier<List<InetSocketAddress>>> lookUps(List<String> bootstrap, NameLookup names) {
+    static List<Supplier<List<InetSocketAddress>>> lookUps(List<String> bootstrap, @Nullable String readyNodes, NameLookup names) {
         List<HostAndPort> seeds = parse(bootstrap);
-        Optional<String> service = service(seeds, readyNodes(bootstrap));
+        Optional<String> service = service(seeds, parseReady(readyNodes));
         return seeds.stream()
                 .<Supplier<List<InetSocketAddress>>>map(seed -> () -> lookUp(names, seed, service))
                 .toList();

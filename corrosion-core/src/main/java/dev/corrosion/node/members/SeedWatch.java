@@ -2,7 +2,6 @@ package dev.corrosion.node.members;
 
 import dev.corrosion.ActorId;
 import dev.corrosion.Member;
-import dev.corrosion.internal.ReadyNodesName;
 import dev.corrosion.membership.SwimEvent;
 import dev.corrosion.node.runtime.NodeContext;
 import dev.corrosion.node.runtime.SeedView;
@@ -160,7 +159,7 @@ final class SeedWatch implements SeedView {
                             this,
                             "the name " + resolver.readyName().orElseThrow()
                                     + " has never listed a ready node, so a starting node that is cut off would not stop a rollout."
-                                    + " Create its Service, or correct " + ReadyNodesName.PROPERTY);
+                                    + " Create its Service, or correct " + SeedResolver.READY_NODES);
         }
     }
 

@@ -79,13 +79,13 @@ class SeedResolverTest {
             })
     void rejectsInvalidSeedAddress(String entry) {
         assertThatExceptionOfType(CorrosionException.class)
-                .isThrownBy(() -> new SeedResolver(List.of(entry), null, UncachedLookup.SYSTEM, executor))
+                .isThrownBy(() -> new SeedResolver(List.of(entry), null, null, UncachedLookup.SYSTEM, executor))
                 .withMessageContaining("'" + entry + "'")
                 .withMessageContaining("host:port");
     }
 
     private List<InetSocketAddress> resolve(String... seeds) throws Exception {
-        try (SeedResolver resolver = new SeedResolver(List.of(seeds), null, UncachedLookup.SYSTEM, executor)) {
+        try (SeedResolver resolver = new SeedResolver(List.of(seeds), null, null, UncachedLookup.SYSTEM, executor)) {
             CompletableFuture<List<InetSocketAddress>> found = new CompletableFuture<>();
             resolver.resolve(found::complete);
             return found.get(2, TimeUnit.MINUTES);

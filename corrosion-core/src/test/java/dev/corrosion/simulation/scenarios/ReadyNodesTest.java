@@ -90,7 +90,7 @@ class ReadyNodesTest {
         pods.delete(old);
         pods.clearCache();
         Machine[] empty = {pods.create(GOOD), withOnlyDiscovery(pods.create(GOOD))};
-        Stream.of(empty).forEach(pod -> pod.seeds = List.of("all", "stock-0.all", "ready=ready"));
+        Stream.of(empty).forEach(pod -> pod.seeds = List.of("all", "stock-0.all"));
 
         empty[1].start();
         stayUnready(empty[0]);
@@ -273,7 +273,7 @@ class ReadyNodesTest {
         }
         Machine[] fewer = {pods.recreate(old.get(0)), pods.create(GOOD)};
         if (atTheSameMoment) { // the hand-over alone has told enough
-            Stream.of(fewer).forEach(pod -> pod.seeds = List.of("all"));
+            Stream.of(fewer).forEach(pod -> pod.readyNodes = null);
         }
         pods.clearCache();
 
@@ -287,7 +287,7 @@ class ReadyNodesTest {
     @Test
     void nameThatNeverListsANodeIsReported() {
         Machine pod = pods.create(GOOD);
-        pod.seeds = List.of("all", "ready=misspelled");
+        pod.readyNodes = "misspelled";
         becomeReady(3, pod);
         pods.world.run(Duration.ofSeconds(95));
 
@@ -298,7 +298,7 @@ class ReadyNodesTest {
     @Test
     void warningOfAMissingNameLastsUntilItsServiceIsCreated() {
         Machine pod = pods.create(GOOD);
-        pod.seeds = List.of("all", "ready=late");
+        pod.readyNodes = "late";
         NameLookup dns = pods.world.names;
         AtomicBoolean created = new AtomicBoolean();
         pods.world.names = (name, port) -> dns.resolve(created.get() && name.equals("late") ? "ready" : name, port);
@@ -326,6 +326,7 @@ class ReadyNodesTest {
         Machine seed = all.get(0);
         pods.world.names = (name, port) -> List.of(seed.address);
         all.forEach(machine -> machine.seeds = List.of("seed"));
+        all.forEach(machine -> machine.readyNodes = null);
         crowd.form();
         crowd.insert(seed);
         pods.world.run(Duration.ofSeconds(5));

@@ -70,6 +70,9 @@ public final class Machine {
     /** Seed nodes of its node; null for the first machines of the world. */
     public @Nullable List<String> seeds;
 
+    /** Name that lists the ready nodes. */
+    public @Nullable String readyNodes;
+
     /** Software that its node announces. */
     public Software software = Software.current();
 

@@ -58,7 +58,8 @@ public final class Pods implements AutoCloseable {
     public Machine create(String clusterId) {
         Machine pod = crowd.add();
         pod.clusterId = clusterId;
-        pod.seeds = List.of("all", "ready=ready");
+        pod.seeds = List.of("all");
+        pod.readyNodes = "ready";
         pod.waitForSync = Duration.ofSeconds(30);
         listed.add(pod);
         return pod;

@@ -138,7 +138,7 @@ public final class World {
         }
         return options.schema(machine.schemaName, machine.schema)
                 .region(namesRegions ? "region" + links.regionOf(machine.address) : "")
-                .bootstrap(Objects.requireNonNullElse(machine.seeds, seeds))
+                .bootstrap(Objects.requireNonNullElse(machine.seeds, seeds), machine.readyNodes)
                 .membership(membership)
                 .writeRules(writeRules)
                 .allowDestructiveSchema(machine.allowDestructive)

@@ -91,7 +91,7 @@ public final class CorrosionAgentClientAutoConfiguration {
             DatabaseProperties database,
             Environment environment,
             ObjectProvider<SslBundles> bundles) {
-        new PropertyCheck("corrosion.database.")
+        PropertyCheck.below("corrosion.database.")
                 .require(
                         database.held().isEmpty(),
                         "held",

@@ -1,5 +1,10 @@
 package dev.corrosion.spring.autoconfigure;
 
+import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
+import dev.corrosion.spring.autoconfigure.settings.PropertyCheck;
+import dev.corrosion.DurationRange;
+import dev.corrosion.IpNetwork;
+import java.util.Optional;
 import dev.corrosion.ActorId;
 import dev.corrosion.DataSourceOptions;
 import dev.corrosion.Internal;
@@ -162,8 +167,13 @@ public record CorrosionProperties(
             @DefaultValue("128MB") DataSize maxBytesPerSecond,
             @DefaultValue List<String> network) {
 
-        public Cluster {
-            network = List.copyOf(network);
+        List<IpNetwork> networks() {
+            try {
+                return network.stream().map(IpNetwork::parse).toList();
+            } catch (IllegalArgumentException e) {
+                throw new InvalidConfigurationPropertyValueException(
+                        "corrosion.cluster.network", network, e.getMessage() + ".");
+            }
         }
     }
 
@@ -193,38 +203,14 @@ public record CorrosionProperties(
      *     been suspected by mistake.
      * @param confirmations Number of additional reports about an already suspected member that a node passes on to
      *     other nodes, at least one.
-     * @param retransmitMultiplier This property has no effect.
      * @param gossipInterval Interval at which this node sends news about members, such as joins and failures, while it
      *     has any to send.
-     * @param gossipFanout This property has no effect.
      * @param compareInterval Interval at which this node compares its list of members with that of another member. Each
      *     time, it also tries to reach a member that is down. Above 64 members, the interval grows with log2 of the
      *     number of members.
      * @param retention Time for which a member that is down or has left stays in the list of members.
      */
     public record Membership(
-            MembershipPreset preset,
-            Duration smallProbeInterval,
-            Duration probeInterval,
-            Duration maxProbeInterval,
-            Duration probeTimeout,
-            Duration probeSlack,
-            Duration maxProbeTimeout,
-            int indirectProbes,
-            int maxHealthMultiplier,
-            Duration minSuspicion,
-            int suspicionMultiplier,
-            int suspicionStretch,
-            int confirmations,
-            int retransmitMultiplier,
-            Duration gossipInterval,
-            int gossipFanout,
-            Duration compareInterval,
-            Duration retention) {
-
-        /** Creates properties from the configuration. Values that are not set are those of the preset. */
-        @ConstructorBinding
-        public Membership(
                 @DefaultValue("lan") MembershipPreset preset,
                 @Nullable Duration smallProbeInterval,
                 @Nullable Duration probeInterval,
@@ -238,59 +224,29 @@ public record CorrosionProperties(
                 @Nullable Integer suspicionMultiplier,
                 @Nullable Integer suspicionStretch,
                 @Nullable Integer confirmations,
-                @Nullable Integer retransmitMultiplier,
                 @Nullable Duration gossipInterval,
-                @Nullable Integer gossipFanout,
                 @Nullable Duration compareInterval,
                 @Nullable Duration retention) {
-            this(
-                    preset,
-                    orElse(smallProbeInterval, preset.options().smallProbeInterval()),
-                    orElse(probeInterval, preset.options().probeInterval()),
-                    orElse(maxProbeInterval, preset.options().maxProbeInterval()),
-                    orElse(probeTimeout, preset.options().probeTimeout()),
-                    orElse(probeSlack, preset.options().probeSlack()),
-                    orElse(maxProbeTimeout, preset.options().maxProbeTimeout()),
-                    orElse(indirectProbes, preset.options().indirectProbes()),
-                    orElse(maxHealthMultiplier, preset.options().maxHealthMultiplier()),
-                    orElse(minSuspicion, preset.options().minSuspicion()),
-                    orElse(suspicionMultiplier, preset.options().suspicionMultiplier()),
-                    orElse(suspicionStretch, preset.options().suspicionStretch()),
-                    orElse(confirmations, preset.options().confirmations()),
-                    orElse(retransmitMultiplier, preset.options().retransmitMultiplier()),
-                    orElse(gossipInterval, preset.options().gossipInterval()),
-                    orElse(gossipFanout, preset.options().gossipFanout()),
-                    orElse(compareInterval, preset.options().compareInterval()),
-                    orElse(retention, preset.options().retention()));
-        }
 
-        private static Duration orElse(@Nullable Duration value, Duration preset) {
-            return value == null ? preset : value;
-        }
-
-        private static int orElse(@Nullable Integer value, int preset) {
-            return value == null ? preset : value;
-        }
-
+        /** Values that are not set are those of the preset. */
         MembershipOptions options() {
-            return new MembershipOptions(
-                    smallProbeInterval,
-                    probeInterval,
-                    maxProbeInterval,
-                    probeTimeout,
-                    probeSlack,
-                    maxProbeTimeout,
-                    indirectProbes,
-                    maxHealthMultiplier,
-                    minSuspicion,
-                    suspicionMultiplier,
-                    suspicionStretch,
-                    confirmations,
-                    retransmitMultiplier,
-                    gossipInterval,
-                    gossipFanout,
-                    compareInterval,
-                    retention);
+            MembershipOptions.Builder options = preset.builder();
+            Optional.ofNullable(smallProbeInterval).ifPresent(options::smallProbeInterval);
+            Optional.ofNullable(probeInterval).ifPresent(options::probeInterval);
+            Optional.ofNullable(maxProbeInterval).ifPresent(options::maxProbeInterval);
+            Optional.ofNullable(probeTimeout).ifPresent(options::probeTimeout);
+            Optional.ofNullable(probeSlack).ifPresent(options::probeSlack);
+            Optional.ofNullable(maxProbeTimeout).ifPresent(options::maxProbeTimeout);
+            Optional.ofNullable(indirectProbes).ifPresent(options::indirectProbes);
+            Optional.ofNullable(maxHealthMultiplier).ifPresent(options::maxHealthMultiplier);
+            Optional.ofNullable(minSuspicion).ifPresent(options::minSuspicion);
+            Optional.ofNullable(suspicionMultiplier).ifPresent(options::suspicionMultiplier);
+            Optional.ofNullable(suspicionStretch).ifPresent(options::suspicionStretch);
+            Optional.ofNullable(confirmations).ifPresent(options::confirmations);
+            Optional.ofNullable(gossipInterval).ifPresent(options::gossipInterval);
+            Optional.ofNullable(compareInterval).ifPresent(options::compareInterval);
+            Optional.ofNullable(retention).ifPresent(options::retention);
+            return options.build();
         }
     }
 
@@ -376,16 +332,17 @@ public record CorrosionProperties(
             @DefaultValue("1GB") DataSize maxJournalSize) {
 
         SubscriptionLimits limits() {
-            return new SubscriptionLimits(
-                    maxSubscribers,
-                    maxRows,
-                    keptChanges,
-                    keptBytes.toBytes(),
-                    keptFor,
-                    totalKeptBytes.toBytes(),
-                    linger,
-                    journalKeptFor,
-                    maxJournalSize.toBytes());
+            return SubscriptionLimits.builder()
+                    .subscribers(maxSubscribers)
+                    .rows(maxRows)
+                    .changes(keptChanges)
+                    .bytes(keptBytes.toBytes())
+                    .age(keptFor)
+                    .totalBytes(totalKeptBytes.toBytes())
+                    .linger(linger)
+                    .journalAge(journalKeptFor)
+                    .journalBytes(maxJournalSize.toBytes())
+                    .build();
         }
     }
 
@@ -437,7 +394,16 @@ public record CorrosionProperties(
             @DefaultValue("true") boolean enabled,
             @DefaultValue("1s") Duration firstRetry,
             @DefaultValue("1m") Duration lastRetry,
-            @DefaultValue("10") int maxAttempts) {}
+            @DefaultValue("10") int maxAttempts) {
+
+        void check() {
+            PropertyCheck.below("corrosion.listener.")
+                    .atMost("first-retry", firstRetry, "last-retry", lastRetry)
+                    .within(DurationRange.PROBE, "first-retry", firstRetry)
+                    .within(DurationRange.PROBE, "last-retry", lastRetry)
+                    .atLeast("max-attempts", maxAttempts, 1);
+        }
+    }
 
     /**
      * Condition for accepting traffic.
@@ -450,11 +416,15 @@ public record CorrosionProperties(
      *     corrosion.readiness.timeout. If false, a new node that waits for the data stays unready, unless it uses
      *     only discovery. Any other node accepts traffic with the data that it has. A node that is its own only seed node
      *     never fails in this way.
+     * @param readyNodes DNS name that resolves only to the nodes that are ready, such as that of a Kubernetes service.
+     *     The name in corrosion.cluster.bootstrap must resolve to all nodes. A starting node then waits until it has the
+     *     data of a ready node, or until no node is ready. Requires wait-for=synced.
      */
     public record Readiness(
             @Nullable WaitFor waitFor,
             @DefaultValue("30s") Duration timeout,
-            @DefaultValue("false") boolean failOnTimeout) {
+            @DefaultValue("false") boolean failOnTimeout,
+            @Nullable String readyNodes) {
 
         /** Condition for accepting traffic. JOINED and SYNCED are met at once if no seed nodes are configured. */
         public enum WaitFor {

@@ -103,7 +103,7 @@ public final class EarlyDatabase {
         if (NodeProvider.isOpen(options.database()) || DataDirectories.isShared(options.database())) {
             return true;
         }
-        CorrosionOptions.Builder unchanged = DatabaseLayout.like(options);
+        CorrosionOptions.Builder unchanged = options.withoutSchema();
         NodeProvider.storedSchema(options.database()).forEach(unchanged::schema);
         try (Corrosion node = Corrosion.open(unchanged.build())) {
             return SyncWaits.await(

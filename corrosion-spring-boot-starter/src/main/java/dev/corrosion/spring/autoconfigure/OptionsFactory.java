@@ -1,11 +1,15 @@
 package dev.corrosion.spring.autoconfigure;
 
+import dev.corrosion.spring.autoconfigure.settings.MissingUnits;
+import dev.corrosion.OptionCheck.InvalidOptionException;
+import dev.corrosion.DurationRange;
+import dev.corrosion.OptionCheck;
+import java.util.Objects;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.CorrosionOptions;
 import dev.corrosion.IpNetwork;
 import dev.corrosion.internal.BuiltInSchemas;
 import dev.corrosion.internal.DatabaseNames;
-import dev.corrosion.internal.ReadyNodesName;
 import dev.corrosion.spring.CorrosionSchema;
 import dev.corrosion.spring.autoconfigure.databases.DatabaseProperties;
 import dev.corrosion.spring.autoconfigure.settings.BundleCertificates;
@@ -27,7 +31,6 @@ final class OptionsFactory {
     private final CorrosionConnectionDetails connection;
     private final Supplier<@Nullable SslBundles> bundles;
     private final Binder binder;
-    private final String readyNodes;
 
     OptionsFactory(
             CorrosionProperties properties,
@@ -40,15 +43,10 @@ final class OptionsFactory {
         this.connection = connection;
         this.bundles = bundles;
         this.binder = binder;
-        // The components of the public record of the properties are fixed.
-        this.readyNodes = binder.bind(ReadyNodesName.PROPERTY, String.class)
-                .orElseGet(() -> "")
-                .strip();
     }
 
-    /** Checks the properties, and returns the options that say where the node and its cluster are. */
+    /** Returns the options that say where the node and its cluster are. */
     static CorrosionOptions.Builder location(CorrosionProperties properties) {
-        PropertyRules.check(properties);
         CorrosionProperties.Cluster cluster = properties.cluster();
         return CorrosionOptions.builder()
                 .database(properties.node().database())
@@ -57,7 +55,7 @@ final class OptionsFactory {
                 .port(cluster.port())
                 .advertisedHost(cluster.advertisedHost())
                 .bootstrap(cluster.bootstrap())
-                .networks(cluster.network().stream().map(IpNetwork::parse).toList());
+                .networks(cluster.networks());
     }
 
     /** @param requiresConfig see {@link ImportedConfig#isRequired} */
@@ -68,13 +66,17 @@ final class OptionsFactory {
             boolean requiresConfig,
             Function<CorrosionOptions.Builder, CorrosionOptions> build) {
 
+        MissingUnits.refuse(binder, "corrosion", CorrosionProperties.class);
+        properties.listener().check();
+        PropertyCheck.below("corrosion.readiness.").within(DurationRange.TIMEOUT, "timeout", properties.readiness().timeout());
         CorrosionProperties.Cluster cluster = properties.cluster();
+        List<String> seeds = connection.bootstrap();
         String name = properties.node().name();
         CorrosionOptions.Builder options = location(properties)
                 .name(name != null ? name : applicationName)
                 .application(applicationName)
                 .region(properties.node().region())
-                .bootstrap(seeds())
+                .bootstrap(seeds, readyNodes(seeds))
                 .secret(properties.security().secret())
                 .acceptedSecrets(properties.security().acceptedSecrets())
                 .revoked(properties.security().revoked())
@@ -98,6 +100,7 @@ final class OptionsFactory {
             options.certificates(new BundleCertificates(bundle, bundles.get()));
         }
         try {
+            properties.datasource().options(); // so that an invalid timeout shows before a DataSource is turned on
             options.membership(cluster.membership().options())
                     .subscriptions(properties.subscription().limits())
                     .writeRules(properties.security().writeRules().stream()
@@ -113,6 +116,8 @@ final class OptionsFactory {
                 DataDirectories.leaveDevelopmentMode(configured.database());
             }
             return build.apply(options);
+        } catch (InvalidOptionException e) {
+            throw PropertyCheck.failure(e);
         } catch (IllegalArgumentException e) {
             throw new CorrosionException("Invalid configuration properties: " + e.getMessage(), e);
         }
@@ -129,12 +134,12 @@ final class OptionsFactory {
                         || !DatabaseProperties.of(binder).all().isEmpty());
     }
 
-    private List<String> seeds() {
-        List<String> seeds = List.copyOf(connection.bootstrap());
+    private @Nullable String readyNodes(List<String> seeds) {
+        String readyNodes = Objects.requireNonNullElse(properties.readiness().readyNodes(), "").strip();
         if (readyNodes.isEmpty() || seeds.isEmpty()) {
-            return seeds;
+            return null;
         }
-        PropertyCheck check = new PropertyCheck("corrosion.readiness.");
+        OptionCheck check = PropertyCheck.below("corrosion.readiness.");
         check.require(
                 properties.readiness().waitFor() == CorrosionProperties.Readiness.WaitFor.SYNCED,
                 "ready-nodes",
@@ -145,7 +150,6 @@ final class OptionsFactory {
                 "ready-nodes",
                 readyNodes,
                 "must differ from corrosion.cluster.bootstrap, which also lists the nodes that are starting");
-        return Stream.concat(seeds.stream(), Stream.of(ReadyNodesName.PREFIX + readyNodes))
-                .toList();
+        return readyNodes;
     }
 }

@@ -150,7 +150,7 @@ class CorrosionAutoConfigurationTests {
         Map<String, String> set = Map.of(
                 "corrosion.cluster.membership.preset", "wan",
                 "corrosion.cluster.membership.min-suspicion", "20s",
-                "corrosion.cluster.membership.gossip-fanout", "5");
+                "corrosion.cluster.membership.indirect-probes", "5");
         MembershipOptions options = new Binder(new MapConfigurationPropertySource(set))
                 .bindOrCreate("corrosion", CorrosionProperties.class)
                 .cluster()
@@ -158,7 +158,7 @@ class CorrosionAutoConfigurationTests {
                 .options();
 
         assertThat(options.minSuspicion()).hasSeconds(20);
-        assertThat(options.gossipFanout()).isEqualTo(5);
+        assertThat(options.indirectProbes()).isEqualTo(5);
         assertThat(options.probeSlack())
                 .isEqualTo(MembershipPreset.WAN.options().probeSlack())
                 .isNotEqualTo(MembershipOptions.DEFAULT.probeSlack());
@@ -273,11 +273,14 @@ class CorrosionAutoConfigurationTests {
                 "corrosion.cluster.membership.gossip-interval=1",
                 "corrosion.subscription.kept-bytes=4",
                 "corrosion.subscription.linger=1",
+                "corrosion.subscription.max-journal-size=2048",
+                "corrosion.cluster.membership.retention=${HOURS:24}",
+                "corrosion.security.write-rules[0].tags=ops",
                 "corrosion.datasource.idle-timeout=30",
                 "corrosion.listener.first-retry=1"
             })
     void rejectsInvalidValuesWithThePropertyName(String property) {
-        String name = property.substring(0, property.indexOf('='));
+        String name = property.split("[=\\[]", -1)[0];
         new ApplicationContextRunner()
                 .withConfiguration(AutoConfigurations.of(CorrosionAutoConfiguration.class))
                 .withPropertyValues(property)
@@ -286,6 +289,21 @@ class CorrosionAutoConfigurationTests {
                         .rootCause()
                         .isInstanceOf(InvalidConfigurationPropertyValueException.class)
                         .hasMessageContaining(name.equals("corrosion.listener.last-retry") ? "first-retry" : name));
+    }
+
+    @Test
+    void startsWithRemovedPropertiesAndWithShortTimes() {
+        new ApplicationContextRunner()
+                .withConfiguration(AutoConfigurations.of(CorrosionAutoConfiguration.class))
+                .withPropertyValues(
+                        "corrosion.cluster.port=0",
+                        "corrosion.node.data-directory=" + directory,
+                        "corrosion.cluster.membership.gossip-fanout=5",
+                        "corrosion.cluster.membership.retransmit-multiplier=2",
+                        "corrosion.cluster.membership.probe-slack=50",
+                        "corrosion.cluster.verify-interval=0",
+                        "corrosion.cluster.sync-interval=50ms")
+                .run(context -> assertThat(context.getBean(CorrosionOptions.class).syncInterval()).hasMillis(50));
     }
 
     @Test

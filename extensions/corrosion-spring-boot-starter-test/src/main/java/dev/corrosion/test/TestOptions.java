@@ -66,7 +66,7 @@ final class TestOptions {
      * the database, the addresses and the credentials.
      */
     static CorrosionOptions.Builder like(CorrosionOptions application) {
-        CorrosionOptions.Builder options = DatabaseLayout.like(application)
+        CorrosionOptions.Builder options = application.withoutSchema()
                 .synchronous(Synchronous.NORMAL)
                 .writeRules(List.of())
                 .networks(List.of())

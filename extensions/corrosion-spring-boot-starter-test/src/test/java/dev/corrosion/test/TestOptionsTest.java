@@ -32,14 +32,14 @@ class TestOptionsTest {
                 .queryTimeout(Duration.ofSeconds(9))
                 .tombstoneRetention(Duration.ofHours(3))
                 .verifyInterval(Duration.ofHours(4))
-                .membership(MembershipOptions.builder().gossipFanout(5).build())
+                .membership(MembershipOptions.builder().indirectProbes(5).build())
                 .maxBytesPerSecond(5 << 20)
                 .subscriptions(SubscriptionLimits.DEFAULT)
                 .build();
 
         CorrosionOptions taken = TestOptions.like(set).database(ANYWHERE).build();
 
-        assertThat(taken).isEqualTo(set);
+        assertThat(taken).usingRecursiveComparison().isEqualTo(set);
     }
 
     @Test
@@ -73,6 +73,6 @@ class TestOptionsTest {
         assertThat(options.database()).isEqualTo(Path.of("a", "corrosion.db"));
         assertThat(options.secret()).isNull();
         assertThat(options.cluster())
-                .isEqualTo(new CorrosionOptions.Cluster("", "localhost", 10_000, null, List.of("localhost:10001"), List.of()));
+                .isEqualTo(new CorrosionOptions.Cluster("", "localhost", 10_000, null, List.of("localhost:10001"), null, List.of()));
     }
 }

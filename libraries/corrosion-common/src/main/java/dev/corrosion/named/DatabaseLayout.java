@@ -40,7 +40,7 @@ public final class DatabaseLayout {
             return application;
         }
         boolean hasOwn = own != null;
-        CorrosionOptions.Builder options = like(application);
+        CorrosionOptions.Builder options = application.withoutSchema();
         application.schema().stream()
                 .filter(source -> !hasOwn || GLOBAL_SOURCES.contains(source.name()))
                 .forEach(options::schema);
@@ -55,7 +55,7 @@ public final class DatabaseLayout {
 
     /** Returns the options of a named node, without seed nodes. Its security is that of the cluster. */
     public CorrosionOptions.Builder named(CorrosionOptions application, String name) {
-        CorrosionOptions.Builder options = like(application)
+        CorrosionOptions.Builder options = application.withoutSchema()
                 .database(DatabaseNames.directory(application.database().resolveSibling(""), name)
                         .resolve(DatabaseNames.FILE))
                 .clusterId(clusterId(application.cluster().id(), name))
@@ -82,39 +82,5 @@ public final class DatabaseLayout {
                 .toString()
                 .substring(0, 8);
         return "database " + name + (global.isEmpty() ? "" : " of " + cluster);
-    }
-
-    /** Copies everything but the schema. */
-    public static CorrosionOptions.Builder like(CorrosionOptions options) {
-        CorrosionOptions.Cluster cluster = options.cluster();
-        return CorrosionOptions.builder()
-                .database(options.database())
-                .allowDestructiveSchema(options.allowDestructiveSchema())
-                .name(options.name())
-                .application(options.application())
-                .region(options.region())
-                .clusterId(cluster.id())
-                .host(cluster.host())
-                .port(cluster.port())
-                .advertisedHost(cluster.advertisedHost())
-                .bootstrap(cluster.bootstrap())
-                .networks(cluster.networks())
-                .secret(options.secret())
-                .acceptedSecrets(options.acceptedSecrets())
-                .certificates(options.certificates())
-                .revoked(options.revoked())
-                .revokedFile(options.revokedFile())
-                .writeRules(options.writeRules())
-                .waitForSync(options.waitForSync())
-                .syncInterval(options.syncInterval())
-                .keepIdentity(options.keepIdentity())
-                .synchronous(options.synchronous())
-                .writeTimeout(options.writeTimeout())
-                .queryTimeout(options.queryTimeout())
-                .tombstoneRetention(options.tombstoneRetention())
-                .verifyInterval(options.verifyInterval())
-                .membership(options.membership())
-                .maxBytesPerSecond(options.maxBytesPerSecond())
-                .subscriptions(options.subscriptions());
     }
 }

@@ -1,5 +1,6 @@
 package dev.corrosion.spring.autoconfigure.databases;
 
+import dev.corrosion.OptionCheck;
 import dev.corrosion.CorrosionOptions;
 import dev.corrosion.Secrets;
 import dev.corrosion.internal.DatabaseNames;
@@ -68,7 +69,7 @@ public record DatabaseProperties(
             @Nullable String bundle) {
 
         private void check(String prefix) {
-            new PropertyCheck(prefix)
+            PropertyCheck.below(prefix)
                     .require(DatabaseNames.isValid(name), "name", name, DatabaseNames.RULE)
                     .require(
                             !name.equals(DatabaseNames.GLOBAL),
@@ -131,7 +132,7 @@ public record DatabaseProperties(
             all.add(new Held(own, port, secret, acceptedSecrets, bundle));
             all.get(0).check("corrosion.database.");
         }
-        PropertyCheck check = new PropertyCheck("corrosion.database.").atMost("held", held.size(), MAX_HELD);
+        OptionCheck check = PropertyCheck.below("corrosion.database.").atMost("held", held.size(), MAX_HELD);
         for (int i = 0; i < held.size(); i++) {
             Held next = held.get(i);
             next.check("corrosion.database.held[" + i + "].");
