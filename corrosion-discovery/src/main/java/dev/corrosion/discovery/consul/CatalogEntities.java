@@ -17,41 +17,30 @@ public final class CatalogEntities {
     /** The same for an instance, followed by its ID. */
     static final String SERVICE_MAINTENANCE = "_service_maintenance:";
 
-    private static final String STANDING = "standing";
-    private static final String SERF_HEALTH = "serfHealth";
-
     private CatalogEntities() {}
-
-    static String status(Standing standing) {
-        return switch (standing) {
-            case UP -> "passing";
-            case SUSPECT, KEPT -> "warning";
-            case OUT -> "critical";
-        };
-    }
-
-    /**
-     * Returns whether clients should take a node for dead.
-     *
-     * @param needed whether it has an instance that callers choose, which counts while this node may be the one that is cut off
-     */
-    static boolean hasFailed(Standing node, boolean needed) {
-        return node == Standing.OUT || (node == Standing.KEPT && !needed);
-    }
 
     /**
      * A node.
      *
-     * @param status passing, warning or critical, as seen by this node
+     * @param standing as seen by this node
      * @param changed time of the last change in milliseconds since the epoch
      */
     public record Node(
-            String id, String name, String address, String status, Map<String, String> metadata, long changed) {
+            String id, String name, String address, Standing standing, Map<String, String> metadata, long changed) {
 
-        static final Node SAMPLE = new Node("", "", "", "", Map.of(), 0);
+        static final Node SAMPLE = new Node("", "", "", Standing.UP, Map.of(), 0);
 
         boolean is(String idOrName) {
             return id.equals(idOrName) || name.equals(idOrName);
+        }
+
+        /**
+         * Returns whether clients should take the node for dead.
+         *
+         * @param needed whether it has an instance that callers choose, which counts while this node may be the one that is cut off
+         */
+        boolean hasFailed(boolean needed) {
+            return standing == Standing.OUT || (standing == Standing.KEPT && !needed);
         }
     }
 
@@ -69,7 +58,7 @@ public final class CatalogEntities {
         /** Returns the check by which Consul's clients know a dead node. Like Consul's, it has no warning. */
         static Check serfHealth(boolean failed) {
             return new Check(
-                    SERF_HEALTH,
+                    "serfHealth",
                     "Serf Health Status",
                     "",
                     failed ? "critical" : "passing",
@@ -80,7 +69,12 @@ public final class CatalogEntities {
 
         /** Returns the check that shows the standing of a node or an instance. */
         static Check standing(String name, Standing standing, String output) {
-            return new Check(STANDING, name, "", CatalogEntities.status(standing), output, "", true);
+            String status = switch (standing) {
+                case UP -> "passing";
+                case SUSPECT, KEPT -> "warning";
+                case OUT -> "critical";
+            };
+            return new Check("standing", name, "", status, output, "", true);
         }
 
         /** Returns this check with another status, and with the reason for that as its notes. */
@@ -110,6 +104,7 @@ public final class CatalogEntities {
      * An instance of a service.
      *
      * @param chosen whether callers should choose this instance, as in {@code healthy_instances}
+     * @param lost whether callers avoid it because its node has failed, or the run of the node that registered it has ended
      * @param created time of the registration in milliseconds since the epoch
      * @param changed time of the last change in milliseconds since the epoch
      */
@@ -124,21 +119,13 @@ public final class CatalogEntities {
             Map<String, String> metadata,
             long weight,
             boolean chosen,
+            boolean lost,
             List<Check> checks,
             long created,
             long changed) {
 
         static final Instance SAMPLE =
-                new Instance(Node.SAMPLE, "", "", "", List.of(), "", 0, Map.of(), 1, true, List.of(Check.SAMPLE), 0, 0);
-
-        /** Returns whether callers avoid it because its node has failed, or the run of the node that registered it has ended. */
-        boolean lost() {
-            List<String> critical = checks.stream()
-                    .filter(check -> check.status().equals("critical"))
-                    .map(Check::id)
-                    .toList();
-            return (critical.contains(SERF_HEALTH) && !chosen) || critical.equals(List.of(STANDING));
-        }
+                new Instance(Node.SAMPLE, "", "", "", List.of(), "", 0, Map.of(), 1, true, false, List.of(Check.SAMPLE), 0, 0);
 
         /** Returns this instance with all checks passing, as Consul's clients expect of what they get for {@code ?passing}. */
         Instance passing() {
@@ -146,7 +133,7 @@ public final class CatalogEntities {
                     .map(check -> check.reportedAs("passing", "The service has no better instance"))
                     .toList();
             return new Instance(
-                    node, id, service, namespace, tags, host, port, metadata, weight, chosen, passing, created,
+                    node, id, service, namespace, tags, host, port, metadata, weight, chosen, lost, passing, created,
                     changed);
         }
 

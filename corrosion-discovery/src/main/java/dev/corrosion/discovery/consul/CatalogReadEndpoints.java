@@ -189,16 +189,16 @@ final class CatalogReadEndpoints {
         }
         List<Node> selected = source.nodes().stream().filter(nodes).toList();
         Set<String> workingNames = selected.stream()
-                .filter(node -> !CatalogEntities.hasFailed(source.standing(node.id()), needed.contains(node.id())))
+                .filter(node -> !node.hasFailed(needed.contains(node.id())))
                 .map(Node::name)
                 .collect(Collectors.toSet());
         List<Map<String, Object>> ofNodes = new ArrayList<>();
         Set<String> failedNames = new HashSet<>();
         for (Node node : selected) {
-            boolean failed = CatalogEntities.hasFailed(source.standing(node.id()), needed.contains(node.id()));
+            boolean failed = node.hasFailed(needed.contains(node.id()));
             String name = failed && workingNames.contains(node.name()) ? node.id() : node.name();
             ofNodes.add(mapper.check(
-                    node.name(), Check.standing("Membership state of the node", source.standing(node.id()), "")));
+                    node.name(), Check.standing("Membership state of the node", node.standing(), "")));
             ofNodes.add(mapper.check(name, Check.serfHealth(failed)));
             if (failed) {
                 failedNames.add(name);

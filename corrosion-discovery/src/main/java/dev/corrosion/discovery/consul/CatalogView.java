@@ -108,7 +108,6 @@ public final class CatalogView {
                 return EntityMapper.instance(
                         row.row(),
                         node(row.nodeId()),
-                        standing(row.nodeId()),
                         row.standing(),
                         choice.best(),
                         choice.weight());
@@ -141,11 +140,6 @@ public final class CatalogView {
                 .map(this::node)
                 .sorted(Comparator.comparing(Node::name).thenComparing(Node::id))
                 .toList();
-    }
-
-    Standing standing(String nodeId) {
-        Catalog.Node node = catalog.nodes().get(nodeId);
-        return node == null ? Standing.OUT : node.standing();
     }
 
     /** Returns a node by its ID, also if membership does not know it. */

@@ -38,14 +38,14 @@ final class EntityMapper {
                 text(row, "node_id"),
                 text(row, "node_name"),
                 text(row, "node_host"),
-                CatalogEntities.status(standing),
+                standing,
                 metadata,
                 number(row, "node_changed"));
     }
 
     /** Returns the node of an instance that membership does not know. */
     static Node unknownNode(String id) {
-        return new Node(id, id, "", "critical", Map.of(), 0);
+        return new Node(id, id, "", Standing.OUT, Map.of(), 0);
     }
 
     /**
@@ -55,12 +55,13 @@ final class EntityMapper {
      * @param weight what follows from the shares of traffic rules, if its service has any
      */
     static Instance instance(
-            Row row, Node node, Standing ofNode, Standing standing, boolean best, Shares.@Nullable Weight weight) {
+            Row row, Node node, Standing standing, boolean best, Shares.@Nullable Weight weight) {
         boolean chosen = best && (weight == null || weight.value() > 0);
         List<Check> checks = new ArrayList<>();
         checks.add(Check.standing("Availability of the instance", standing, standing.name()));
         boolean leased = CatalogTables.EUREKA.equals(row.get("source"));
-        checks.add(Check.serfHealth(!leased && CatalogEntities.hasFailed(ofNode, chosen)));
+        boolean failed = !leased && node.hasFailed(chosen);
+        checks.add(Check.serfHealth(failed));
         String state = text(row, "status");
         String id = text(row, "instance_id");
         if (state.equals("OUT_OF_SERVICE")) {
@@ -95,6 +96,9 @@ final class EntityMapper {
                 && checks.stream().noneMatch(check -> check.id().equals(CatalogEntities.SERVICE_MAINTENANCE + id))) {
             checks.add(Check.maintenance(id, drained));
         }
+        // Nothing else explains the standing, which is the first check.
+        boolean ofEarlierRun = standing == Standing.OUT
+                && checks.stream().skip(1).noneMatch(check -> check.status().equals("critical"));
         Map<String, String> metadata = Columns.metadata(row);
         metadata.putAll(weight == null ? Map.of() : weight.metadata());
         return new Instance(
@@ -108,6 +112,7 @@ final class EntityMapper {
                 metadata,
                 Math.max(1, weight == null ? number(row, "weight") : weight.value()),
                 chosen,
+                (failed && !chosen) || ofEarlierRun,
                 List.copyOf(checks),
                 number(row, "registered_at"),
                 number(row, "updated_at"));

@@ -60,18 +60,12 @@ public final class CatalogReader {
             return List.of();
         }
         Map<String, Node> nodes = new HashMap<>();
-        Map<String, Standing> standings = new HashMap<>();
-        for (Row row : Untraced.query(corrosion, Statement.of(NODES))) {
-            Node node = EntityMapper.node(row, standing(row));
-            nodes.put(node.id(), node);
-            standings.put(node.id(), standing(row));
-        }
+        nodes().forEach(node -> nodes.put(node.id(), node));
         Map<String, Shares.Weight> weights = Shares.byKey(rows.stream().filter(row -> row.getBoolean("best")));
         return rows.stream()
                 .map(row -> EntityMapper.instance(
                         row,
                         nodes.computeIfAbsent(Columns.text(row, "node_id"), EntityMapper::unknownNode),
-                        standings.getOrDefault(Columns.text(row, "node_id"), Standing.OUT),
                         standing(row),
                         row.getBoolean("best"),
                         weights.get(Columns.text(row, "instance_id"))))

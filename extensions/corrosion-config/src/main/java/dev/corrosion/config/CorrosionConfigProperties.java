@@ -19,6 +19,8 @@ import org.springframework.boot.context.properties.source.InvalidConfigurationPr
  * @param firstSyncTimeout Maximum time that a starting application waits for the cluster before it reads its
  *     configuration. A node without a database waits this long for another node to answer. A node that has a database
  *     waits this long for the changes that it has missed. 0 does not wait.
+ * @param allowExpressions Whether values from the table config may contain Spring expressions, such as #{6*7}. If true,
+ *     anyone who can write to that table can run code in this application.
  */
 @ConfigurationProperties("corrosion.config")
 @Internal
@@ -26,7 +28,8 @@ public record CorrosionConfigProperties(
         @DefaultValue("true") boolean enabled,
         @DefaultValue List<String> name,
         @DefaultValue("true") boolean refresh,
-        @DefaultValue("30s") Duration firstSyncTimeout) {
+        @DefaultValue("30s") Duration firstSyncTimeout,
+        @DefaultValue("false") boolean allowExpressions) {
 
     /** @throws InvalidConfigurationPropertyValueException if the timeout is negative */
     public CorrosionConfigProperties {

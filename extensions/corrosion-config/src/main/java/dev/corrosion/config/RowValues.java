@@ -12,15 +12,13 @@ import org.springframework.core.env.PropertySource;
 /** Refuses values from the table that would copy a secret of the node, or that Spring would run as an expression. */
 final class RowValues {
 
-    static final String ALLOW_EXPRESSIONS = "corrosion.config.allow-expressions";
-
     /** Some libraries resolve placeholders in a value that Spring has resolved already. */
     private static final int RESOLUTIONS = 4;
 
     private RowValues() {}
 
     static boolean allowsExpressions(Environment environment) {
-        return Binder.get(environment).bind(ALLOW_EXPRESSIONS, Boolean.class).orElseGet(() -> false);
+        return Binder.get(environment).bindOrCreate("corrosion.config", CorrosionConfigProperties.class).allowExpressions();
     }
 
     /**
@@ -53,8 +51,8 @@ final class RowValues {
     static Rejection expression(Collection<String> keys) {
         return new Rejection(
                 keys,
-                "Spring would run the value as part of an expression #{...}, which needs " + ALLOW_EXPRESSIONS
-                        + "=true in the application's own file");
+                "Spring would run the value as part of an expression #{...}, which needs"
+                        + " corrosion.config.allow-expressions=true in the application's own file");
     }
 
     private static String resolve(String text, Environment environment) {
