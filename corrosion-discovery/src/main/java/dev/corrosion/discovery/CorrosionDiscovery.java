@@ -1,5 +1,7 @@
 package dev.corrosion.discovery;
 
+import dev.corrosion.discovery.catalog.ServiceName;
+import dev.corrosion.discovery.catalog.CatalogTables;
 import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.Internal;

@@ -1,5 +1,6 @@
 package dev.corrosion.discovery;
 
+import dev.corrosion.discovery.catalog.ServiceName;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;

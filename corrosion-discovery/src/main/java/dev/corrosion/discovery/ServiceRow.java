@@ -2,6 +2,8 @@ package dev.corrosion.discovery;
 
 import static dev.corrosion.discovery.catalog.Columns.text;
 
+import dev.corrosion.discovery.catalog.ServiceName;
+import dev.corrosion.discovery.catalog.CatalogTables;
 import dev.corrosion.Row;
 import dev.corrosion.discovery.catalog.CatalogRow;
 import dev.corrosion.discovery.catalog.Columns;

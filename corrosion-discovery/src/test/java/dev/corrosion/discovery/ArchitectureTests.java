@@ -6,6 +6,11 @@ import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static java.util.Map.entry;
 
+import java.util.Set;
+import dev.corrosion.discovery.registration.AbsentNodeReaper;
+import dev.corrosion.discovery.catalog.ServiceName;
+import dev.corrosion.discovery.catalog.CatalogTables;
+import dev.corrosion.discovery.catalog.CallableHost;
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.importer.ImportOption;
@@ -25,17 +30,8 @@ class ArchitectureTests {
 
     private static final String ROOT = "dev.corrosion.discovery.";
 
-    /** Released types, which keep their package although they belong to a lower layer, and two that create the entries. */
-    private static final Map<String, String> PLACED = Map.ofEntries(
-            entry("CallableHost", "terms"),
-            entry("CatalogTables", "terms"),
-            entry("ServiceName", "terms"),
-            entry("ServiceStatus", "terms"),
-            entry("Standing", "terms"),
-            entry("consul.CatalogEntities", "entries"),
-            entry("consul.CatalogView", "entries"),
-            entry("consul.EntityMapper", "entries"),
-            entry("AbsentNodeReaper", "registration"));
+    /** Enums of the API, which users find in the root package, and which all layers use. */
+    private static final Set<String> TERMS = Set.of("ServiceStatus", "Standing");
 
     @ArchTest
     static final ArchRule dependsOnlyOnTheseLibraries = classes()
@@ -126,13 +122,16 @@ class ArchitectureTests {
                 String.join(", ", names), type -> List.of(names).contains(part(type)));
     }
 
-    /** Returns the package of a type below the root, unless the type is {@link #PLACED} elsewhere. */
+    /** Returns the package of a type below the root, unless it is one of the {@link #TERMS}. */
     private static String part(JavaClass type) {
         String name = type.getBaseComponentType().getName().replaceFirst("\\$.*", "");
         if (!name.startsWith(ROOT)) {
             return "outside";
         }
         String below = name.substring(ROOT.length());
-        return PLACED.getOrDefault(below, below.contains(".") ? below.substring(0, below.lastIndexOf('.')) : "root");
+        if (TERMS.contains(below)) {
+            return "terms";
+        }
+        return below.contains(".") ? below.substring(0, below.lastIndexOf('.')) : "root";
     }
 }

@@ -2,6 +2,7 @@ package dev.corrosion.discovery;
 
 import static org.awaitility.Awaitility.await;
 
+import dev.corrosion.discovery.catalog.CatalogTables;
 import dev.corrosion.MembershipOptions;
 import dev.corrosion.test.TestCluster;
 import java.time.Duration;

@@ -1,5 +1,6 @@
 package dev.corrosion.discovery;
 
+import dev.corrosion.discovery.catalog.CatalogTables;
 import dev.corrosion.AcknowledgedWrite;
 import dev.corrosion.Acknowledgement;
 import dev.corrosion.ActorId;

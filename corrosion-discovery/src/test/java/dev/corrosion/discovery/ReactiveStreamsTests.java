@@ -2,6 +2,7 @@ package dev.corrosion.discovery;
 
 import static dev.corrosion.discovery.StreamVerification.tck;
 
+import dev.corrosion.discovery.catalog.CatalogTables;
 import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionOptions;
 import dev.corrosion.Row;

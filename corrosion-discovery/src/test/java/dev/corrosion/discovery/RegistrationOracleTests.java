@@ -3,6 +3,7 @@ package dev.corrosion.discovery;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.corrosion.discovery.registration.AbsentNodeReaper;
 import dev.corrosion.Corrosion;
 import dev.corrosion.Statement;
 import dev.corrosion.build.Seeds;

@@ -112,6 +112,7 @@ class ModuleDependenciesTests {
                             "dev.corrosion.discovery.autoconfigure",
                             "dev.corrosion.discovery.catalog.Columns",
                             "dev.corrosion.discovery.catalog.NodeRows",
+                            "dev.corrosion.discovery.catalog.ServiceName",
                             "dev.corrosion.discovery.catalog.SnapshotMap",
                             "dev.corrosion.spring")),
             Map.entry(

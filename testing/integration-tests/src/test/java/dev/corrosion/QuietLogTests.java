@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.corrosion.build.TestJvm;
-import dev.corrosion.discovery.AbsentNodeReaper;
+import dev.corrosion.discovery.registration.AbsentNodeReaper;
 import dev.corrosion.sample.SampleNode;
 import dev.corrosion.test.autoconfigure.AutoConfigureCorrosion;
 import java.nio.file.Files;

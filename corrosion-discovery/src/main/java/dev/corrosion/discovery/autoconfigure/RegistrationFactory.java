@@ -1,6 +1,6 @@
 package dev.corrosion.discovery.autoconfigure;
 
-import dev.corrosion.discovery.ServiceName;
+import dev.corrosion.discovery.catalog.ServiceName;
 import dev.corrosion.discovery.autoconfigure.WebServerDetails.Server;
 import dev.corrosion.discovery.catalog.ManagementMetadata;
 import dev.corrosion.discovery.registration.CorrosionManagementRegistrationCustomizer;

@@ -1,7 +1,7 @@
 package dev.corrosion.discovery.autoconfigure;
 
 import dev.corrosion.IpNetwork;
-import dev.corrosion.discovery.CallableHost;
+import dev.corrosion.discovery.catalog.CallableHost;
 import java.time.Duration;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;

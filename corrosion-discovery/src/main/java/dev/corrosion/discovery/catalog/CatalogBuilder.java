@@ -1,7 +1,6 @@
 package dev.corrosion.discovery.catalog;
 
 import dev.corrosion.Row;
-import dev.corrosion.discovery.ServiceName;
 import dev.corrosion.discovery.Standing;
 import java.util.Arrays;
 import java.util.HashMap;

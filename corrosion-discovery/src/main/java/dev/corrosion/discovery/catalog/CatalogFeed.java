@@ -7,7 +7,6 @@ import dev.corrosion.Statement;
 import dev.corrosion.SubscriptionLostException;
 import dev.corrosion.client.CorrosionClient;
 import dev.corrosion.client.protocol.Operation;
-import dev.corrosion.discovery.CatalogTables;
 import dev.corrosion.internal.BackOff;
 import dev.corrosion.internal.NodeInternals;
 import dev.corrosion.internal.Pool;

@@ -3,7 +3,6 @@ package dev.corrosion.discovery.catalog;
 import static dev.corrosion.discovery.catalog.Columns.text;
 
 import dev.corrosion.Row;
-import dev.corrosion.discovery.CatalogTables;
 import dev.corrosion.discovery.ServiceStatus;
 import dev.corrosion.discovery.Standing;
 import java.util.Objects;

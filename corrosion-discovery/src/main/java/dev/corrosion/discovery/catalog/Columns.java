@@ -3,7 +3,6 @@ package dev.corrosion.discovery.catalog;
 import dev.corrosion.Row;
 import dev.corrosion.client.catalog.CatalogViews;
 import dev.corrosion.client.traffic.TrafficRule;
-import dev.corrosion.discovery.CatalogTables;
 import dev.corrosion.spring.StandardJsonParser;
 import java.nio.charset.StandardCharsets;
 import java.util.List;

@@ -1,7 +1,5 @@
 package dev.corrosion.discovery.catalog;
 
-import dev.corrosion.discovery.CatalogTables;
-import dev.corrosion.discovery.ServiceName;
 import java.util.List;
 import java.util.Set;
 

@@ -1,5 +1,6 @@
 package dev.corrosion.discovery.consul;
 
+import dev.corrosion.discovery.entries.CatalogEntities;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.OverloadedException;
 import dev.corrosion.discovery.catalog.LiveCatalog;

@@ -1,5 +1,6 @@
 package dev.corrosion.discovery.consul;
 
+import dev.corrosion.discovery.entries.CatalogView;
 import dev.corrosion.OverloadedException;
 import dev.corrosion.discovery.catalog.Catalog;
 import dev.corrosion.discovery.catalog.LiveCatalog;

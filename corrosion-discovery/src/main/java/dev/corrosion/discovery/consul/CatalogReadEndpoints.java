@@ -1,9 +1,11 @@
 package dev.corrosion.discovery.consul;
 
+import dev.corrosion.discovery.entries.CatalogView;
+import dev.corrosion.discovery.entries.CatalogEntities;
 import dev.corrosion.discovery.catalog.LookupMemory;
-import dev.corrosion.discovery.consul.CatalogEntities.Check;
-import dev.corrosion.discovery.consul.CatalogEntities.Instance;
-import dev.corrosion.discovery.consul.CatalogEntities.Node;
+import dev.corrosion.discovery.entries.CatalogEntities.Check;
+import dev.corrosion.discovery.entries.CatalogEntities.Instance;
+import dev.corrosion.discovery.entries.CatalogEntities.Node;
 import dev.corrosion.discovery.consul.filter.Filter;
 import dev.corrosion.http.ApiException;
 import java.util.ArrayList;

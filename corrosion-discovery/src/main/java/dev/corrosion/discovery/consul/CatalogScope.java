@@ -1,6 +1,6 @@
 package dev.corrosion.discovery.consul;
 
-import dev.corrosion.discovery.ServiceName;
+import dev.corrosion.discovery.catalog.ServiceName;
 import dev.corrosion.discovery.catalog.Catalog;
 import dev.corrosion.discovery.catalog.SnapshotMap;
 import java.util.ArrayList;

@@ -1,9 +1,10 @@
 package dev.corrosion.discovery.consul;
 
-import dev.corrosion.discovery.CatalogTables;
-import dev.corrosion.discovery.consul.CatalogEntities.Check;
-import dev.corrosion.discovery.consul.CatalogEntities.Instance;
-import dev.corrosion.discovery.consul.CatalogEntities.Node;
+import dev.corrosion.discovery.entries.CatalogEntities;
+import dev.corrosion.discovery.catalog.CatalogTables;
+import dev.corrosion.discovery.entries.CatalogEntities.Check;
+import dev.corrosion.discovery.entries.CatalogEntities.Instance;
+import dev.corrosion.discovery.entries.CatalogEntities.Node;
 import dev.corrosion.discovery.foreign.ForeignService;
 import dev.corrosion.discovery.foreign.LocalService;
 import java.util.LinkedHashMap;

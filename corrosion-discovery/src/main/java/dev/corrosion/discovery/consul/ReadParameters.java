@@ -1,6 +1,7 @@
 package dev.corrosion.discovery.consul;
 
-import dev.corrosion.discovery.consul.CatalogEntities.Instance;
+import dev.corrosion.discovery.entries.CatalogEntities;
+import dev.corrosion.discovery.entries.CatalogEntities.Instance;
 import dev.corrosion.discovery.consul.filter.Filter;
 import dev.corrosion.discovery.consul.filter.FilterParser;
 import dev.corrosion.discovery.consul.filter.GoBoolean;

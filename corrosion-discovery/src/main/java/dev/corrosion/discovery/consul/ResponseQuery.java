@@ -1,5 +1,6 @@
 package dev.corrosion.discovery.consul;
 
+import dev.corrosion.discovery.entries.CatalogView;
 import org.jspecify.annotations.Nullable;
 
 /** Query for the content of a response. Executed again after each change while a client is waiting. */

@@ -1,6 +1,6 @@
 package dev.corrosion.discovery.consul;
 
-import dev.corrosion.discovery.CatalogTables;
+import dev.corrosion.discovery.catalog.CatalogTables;
 import dev.corrosion.discovery.foreign.ForeignService;
 import dev.corrosion.discovery.foreign.LocalService;
 import dev.corrosion.discovery.foreign.LocalServices;

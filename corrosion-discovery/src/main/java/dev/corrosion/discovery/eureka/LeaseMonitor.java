@@ -1,7 +1,7 @@
 package dev.corrosion.discovery.eureka;
 
 import dev.corrosion.WriteResult;
-import dev.corrosion.discovery.CatalogTables;
+import dev.corrosion.discovery.catalog.CatalogTables;
 import dev.corrosion.discovery.Standing;
 import dev.corrosion.discovery.catalog.Catalog;
 import dev.corrosion.discovery.eureka.Instance.Name;

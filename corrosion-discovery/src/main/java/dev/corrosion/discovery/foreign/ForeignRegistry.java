@@ -2,7 +2,7 @@ package dev.corrosion.discovery.foreign;
 
 import dev.corrosion.Corrosion;
 import dev.corrosion.WriteResult;
-import dev.corrosion.discovery.CatalogTables;
+import dev.corrosion.discovery.catalog.CatalogTables;
 import dev.corrosion.discovery.catalog.SteadyClock;
 import dev.corrosion.internal.DiskWait;
 import dev.corrosion.internal.NodeInternals;

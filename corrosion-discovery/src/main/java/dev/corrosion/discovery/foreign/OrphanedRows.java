@@ -3,7 +3,7 @@ package dev.corrosion.discovery.foreign;
 import dev.corrosion.Corrosion;
 import dev.corrosion.Row;
 import dev.corrosion.Statement;
-import dev.corrosion.discovery.CatalogTables;
+import dev.corrosion.discovery.catalog.CatalogTables;
 import dev.corrosion.discovery.writer.CatalogWrite;
 import dev.corrosion.sql.Untraced;
 import java.time.Duration;

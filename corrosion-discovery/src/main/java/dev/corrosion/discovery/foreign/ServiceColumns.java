@@ -1,6 +1,6 @@
 package dev.corrosion.discovery.foreign;
 
-import dev.corrosion.discovery.CatalogTables;
+import dev.corrosion.discovery.catalog.CatalogTables;
 import dev.corrosion.discovery.catalog.Maintenance;
 import dev.corrosion.spring.StandardJsonParser;
 import java.util.List;

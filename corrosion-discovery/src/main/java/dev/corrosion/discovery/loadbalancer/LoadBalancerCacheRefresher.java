@@ -3,7 +3,7 @@ package dev.corrosion.discovery.loadbalancer;
 import static org.springframework.cloud.loadbalancer.core.CachingServiceInstanceListSupplier.SERVICE_INSTANCE_CACHE_NAME;
 
 import dev.corrosion.discovery.CorrosionDiscovery;
-import dev.corrosion.discovery.ServiceName;
+import dev.corrosion.discovery.catalog.ServiceName;
 import dev.corrosion.internal.Pool;
 import java.time.Duration;
 import java.util.Collection;

@@ -1,8 +1,8 @@
 package dev.corrosion.discovery.prometheus;
 
-import dev.corrosion.discovery.CatalogTables;
+import dev.corrosion.discovery.catalog.CatalogTables;
 import dev.corrosion.discovery.catalog.ManagementMetadata;
-import dev.corrosion.discovery.consul.CatalogEntities.Instance;
+import dev.corrosion.discovery.entries.CatalogEntities.Instance;
 import dev.corrosion.internal.AddressText;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,8 +1,8 @@
 package dev.corrosion.discovery.registration;
 
 import dev.corrosion.Internal;
-import dev.corrosion.discovery.CallableHost;
-import dev.corrosion.discovery.ServiceName;
+import dev.corrosion.discovery.catalog.CallableHost;
+import dev.corrosion.discovery.catalog.ServiceName;
 import dev.corrosion.discovery.ServiceStatus;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

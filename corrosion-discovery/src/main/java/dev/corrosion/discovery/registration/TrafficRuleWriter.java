@@ -9,7 +9,7 @@ import dev.corrosion.Statement;
 import dev.corrosion.TableUpdate;
 import dev.corrosion.client.traffic.Target.Instance;
 import dev.corrosion.client.traffic.TrafficRule;
-import dev.corrosion.discovery.CatalogTables;
+import dev.corrosion.discovery.catalog.CatalogTables;
 import dev.corrosion.discovery.catalog.Columns;
 import dev.corrosion.discovery.writer.CatalogWrite;
 import dev.corrosion.discovery.writer.Reconciler;

@@ -9,7 +9,6 @@ import dev.corrosion.CorrosionOptions;
 import dev.corrosion.OverloadedException;
 import dev.corrosion.Statement;
 import dev.corrosion.SyncState;
-import dev.corrosion.discovery.CatalogTables;
 import dev.corrosion.discovery.CorrosionDiscovery;
 import dev.corrosion.discovery.DiscoveryOptions;
 import dev.corrosion.discovery.InstanceQuery;

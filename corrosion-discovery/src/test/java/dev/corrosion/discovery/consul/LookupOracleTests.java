@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import dev.corrosion.discovery.entries.CatalogReader;
+import dev.corrosion.discovery.entries.CatalogView;
 import dev.corrosion.http.ApiRequest;
 import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionException;
@@ -12,7 +14,7 @@ import dev.corrosion.OverloadedException;
 import dev.corrosion.Statement;
 import dev.corrosion.build.Seeds;
 import dev.corrosion.build.Tier;
-import dev.corrosion.discovery.CatalogTables;
+import dev.corrosion.discovery.catalog.CatalogTables;
 import dev.corrosion.discovery.FakeCluster;
 import dev.corrosion.discovery.RandomCatalogHistory;
 import dev.corrosion.discovery.catalog.LiveCatalog;

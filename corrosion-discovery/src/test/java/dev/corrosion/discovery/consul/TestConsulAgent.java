@@ -2,10 +2,12 @@ package dev.corrosion.discovery.consul;
 
 import static org.awaitility.Awaitility.await;
 
+import dev.corrosion.discovery.entries.CatalogReader;
+import dev.corrosion.discovery.entries.CatalogView;
 import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionOptions;
 import dev.corrosion.Statement;
-import dev.corrosion.discovery.CatalogTables;
+import dev.corrosion.discovery.catalog.CatalogTables;
 import dev.corrosion.discovery.catalog.LiveCatalog;
 import dev.corrosion.discovery.foreign.ForeignRegistry;
 import dev.corrosion.http.AccessToken;

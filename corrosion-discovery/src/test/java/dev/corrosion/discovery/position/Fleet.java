@@ -2,7 +2,7 @@ package dev.corrosion.discovery.position;
 
 import com.sun.net.httpserver.HttpServer;
 import dev.corrosion.Corrosion;
-import dev.corrosion.discovery.CatalogTables;
+import dev.corrosion.discovery.catalog.CatalogTables;
 import dev.corrosion.discovery.CorrosionDiscovery;
 import dev.corrosion.discovery.FewerAutoConfigurations;
 import dev.corrosion.discovery.ServiceRows;

@@ -17,7 +17,7 @@ import dev.corrosion.client.CorrosionClient;
 import dev.corrosion.client.diagnosis.Diagnosis;
 import dev.corrosion.console.Console;
 import dev.corrosion.console.ConsoleOptions;
-import dev.corrosion.discovery.CatalogTables;
+import dev.corrosion.discovery.catalog.CatalogTables;
 import dev.corrosion.discovery.Standing;
 import dev.corrosion.http.AccessToken;
 import dev.corrosion.http.HttpApi;

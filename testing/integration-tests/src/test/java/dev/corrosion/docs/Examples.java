@@ -3,7 +3,7 @@ package dev.corrosion.docs;
 import dev.corrosion.build.Project;
 import dev.corrosion.cli.CorrosionCommand;
 import dev.corrosion.delivery.DeliveryTables;
-import dev.corrosion.discovery.CatalogTables;
+import dev.corrosion.discovery.catalog.CatalogTables;
 import dev.corrosion.schema.ProvidedViews;
 import java.io.IOException;
 import java.io.InputStream;

@@ -10,7 +10,7 @@ import dev.corrosion.WriteRule;
 import dev.corrosion.cli.TestAgent.Result;
 import dev.corrosion.client.ClientOptions;
 import dev.corrosion.client.CorrosionClient;
-import dev.corrosion.discovery.CatalogTables;
+import dev.corrosion.discovery.catalog.CatalogTables;
 import dev.corrosion.discovery.CorrosionDiscovery;
 import dev.corrosion.discovery.registration.TrafficRuleWriter;
 import dev.corrosion.http.AccessToken;

@@ -1,6 +1,6 @@
 package dev.corrosion.dns.zone;
 
-import dev.corrosion.discovery.ServiceName;
+import dev.corrosion.discovery.catalog.ServiceName;
 import dev.corrosion.dns.message.RecordType;
 import io.netty.buffer.ByteBufUtil;
 import java.util.List;

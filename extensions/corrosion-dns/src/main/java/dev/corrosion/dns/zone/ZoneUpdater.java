@@ -1,7 +1,7 @@
 package dev.corrosion.dns.zone;
 
 import dev.corrosion.discovery.CatalogService;
-import dev.corrosion.discovery.ServiceName;
+import dev.corrosion.discovery.catalog.ServiceName;
 import dev.corrosion.discovery.catalog.SnapshotMap;
 import java.time.Clock;
 import java.util.HashMap;

@@ -7,7 +7,7 @@ import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionOptions;
 import dev.corrosion.Statement;
 import dev.corrosion.cli.TestAgent;
-import dev.corrosion.discovery.CatalogTables;
+import dev.corrosion.discovery.catalog.CatalogTables;
 import dev.corrosion.http.HttpApiOptions;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,19 +1,20 @@
-package dev.corrosion.discovery.consul;
+package dev.corrosion.discovery.entries;
 
 import static dev.corrosion.discovery.catalog.Columns.number;
 import static dev.corrosion.discovery.catalog.Columns.putUnlessEmpty;
 import static dev.corrosion.discovery.catalog.Columns.text;
 
+import dev.corrosion.discovery.entries.CatalogEntities;
 import dev.corrosion.Row;
 import dev.corrosion.client.traffic.TrafficRule;
-import dev.corrosion.discovery.CatalogTables;
+import dev.corrosion.discovery.catalog.CatalogTables;
 import dev.corrosion.discovery.Standing;
 import dev.corrosion.discovery.catalog.Columns;
 import dev.corrosion.discovery.catalog.Maintenance;
 import dev.corrosion.discovery.catalog.Shares;
-import dev.corrosion.discovery.consul.CatalogEntities.Check;
-import dev.corrosion.discovery.consul.CatalogEntities.Instance;
-import dev.corrosion.discovery.consul.CatalogEntities.Node;
+import dev.corrosion.discovery.entries.CatalogEntities.Check;
+import dev.corrosion.discovery.entries.CatalogEntities.Instance;
+import dev.corrosion.discovery.entries.CatalogEntities.Node;
 import dev.corrosion.spring.StandardJsonParser;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -1,4 +1,4 @@
-package dev.corrosion.discovery;
+package dev.corrosion.discovery.catalog;
 
 import dev.corrosion.Internal;
 import dev.corrosion.internal.AddressText;
@@ -6,7 +6,6 @@ import java.net.URI;
 import java.net.URISyntaxException;
 
 /** Validates hosts under which instances are registered. */
-@Internal
 public final class CallableHost {
 
     private CallableHost() {}

@@ -1,5 +1,8 @@
-package dev.corrosion.discovery;
+package dev.corrosion.discovery.registration;
 
+import dev.corrosion.discovery.Standing;
+import dev.corrosion.discovery.ServiceStatus;
+import dev.corrosion.discovery.catalog.CatalogTables;
 import dev.corrosion.Corrosion;
 import dev.corrosion.Internal;
 import dev.corrosion.NodeStatus;
@@ -120,7 +123,7 @@ public final class AbsentNodeReaper implements AutoCloseable {
     }
 
     /** Runs one check; called by the timer. */
-    synchronized void check() {
+    public synchronized void check() {
         if (corrosion.unavailable().isPresent() || !corrosion.syncState().may(SyncState.Permission.WRITE)) {
             availableSince = null;
             absentSince.clear();

@@ -1,4 +1,4 @@
-package dev.corrosion.discovery;
+package dev.corrosion.discovery.catalog;
 
 import dev.corrosion.Internal;
 import java.net.IDN;
@@ -9,7 +9,6 @@ import java.util.Locale;
  * Normalizes and compares service names. Callers use them as hosts in URIs such as {@code http://orders/}, so a service
  * is registered under a valid host name, and lookups accept other spellings of it.
  */
-@Internal
 public final class ServiceName {
 
     private static final int ASCII = 128;
@@ -56,7 +55,7 @@ public final class ServiceName {
     }
 
     /** Returns the valid host name for a name from the table, or the name itself if it cannot be converted. */
-    static String hostOrOriginal(String name) {
+    public static String hostOrOriginal(String name) {
         try {
             return host(name);
         } catch (IllegalArgumentException e) {

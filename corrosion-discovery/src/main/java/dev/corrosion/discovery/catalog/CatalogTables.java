@@ -1,5 +1,6 @@
-package dev.corrosion.discovery;
+package dev.corrosion.discovery.catalog;
 
+import dev.corrosion.discovery.Standing;
 import dev.corrosion.Internal;
 import dev.corrosion.client.catalog.CatalogViews;
 import dev.corrosion.internal.BuiltInSchemas;
@@ -21,10 +22,9 @@ import java.util.Locale;
  *
  * <p>{@code service_instances} adds two columns to each instance: {@code standing}, its {@link Standing} as seen by
  * this node, and {@code callable}, whether it has a valid host and port. {@code healthy_instances} contains the
- * instances that callers should choose from. {@link CorrosionDiscovery} applies the same rules in memory and gives the
+ * instances that callers should choose from. {@code CorrosionDiscovery} applies the same rules in memory and gives the
  * same answers. The views compare service names without regard to case.
  */
-@Internal
 public final class CatalogTables {
 
     /** Value of the column {@code source} for instances of applications that use a node as their agent. */

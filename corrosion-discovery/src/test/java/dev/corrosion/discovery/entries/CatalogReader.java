@@ -1,13 +1,16 @@
-package dev.corrosion.discovery.consul;
+package dev.corrosion.discovery.entries;
 
+import dev.corrosion.discovery.entries.EntityMapper;
+import dev.corrosion.discovery.entries.CatalogView;
+import dev.corrosion.discovery.entries.CatalogEntities;
 import dev.corrosion.Corrosion;
 import dev.corrosion.Row;
 import dev.corrosion.Statement;
 import dev.corrosion.discovery.Standing;
 import dev.corrosion.discovery.catalog.Columns;
 import dev.corrosion.discovery.catalog.Shares;
-import dev.corrosion.discovery.consul.CatalogEntities.Instance;
-import dev.corrosion.discovery.consul.CatalogEntities.Node;
+import dev.corrosion.discovery.entries.CatalogEntities.Instance;
+import dev.corrosion.discovery.entries.CatalogEntities.Node;
 import dev.corrosion.sql.Untraced;
 import java.util.HashMap;
 import java.util.List;

@@ -1,13 +1,14 @@
-package dev.corrosion.discovery.consul;
+package dev.corrosion.discovery.entries;
 
-import dev.corrosion.discovery.ServiceName;
+import dev.corrosion.discovery.entries.CatalogEntities;
+import dev.corrosion.discovery.catalog.ServiceName;
 import dev.corrosion.discovery.Standing;
 import dev.corrosion.discovery.catalog.Catalog;
 import dev.corrosion.discovery.catalog.CatalogRow;
 import dev.corrosion.discovery.catalog.Columns;
 import dev.corrosion.discovery.catalog.Shares;
-import dev.corrosion.discovery.consul.CatalogEntities.Instance;
-import dev.corrosion.discovery.consul.CatalogEntities.Node;
+import dev.corrosion.discovery.entries.CatalogEntities.Instance;
+import dev.corrosion.discovery.entries.CatalogEntities.Node;
 import java.util.AbstractList;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -46,7 +47,7 @@ public final class CatalogView {
     }
 
     /** Returns those instances of all services in a namespace whose rows meet a condition, sorted by ID. */
-    List<Instance> instancesWhere(String namespace, Predicate<CatalogRow> condition) {
+    public List<Instance> instancesWhere(String namespace, Predicate<CatalogRow> condition) {
         return sorted(catalog.namespace(namespace).services().values(), condition);
     }
 
@@ -121,7 +122,7 @@ public final class CatalogView {
     }
 
     /** Returns the names of all services in a namespace, each with the tags of its instances. */
-    SortedMap<String, SortedSet<String>> tagsByService(String namespace) {
+    public SortedMap<String, SortedSet<String>> tagsByService(String namespace) {
         SortedMap<String, SortedSet<String>> tags = new TreeMap<>();
         for (Catalog.Service service : catalog.namespace(namespace).services().values()) {
             Set<List<String>> seen = new HashSet<>();
@@ -143,7 +144,7 @@ public final class CatalogView {
     }
 
     /** Returns a node by its ID, also if membership does not know it. */
-    Node node(String id) {
+    public Node node(String id) {
         return nodes.computeIfAbsent(id, same -> {
             Catalog.Node node = catalog.nodes().get(id);
             return node == null ? EntityMapper.unknownNode(id) : EntityMapper.node(node.row(), node.standing());

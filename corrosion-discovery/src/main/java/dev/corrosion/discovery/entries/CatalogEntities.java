@@ -1,4 +1,4 @@
-package dev.corrosion.discovery.consul;
+package dev.corrosion.discovery.entries;
 
 import dev.corrosion.discovery.Standing;
 import java.util.Comparator;
@@ -12,10 +12,10 @@ public final class CatalogEntities {
     private static final List<String> STATUSES = List.of("passing", "warning", "critical");
 
     /** ID of the check that stands for the maintenance of a node. */
-    static final String NODE_MAINTENANCE = "_node_maintenance";
+    public static final String NODE_MAINTENANCE = "_node_maintenance";
 
     /** The same for an instance, followed by its ID. */
-    static final String SERVICE_MAINTENANCE = "_service_maintenance:";
+    public static final String SERVICE_MAINTENANCE = "_service_maintenance:";
 
     private CatalogEntities() {}
 
@@ -28,9 +28,9 @@ public final class CatalogEntities {
     public record Node(
             String id, String name, String address, Standing standing, Map<String, String> metadata, long changed) {
 
-        static final Node SAMPLE = new Node("", "", "", Standing.UP, Map.of(), 0);
+        public static final Node SAMPLE = new Node("", "", "", Standing.UP, Map.of(), 0);
 
-        boolean is(String idOrName) {
+        public boolean is(String idOrName) {
             return id.equals(idOrName) || name.equals(idOrName);
         }
 
@@ -39,7 +39,7 @@ public final class CatalogEntities {
          *
          * @param needed whether it has an instance that callers choose, which counts while this node may be the one that is cut off
          */
-        boolean hasFailed(boolean needed) {
+        public boolean hasFailed(boolean needed) {
             return standing == Standing.OUT || (standing == Standing.KEPT && !needed);
         }
     }
@@ -53,10 +53,10 @@ public final class CatalogEntities {
     public record Check(
             String id, String name, String notes, String status, String output, String type, boolean ofNode) {
 
-        static final Check SAMPLE = new Check("", "", "", "", "", "", false);
+        public static final Check SAMPLE = new Check("", "", "", "", "", "", false);
 
         /** Returns the check by which Consul's clients know a dead node. Like Consul's, it has no warning. */
-        static Check serfHealth(boolean failed) {
+        public static Check serfHealth(boolean failed) {
             return new Check(
                     "serfHealth",
                     "Serf Health Status",
@@ -68,7 +68,7 @@ public final class CatalogEntities {
         }
 
         /** Returns the check that shows the standing of a node or an instance. */
-        static Check standing(String name, Standing standing, String output) {
+        public static Check standing(String name, Standing standing, String output) {
             String status = switch (standing) {
                 case UP -> "passing";
                 case SUSPECT, KEPT -> "warning";
@@ -78,12 +78,12 @@ public final class CatalogEntities {
         }
 
         /** Returns this check with another status, and with the reason for that as its notes. */
-        Check reportedAs(String reported, String reason) {
+        public Check reportedAs(String reported, String reason) {
             return reported.equals(status) ? this : new Check(id, name, reason, reported, output, type, ofNode);
         }
 
         /** Returns the check that stands for the maintenance of an instance. */
-        static Check maintenance(String instance, String reason) {
+        public static Check maintenance(String instance, String reason) {
             return new Check(
                     SERVICE_MAINTENANCE + instance,
                     "Service Maintenance Mode",
@@ -95,7 +95,7 @@ public final class CatalogEntities {
         }
 
         /** Returns the check that stands for the maintenance of a node. */
-        static Check nodeMaintenance(String reason) {
+        public static Check nodeMaintenance(String reason) {
             return new Check(NODE_MAINTENANCE, "Node Maintenance Mode", reason, "critical", "", "maintenance", true);
         }
     }
@@ -124,11 +124,11 @@ public final class CatalogEntities {
             long created,
             long changed) {
 
-        static final Instance SAMPLE =
+        public static final Instance SAMPLE =
                 new Instance(Node.SAMPLE, "", "", "", List.of(), "", 0, Map.of(), 1, true, false, List.of(Check.SAMPLE), 0, 0);
 
         /** Returns this instance with all checks passing, as Consul's clients expect of what they get for {@code ?passing}. */
-        Instance passing() {
+        public Instance passing() {
             List<Check> passing = checks.stream()
                     .map(check -> check.reportedAs("passing", "The service has no better instance"))
                     .toList();
