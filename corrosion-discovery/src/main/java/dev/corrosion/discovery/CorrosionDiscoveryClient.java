@@ -7,6 +7,7 @@ import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
 
 /** {@link DiscoveryClient} that reads the in-memory snapshot of {@link CorrosionDiscovery}, and blocks only until there is one. */
+@Internal
 public final class CorrosionDiscoveryClient implements DiscoveryClient {
 
     private final CorrosionDiscovery discovery;
@@ -14,7 +15,6 @@ public final class CorrosionDiscoveryClient implements DiscoveryClient {
     private final OtherDiscoveryClients others;
 
     /** For the auto-configuration: until there is a snapshot, the client does not hold up the answers of others. */
-    @Internal
     public CorrosionDiscoveryClient(CorrosionDiscovery discovery, int order, OtherDiscoveryClients others) {
         this.discovery = discovery;
         this.order = order;

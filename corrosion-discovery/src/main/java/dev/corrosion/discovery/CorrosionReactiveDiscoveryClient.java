@@ -10,6 +10,7 @@ import reactor.core.publisher.Mono;
  * {@link ReactiveDiscoveryClient} that reads the in-memory snapshot of {@link CorrosionDiscovery}. Its streams complete
  * after the current instances, as load balancers expect; {@link CorrosionDiscovery#watch(String)} follows changes.
  */
+@Internal
 public final class CorrosionReactiveDiscoveryClient implements ReactiveDiscoveryClient {
 
     private final CorrosionDiscovery discovery;
@@ -21,7 +22,6 @@ public final class CorrosionReactiveDiscoveryClient implements ReactiveDiscovery
     }
 
     /** For the auto-configuration: until there is a snapshot, the client does not hold up the answers of others. */
-    @Internal
     public CorrosionReactiveDiscoveryClient(CorrosionDiscovery discovery, int order, OtherDiscoveryClients others) {
         this.discovery = discovery;
         this.order = order;

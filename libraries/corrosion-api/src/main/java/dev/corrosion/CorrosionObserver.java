@@ -2,6 +2,7 @@ package dev.corrosion;
 
 /** Receives every duration that a node measures, for example for meters. */
 @FunctionalInterface
+@Internal
 public interface CorrosionObserver {
 
     /**

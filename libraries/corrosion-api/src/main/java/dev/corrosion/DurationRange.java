@@ -10,6 +10,7 @@ import java.util.Optional;
  * @param least minimum
  * @param most maximum
  */
+@Internal
 public record DurationRange(Duration least, Duration most) {
 
     private static final Duration AS_GOOD_AS_FOR_EVER = Duration.ofDays(10_000);

@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * <p>If only one side has a time zone, the zone of this process is used, as in JDBC. An instant in a text without a
  * zone is read as UTC, as SQLite's own functions write it.
  */
+@Internal
 public final class JavaValues {
 
     private JavaValues() {}

@@ -23,6 +23,7 @@ public interface Operations {
      *
      * @throws CorrosionException if there are already {@link #MAX_OBSERVERS}
      */
+    @Internal
     void observe(CorrosionObserver observer);
 
     /**

@@ -9,6 +9,7 @@ import java.util.regex.Pattern;
  * Detects texts that are not secrets: unresolved placeholders, references and examples. All security settings are
  * checked here. Random secrets pass, whatever characters they contain.
  */
+@Internal
 public final class Secrets {
 
     private static final String MAKE_TOKEN = "make one with `openssl rand -base64 32`";
@@ -45,19 +46,16 @@ public final class Secrets {
     private Secrets() {}
 
     /** Returns the advice of all messages that ask for the secret of a cluster or a named database. */
-    @Internal
     public static String howToMakeKey() {
         return "make one with `echo " + RANDOM_KEY + "$(openssl rand -base64 32)`";
     }
 
     /** Like {@link #require(String, String)}, but recommends a random key, whose prefix means nothing in a token. */
-    @Internal
     public static String requireClusterSecret(String text, String setting) {
         return require(text, setting, howToMakeKey());
     }
 
     /** Returns whether a cluster secret says that it is a random key, which needs no slow derivation. */
-    @Internal
     public static boolean isRandomKey(String secret) {
         return KEY_OF_32_BYTES.matcher(secret).matches();
     }

@@ -14,6 +14,7 @@ import java.util.Optional;
  * Decodes text files as editors save them: UTF-8, or the encoding of the byte-order mark. Anything else is rejected,
  * since a wrong guess would give one node different data.
  */
+@Internal
 public final class TextFile {
 
     /** Longer marks first, because the mark of UTF-16 is a prefix of that of UTF-32. */

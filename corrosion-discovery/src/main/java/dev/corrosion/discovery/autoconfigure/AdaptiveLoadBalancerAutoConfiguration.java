@@ -1,6 +1,5 @@
 package dev.corrosion.discovery.autoconfigure;
 
-import dev.corrosion.Internal;
 import dev.corrosion.discovery.CorrosionDiscovery;
 import dev.corrosion.discovery.loadbalancer.DefaultBeanReplacer;
 import dev.corrosion.discovery.loadbalancer.FeignAttempts;
@@ -27,7 +26,6 @@ import org.springframework.context.annotation.Import;
 @ConditionalOnBooleanProperty(name = "corrosion.discovery.loadbalancer.adaptive", matchIfMissing = true)
 @LoadBalancerClients(defaultConfiguration = DefaultBeanReplacer.Registration.class)
 @Import(DefaultBeanReplacer.Registration.class)
-@Internal
 public final class AdaptiveLoadBalancerAutoConfiguration {
 
     @Bean

@@ -1,6 +1,5 @@
 package dev.corrosion.discovery.autoconfigure;
 
-import dev.corrosion.Internal;
 import java.net.URI;
 import java.time.Duration;
 import java.util.Set;
@@ -16,7 +15,6 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param bridge Copying of the services of a Consul agent.
  */
 @ConfigurationProperties("corrosion.discovery.consul")
-@Internal
 public record ConsulBridgeProperties(
         @DefaultValue("false") boolean properties,
         @DefaultValue Bridge bridge) {

@@ -1,6 +1,5 @@
 package dev.corrosion.discovery.autoconfigure;
 
-import dev.corrosion.Internal;
 import dev.corrosion.discovery.DiscoveryOptions;
 import java.time.Duration;
 import java.util.List;
@@ -33,7 +32,6 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param configServer Discovery of Spring Cloud Config Servers during startup.
  */
 @ConfigurationProperties("corrosion.discovery")
-@Internal
 public record CorrosionDiscoveryProperties(
         @DefaultValue("true") boolean enabled,
         @DefaultValue("0") int order,

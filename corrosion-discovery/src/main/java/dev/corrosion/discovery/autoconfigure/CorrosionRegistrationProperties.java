@@ -1,6 +1,5 @@
 package dev.corrosion.discovery.autoconfigure;
 
-import dev.corrosion.Internal;
 import dev.corrosion.discovery.ServiceStatus;
 import java.time.Duration;
 import java.util.List;
@@ -56,7 +55,6 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param management Registration of a management server with its own port.
  */
 @ConfigurationProperties("corrosion.discovery")
-@Internal
 public record CorrosionRegistrationProperties(
         @DefaultValue("true") boolean register,
         @DefaultValue("true") boolean deregister,

@@ -2,7 +2,6 @@ package dev.corrosion.discovery.autoconfigure;
 
 import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionException;
-import dev.corrosion.Internal;
 import dev.corrosion.discovery.catalog.LiveCatalog;
 import dev.corrosion.discovery.eureka.EurekaApi;
 import dev.corrosion.http.ApiExtension;
@@ -31,7 +30,6 @@ import org.springframework.core.env.Environment;
 @ConditionalOnBooleanProperty(name = "corrosion.discovery.eureka.enabled", matchIfMissing = true)
 @EnableConfigurationProperties(EurekaProperties.class)
 @Import(LiveCatalogConfiguration.class)
-@Internal
 public final class EurekaApiAutoConfiguration {
 
     @Bean

@@ -1,6 +1,5 @@
 package dev.corrosion.discovery.autoconfigure;
 
-import dev.corrosion.Internal;
 import dev.corrosion.client.protocol.Operation;
 import dev.corrosion.discovery.catalog.LiveCatalog;
 import dev.corrosion.http.ApiException;
@@ -17,7 +16,6 @@ import org.springframework.context.annotation.Import;
 import reactor.core.publisher.Flux;
 
 /** Tells the clients of this node which ports of lost nodes have refused a connection. Requires the node's HTTP API. */
-@Internal
 @AutoConfiguration(after = CorrosionCatalogAutoConfiguration.class)
 @ConditionalOnCorrosionDiscoveryEnabled
 @ConditionalOnLocalNode

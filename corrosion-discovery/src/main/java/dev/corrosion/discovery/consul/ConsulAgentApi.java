@@ -95,13 +95,11 @@ public final class ConsulAgentApi implements ApiExtension, NodeFollower {
         this.queries = new BlockingQueries(catalog, answers, Clock.systemUTC());
     }
 
-    @Internal
     @Override
     public Optional<String> problem() {
         return Optional.ofNullable(catalog.problem()).map(Throwable::getMessage);
     }
 
-    @Internal
     @Override
     public boolean isForAllLocalUsers() {
         return true;

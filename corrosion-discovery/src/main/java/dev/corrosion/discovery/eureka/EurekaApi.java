@@ -117,7 +117,6 @@ public final class EurekaApi implements ApiExtension, NodeFollower {
         return Optional.ofNullable(catalog.problem()).map(Throwable::getMessage);
     }
 
-    @Internal
     @Override
     public boolean isForAllLocalUsers() {
         return true;

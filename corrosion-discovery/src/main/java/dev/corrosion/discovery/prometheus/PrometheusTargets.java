@@ -40,13 +40,11 @@ public final class PrometheusTargets implements ApiExtension {
         this.namespace = namespace;
     }
 
-    @Internal
     @Override
     public Optional<String> problem() {
         return Optional.ofNullable(catalog.problem()).map(Throwable::getMessage);
     }
 
-    @Internal
     @Override
     public boolean isForAllLocalUsers() {
         return true;

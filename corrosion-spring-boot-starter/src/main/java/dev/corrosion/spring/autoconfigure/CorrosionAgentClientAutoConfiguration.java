@@ -1,5 +1,6 @@
 package dev.corrosion.spring.autoconfigure;
 
+import dev.corrosion.Internal;
 import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.client.ClientOptions;
@@ -38,6 +39,7 @@ import org.springframework.core.io.support.ResourcePatternResolver;
 @ConditionalOnMissingBean(name = "corrosionTestOpener") // a cluster in memory takes the place of the agent
 @Conditional(CorrosionAgentClientAutoConfiguration.UsesAgent.class)
 @EnableConfigurationProperties({CorrosionProperties.class, AgentProperties.class, DatabaseProperties.class})
+@Internal
 public final class CorrosionAgentClientAutoConfiguration {
 
     private static final Logger log = LoggerFactory.getLogger(CorrosionAgentClientAutoConfiguration.class);

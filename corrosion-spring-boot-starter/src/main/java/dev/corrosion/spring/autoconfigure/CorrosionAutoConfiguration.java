@@ -1,5 +1,6 @@
 package dev.corrosion.spring.autoconfigure;
 
+import dev.corrosion.Internal;
 import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.CorrosionOptions;
@@ -67,6 +68,7 @@ import tools.jackson.databind.json.JsonMapper;
 @ConditionalOnBooleanProperty(name = "corrosion.enabled", matchIfMissing = true)
 @ImportRuntimeHints(CorrosionRuntimeHints.class)
 @EnableConfigurationProperties({CorrosionProperties.class, BackupProperties.class, DatabaseProperties.class})
+@Internal
 public final class CorrosionAutoConfiguration {
 
     /**

@@ -1,5 +1,6 @@
 package dev.corrosion.spring.autoconfigure;
 
+import dev.corrosion.Internal;
 import dev.corrosion.Corrosion;
 import dev.corrosion.spring.CorrosionJdbc;
 import javax.sql.DataSource;
@@ -28,6 +29,7 @@ import org.springframework.jdbc.support.JdbcTransactionManager;
         after = CorrosionAutoConfiguration.class,
         beforeName = "org.springframework.boot.jdbc.autoconfigure.DataSourceAutoConfiguration")
 @ConditionalOnBean(Corrosion.class)
+@Internal
 public final class CorrosionDataSourceAutoConfiguration {
 
     private static final Logger log = LoggerFactory.getLogger(CorrosionDataSourceAutoConfiguration.class);

@@ -1,5 +1,6 @@
 package dev.corrosion.spring.autoconfigure;
 
+import dev.corrosion.Internal;
 import dev.corrosion.Corrosion;
 import dev.corrosion.client.CorrosionClient;
 import dev.corrosion.spring.CorrosionDatabases;
@@ -22,6 +23,7 @@ import org.springframework.context.annotation.Bean;
 @ConditionalOnClass({HealthIndicator.class, ConditionalOnEnabledHealthIndicator.class})
 @ConditionalOnBean(Corrosion.class)
 @ConditionalOnEnabledHealthIndicator("corrosion")
+@Internal
 public final class CorrosionHealthAutoConfiguration {
 
     @Bean

@@ -1,5 +1,6 @@
 package dev.corrosion.spring.autoconfigure;
 
+import dev.corrosion.Internal;
 import dev.corrosion.spring.CorrosionTemplate;
 import dev.corrosion.spring.listener.CorrosionListenerPostProcessor;
 import dev.corrosion.spring.listener.ScheduledJobPostProcessor;
@@ -18,6 +19,7 @@ import org.springframework.scheduling.config.TaskManagementConfigUtils;
 @AutoConfiguration(after = CorrosionListenerAutoConfiguration.class)
 @ConditionalOnMissingBean(value = CorrosionListenerPostProcessor.class, search = SearchStrategy.CURRENT)
 @Conditional(OnSharedListenerCondition.class)
+@Internal
 public final class CorrosionJobsOffAutoConfiguration {
 
     private static final Logger log = LoggerFactory.getLogger(CorrosionJobsOffAutoConfiguration.class);

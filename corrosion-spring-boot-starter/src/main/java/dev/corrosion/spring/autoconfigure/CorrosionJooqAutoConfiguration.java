@@ -1,5 +1,6 @@
 package dev.corrosion.spring.autoconfigure;
 
+import dev.corrosion.Internal;
 import dev.corrosion.Corrosion;
 import dev.corrosion.spring.jooq.ValueBinding;
 import org.jooq.DSLContext;
@@ -16,6 +17,7 @@ import org.springframework.context.annotation.Bean;
         beforeName = "org.springframework.boot.jooq.autoconfigure.JooqAutoConfiguration")
 @ConditionalOnClass(DSLContext.class)
 @ConditionalOnBean(Corrosion.class)
+@Internal
 public final class CorrosionJooqAutoConfiguration {
 
     @Bean

@@ -1,5 +1,6 @@
 package dev.corrosion.spring.autoconfigure;
 
+import dev.corrosion.Internal;
 import dev.corrosion.delivery.DeliveryTables;
 import dev.corrosion.internal.BuiltInSchemas;
 import dev.corrosion.spring.CorrosionSchema;
@@ -24,6 +25,7 @@ import org.springframework.context.annotation.Conditional;
 @AutoConfiguration(after = CorrosionAutoConfiguration.class)
 @ConditionalOnBean(CorrosionTemplate.class)
 @ConditionalOnBooleanProperty(name = "corrosion.listener.enabled", matchIfMissing = true)
+@Internal
 public final class CorrosionListenerAutoConfiguration {
 
     @Bean(destroyMethod = "close")

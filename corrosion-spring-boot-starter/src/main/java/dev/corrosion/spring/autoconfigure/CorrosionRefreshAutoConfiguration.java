@@ -1,5 +1,6 @@
 package dev.corrosion.spring.autoconfigure;
 
+import dev.corrosion.Internal;
 import dev.corrosion.Corrosion;
 import java.util.Arrays;
 import java.util.Map;
@@ -23,6 +24,7 @@ import org.springframework.core.env.MapPropertySource;
 @AutoConfiguration(after = CorrosionAutoConfiguration.class)
 @ConditionalOnClass(name = "org.springframework.cloud.context.properties.ConfigurationPropertiesRebinder")
 @ConditionalOnBean(Corrosion.class)
+@Internal
 public final class CorrosionRefreshAutoConfiguration {
 
     private static final String PROPERTY = "spring.cloud.refresh.never-refreshable";

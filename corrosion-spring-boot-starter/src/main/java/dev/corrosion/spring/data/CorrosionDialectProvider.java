@@ -1,6 +1,5 @@
 package dev.corrosion.spring.data;
 
-import dev.corrosion.Internal;
 import dev.corrosion.jdbc.DataSources;
 import java.util.Optional;
 import org.springframework.data.jdbc.core.dialect.DialectResolver.JdbcDialectProvider;
@@ -10,7 +9,6 @@ import org.springframework.jdbc.core.JdbcOperations;
 import org.springframework.util.ClassUtils;
 
 /** Provides the Spring Data JDBC dialect for DataSources of a node. */
-@Internal
 public final class CorrosionDialectProvider implements JdbcDialectProvider {
 
     /** Creates a provider. Called through {@code spring.factories}. */

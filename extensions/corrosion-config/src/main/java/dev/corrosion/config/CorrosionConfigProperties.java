@@ -1,6 +1,5 @@
 package dev.corrosion.config;
 
-import dev.corrosion.Internal;
 import java.time.Duration;
 import java.util.List;
 import org.springframework.boot.context.properties.ConfigurationProperties;
@@ -23,7 +22,6 @@ import org.springframework.boot.context.properties.source.InvalidConfigurationPr
  *     anyone who can write to that table can run code in this application.
  */
 @ConfigurationProperties("corrosion.config")
-@Internal
 public record CorrosionConfigProperties(
         @DefaultValue("true") boolean enabled,
         @DefaultValue List<String> name,

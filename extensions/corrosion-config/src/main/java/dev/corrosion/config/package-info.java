@@ -20,7 +20,9 @@
  * <p>A start opens the node once before the beans exist, to catch up. Beans may declare tables, so that node uses the
  * schema that is stored in the database ({@code StoredSchema}).
  */
+@Internal
 @NullMarked
 package dev.corrosion.config;
 
+import dev.corrosion.Internal;
 import org.jspecify.annotations.NullMarked;

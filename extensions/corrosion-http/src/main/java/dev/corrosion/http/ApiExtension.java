@@ -1,6 +1,5 @@
 package dev.corrosion.http;
 
-import dev.corrosion.Internal;
 import dev.corrosion.client.protocol.Operation;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -58,19 +57,16 @@ public interface ApiExtension {
     }
 
     /** Like {@link #answerLater(Call)}, for extensions that need the headers of the request. */
-    @Internal
     default Mono<ApiResponse> answerLater(Call call, Headers headers) {
         return answerLater(call);
     }
 
     /** Like {@link #answerWithoutBlocking(Call)}, for extensions that need the headers of the request. */
-    @Internal
     default @Nullable Mono<ApiResponse> answerWithoutBlocking(Call call, Headers headers) {
         return answerWithoutBlocking(call);
     }
 
     /** Returns why this extension cannot give current answers, so that the node is neither ready nor healthy. Must not block. */
-    @Internal
     default Optional<String> problem() {
         return Optional.empty();
     }
@@ -79,19 +75,16 @@ public interface ApiExtension {
      * Returns whether all local users may use this extension on a port without tokens. Its calls then have only the rights to look
      * up and register services, even those of the node's user.
      */
-    @Internal
     default boolean isForAllLocalUsers() {
         return false;
     }
 
     /** Returns what the clients of a session get for {@link Operation.RefusedPorts}; empty if this extension has no catalogue. */
-    @Internal
     default Optional<Flux<Operation.PortList>> refusedPorts() {
         return Optional.empty();
     }
 
     /** Headers of a request. */
-    @Internal
     interface Headers {
 
         /** Returns the first value of a header whose name is given in lower case, or null if there is none. */
@@ -122,7 +115,6 @@ public interface ApiExtension {
         }
 
         /** Fails with status 404 if the request has another path, and with 405 if it has another method. */
-        @Internal
         public void require(String onlyMethod, String onlyPath) {
             if (!path.equals(onlyPath)) {
                 throw ApiException.notFound("no such path: " + path);

@@ -1,6 +1,5 @@
 package dev.corrosion.http;
 
-import dev.corrosion.Internal;
 
 /**
  * Paths that are served on the port of the HTTP API by a handler of their own. It receives requests as they are, before their client
@@ -8,7 +7,6 @@ import dev.corrosion.Internal;
  *
  * @param path the path and everything below it, with a leading slash and without a trailing one
  */
-@Internal
 public record ApiMount(String path, ApiHandler handler) {
 
     public ApiMount {

@@ -1,6 +1,5 @@
 package dev.corrosion.http;
 
-import dev.corrosion.Internal;
 import dev.corrosion.internal.access.TokenFile;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -11,7 +10,6 @@ import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 
 /** Request that a server passes to {@link HttpApi#handle}. Each instance is handled once. */
-@Internal
 public interface ApiRequest {
 
     /** Returns the HTTP method, such as {@code POST}. */

@@ -1,6 +1,5 @@
 package dev.corrosion.http;
 
-import dev.corrosion.Internal;
 import dev.corrosion.Statement;
 import dev.corrosion.client.protocol.AgentMessage;
 import dev.corrosion.client.protocol.ClientMessage;
@@ -24,7 +23,6 @@ import org.jspecify.annotations.Nullable;
  * Session of a client that is connected to this node as its agent. It executes operations, and statements that the client has
  * left for when it is gone. The server calls all methods on the event loop of the connection.
  */
-@Internal
 public final class ClientSession {
 
     /** Maximum number of operations of a client that run at a time. */

@@ -3,7 +3,6 @@ package dev.corrosion.http;
 import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.DataSourceOptions;
-import dev.corrosion.Internal;
 import dev.corrosion.OverloadedException;
 import dev.corrosion.client.protocol.SessionCodec;
 import dev.corrosion.internal.DatabaseNames;
@@ -29,7 +28,6 @@ import reactor.core.publisher.Mono;
  * HTTP API of a node, independent of the server that receives the requests. Authenticates requests, routes them and creates the
  * responses. Thread-safe; does not block the calling thread.
  */
-@Internal
 public final class HttpApi implements ApiHandler, AutoCloseable {
 
     private static final Logger log = LoggerFactory.getLogger(HttpApi.class);

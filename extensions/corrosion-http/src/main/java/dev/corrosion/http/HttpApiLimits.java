@@ -1,6 +1,5 @@
 package dev.corrosion.http;
 
-import dev.corrosion.Internal;
 import java.time.Duration;
 
 /**
@@ -13,7 +12,6 @@ import java.time.Duration;
  * @param rows maximum number of rows in the result of a query
  * @param queryTimeout maximum duration of a query whose request has no timeout parameter
  */
-@Internal
 public record HttpApiLimits(
         long bodyBytes, int statements, int requests, int streams, long rows, Duration queryTimeout) {
 

@@ -1,6 +1,5 @@
 package dev.corrosion.http;
 
-import dev.corrosion.Internal;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -12,7 +11,6 @@ import java.util.Set;
  * @param durable whether subscriptions are kept on disk, so that clients can resume them after a restart or a crash of the node
  * @param limits limits of requests and results
  */
-@Internal
 public record HttpApiOptions(List<AccessToken> tokens, boolean durable, HttpApiLimits limits) {
 
     /** Default options: no tokens, durable subscriptions, default limits. */

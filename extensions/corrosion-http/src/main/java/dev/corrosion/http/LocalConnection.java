@@ -1,6 +1,5 @@
 package dev.corrosion.http;
 
-import dev.corrosion.Internal;
 import dev.corrosion.internal.access.LocalUsers;
 import dev.corrosion.internal.access.TokenFile;
 import java.net.InetSocketAddress;
@@ -9,7 +8,6 @@ import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 
 /** Connection to a loopback port that has no tokens. Its user is looked up when a request first needs more than discovery. */
-@Internal
 public final class LocalConnection {
 
     private final LocalUsers users;

@@ -1,13 +1,11 @@
 package dev.corrosion.http;
 
-import dev.corrosion.Internal;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Prevents DNS rebinding. A server without authentication is reachable by local clients only, but a web page can resolve the name
  * of its own host to a loopback address. The request then has that name in its Host header.
  */
-@Internal
 public final class LocalHost {
 
     private LocalHost() {}

@@ -1,9 +1,7 @@
 package dev.corrosion.http;
 
-import dev.corrosion.Internal;
 
 /** Thrown if the body of a request cannot be read. */
-@Internal
 public final class RequestBodyException extends RuntimeException {
 
     private static final int TOO_SLOW = 408;

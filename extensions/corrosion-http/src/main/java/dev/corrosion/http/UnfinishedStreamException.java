@@ -1,12 +1,10 @@
 package dev.corrosion.http;
 
-import dev.corrosion.Internal;
 
 /**
  * Signals that a stream was interrupted: the node is shutting down, the client was too slow, or the query can no longer be
  * followed. Servers have to abort the response, since clients resume only after a failure and not after a regular end.
  */
-@Internal
 public final class UnfinishedStreamException extends RuntimeException {
 
     private static final long serialVersionUID = 1L;

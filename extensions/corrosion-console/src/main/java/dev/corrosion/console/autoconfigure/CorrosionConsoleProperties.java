@@ -1,6 +1,5 @@
 package dev.corrosion.console.autoconfigure;
 
-import dev.corrosion.Internal;
 import dev.corrosion.http.AccessToken.Scope;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -17,7 +16,6 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  *     change data and start operations in the console. A token of corrosion.http.tokens needs the scope write instead.
  */
 @ConfigurationProperties("corrosion.console")
-@Internal
 public record CorrosionConsoleProperties(
         @DefaultValue("false") boolean enabled,
         @DefaultValue("/corrosion") String path,

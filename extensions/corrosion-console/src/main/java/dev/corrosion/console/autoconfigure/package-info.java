@@ -1,5 +1,7 @@
 /** Spring Boot auto-configuration of the console. */
+@Internal
 @NullMarked
 package dev.corrosion.console.autoconfigure;
 
+import dev.corrosion.Internal;
 import org.jspecify.annotations.NullMarked;

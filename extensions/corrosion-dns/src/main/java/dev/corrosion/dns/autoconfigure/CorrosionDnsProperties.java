@@ -1,6 +1,5 @@
 package dev.corrosion.dns.autoconfigure;
 
-import dev.corrosion.Internal;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -23,7 +22,6 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param limits Limits of answers and connections.
  */
 @ConfigurationProperties("corrosion.dns")
-@Internal
 public record CorrosionDnsProperties(
         @Nullable Integer port,
         @DefaultValue("127.0.0.1") String host,

@@ -1,7 +1,6 @@
 package dev.corrosion.dns.autoconfigure;
 
 import dev.corrosion.Corrosion;
-import dev.corrosion.Internal;
 import dev.corrosion.discovery.CorrosionDiscovery;
 import dev.corrosion.dns.catalog.CatalogFollower;
 import dev.corrosion.dns.server.DnsServer;
@@ -16,7 +15,6 @@ import org.springframework.context.SmartLifecycle;
  * Starts the DNS server, and stops it in the same phase as the web server of the HTTP API: after the registrations of this
  * application have been removed.
  */
-@Internal
 public final class DnsServerLifecycle extends ServerLifecycle implements SmartLifecycle {
 
     private static final Logger log = LoggerFactory.getLogger(DnsServerLifecycle.class);

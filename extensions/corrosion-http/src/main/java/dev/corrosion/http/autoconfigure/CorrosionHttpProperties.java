@@ -2,7 +2,6 @@ package dev.corrosion.http.autoconfigure;
 
 import dev.corrosion.CorrosionException;
 import dev.corrosion.DurationRange;
-import dev.corrosion.Internal;
 import dev.corrosion.Secrets;
 import dev.corrosion.http.AccessToken;
 import dev.corrosion.http.HttpApiLimits;
@@ -38,7 +37,6 @@ import org.springframework.util.unit.DataSize;
  * @param limits Limits of requests, results and connections.
  */
 @ConfigurationProperties("corrosion.http")
-@Internal
 public record CorrosionHttpProperties(
         @Nullable Integer port,
         @DefaultValue("127.0.0.1") String host,

@@ -1,6 +1,5 @@
 package dev.corrosion.http.autoconfigure;
 
-import dev.corrosion.Internal;
 import dev.corrosion.http.HttpApi;
 import dev.corrosion.http.server.HttpServer;
 import dev.corrosion.http.server.HttpServerOptions;
@@ -10,7 +9,6 @@ import org.slf4j.LoggerFactory;
 import org.springframework.context.SmartLifecycle;
 
 /** Starts the web server of the HTTP API and stops it in the same phases as the web server of an application. */
-@Internal
 public final class HttpServerLifecycle extends ServerLifecycle implements SmartLifecycle {
 
     private static final Logger log = LoggerFactory.getLogger(HttpServerLifecycle.class);

@@ -2,7 +2,6 @@ package dev.corrosion.postgres.autoconfigure;
 
 import dev.corrosion.CorrosionException;
 import dev.corrosion.DurationRange;
-import dev.corrosion.Internal;
 import dev.corrosion.internal.access.Token;
 import dev.corrosion.postgres.server.PostgresLimits;
 import dev.corrosion.postgres.server.PostgresOptions;
@@ -25,7 +24,6 @@ import org.springframework.util.unit.DataSize;
  * @param limits Limits of connections and statements.
  */
 @ConfigurationProperties("corrosion.postgres")
-@Internal
 public record CorrosionPostgresProperties(
         @Nullable Integer port,
         @DefaultValue("127.0.0.1") String host,

@@ -1,6 +1,5 @@
 package dev.corrosion.postgres.autoconfigure;
 
-import dev.corrosion.Internal;
 import dev.corrosion.postgres.server.PostgresOptions;
 import dev.corrosion.postgres.server.PostgresServer;
 import dev.corrosion.spring.CorrosionDatabases;
@@ -10,7 +9,6 @@ import org.slf4j.LoggerFactory;
 import org.springframework.context.SmartLifecycle;
 
 /** Starts the server for clients of PostgreSQL and stops it in the same phases as the web server of an application. */
-@Internal
 public final class PostgresServerLifecycle extends ServerLifecycle implements SmartLifecycle {
 
     private static final Logger log = LoggerFactory.getLogger(PostgresServerLifecycle.class);

@@ -1,5 +1,6 @@
 package dev.corrosion.test.autoconfigure;
 
+import dev.corrosion.Internal;
 import dev.corrosion.CorrosionOptions;
 import dev.corrosion.spring.autoconfigure.CorrosionAgentClientAutoConfiguration;
 import dev.corrosion.spring.autoconfigure.CorrosionAutoConfiguration;
@@ -21,6 +22,7 @@ import org.springframework.core.env.Environment;
  */
 @AutoConfiguration(before = {CorrosionAgentClientAutoConfiguration.class, CorrosionAutoConfiguration.class})
 @ConditionalOnBooleanProperty(name = "corrosion.enabled", matchIfMissing = true)
+@Internal
 public final class CorrosionTestAutoConfiguration {
 
     @Bean
