@@ -1,6 +1,6 @@
 package dev.corrosion.config;
 
-import dev.corrosion.internal.access.Token;
+import dev.corrosion.internal.access.AccessToken;
 import dev.corrosion.spring.internal.PropertySnapshot;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -129,7 +129,7 @@ final class NodeProperties {
             // A shorter text, such as the password "secret", may be part of a value by chance.
             Stream.of(value.split(","))
                     .map(String::strip)
-                    .filter(secret -> secret.length() >= Token.MIN_SECRET)
+                    .filter(secret -> secret.length() >= AccessToken.MIN_SECRET)
                     .forEach(secrets::add);
         }
     }

@@ -1,7 +1,7 @@
 package dev.corrosion.console;
 
-import dev.corrosion.http.AccessToken;
-import dev.corrosion.http.AccessToken.Scope;
+import dev.corrosion.internal.access.AccessToken;
+import dev.corrosion.internal.access.Scope;
 import java.util.List;
 import java.util.Set;
 

@@ -1,6 +1,6 @@
 package dev.corrosion.console;
 
-import dev.corrosion.http.AccessToken.Scope;
+import dev.corrosion.internal.access.Scope;
 import dev.corrosion.http.ApiRequest;
 import java.util.List;
 import java.util.Map;

@@ -1,5 +1,6 @@
 package dev.corrosion.http;
 
+import dev.corrosion.internal.access.Scope;
 import dev.corrosion.internal.access.TokenFile;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -62,7 +63,7 @@ public interface ApiRequest {
      * Returns what the client may do without an access token, if whoever passes the request has decided that; null if the access
      * tokens decide, which is the default.
      */
-    default @Nullable Set<AccessToken.Scope> granted() {
+    default @Nullable Set<Scope> granted() {
         return null;
     }
 

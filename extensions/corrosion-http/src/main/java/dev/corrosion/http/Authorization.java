@@ -1,5 +1,7 @@
 package dev.corrosion.http;
 
+import dev.corrosion.internal.access.AccessToken;
+import dev.corrosion.internal.access.Scope;
 import dev.corrosion.internal.Sha256;
 import dev.corrosion.internal.access.Caller;
 import dev.corrosion.internal.access.TokenFile;
@@ -61,9 +63,9 @@ final class Authorization {
      *     configured and the request may come from a web page of another site
      */
     Caller caller(ApiRequest request) {
-        Set<AccessToken.Scope> granted = request.granted();
+        Set<Scope> granted = request.granted();
         if (granted != null) {
-            return new Caller("", AccessToken.internal(granted), Set.of());
+            return new Caller("", granted, Set.of());
         }
         if (tokens.isEmpty()) {
             return request.hasCertificate() ? Caller.TRUSTED : local(request);

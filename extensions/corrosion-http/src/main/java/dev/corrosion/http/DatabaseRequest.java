@@ -1,5 +1,6 @@
 package dev.corrosion.http;
 
+import dev.corrosion.internal.access.Scope;
 import dev.corrosion.internal.DatabaseNames;
 import dev.corrosion.internal.access.TokenFile;
 import java.util.List;
@@ -61,7 +62,7 @@ record DatabaseRequest(ApiRequest request, String database, String path) impleme
     }
 
     @Override
-    public @Nullable Set<AccessToken.Scope> granted() {
+    public @Nullable Set<Scope> granted() {
         return request.granted();
     }
 

@@ -1,5 +1,6 @@
 package dev.corrosion.http;
 
+import dev.corrosion.internal.access.AccessToken;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;

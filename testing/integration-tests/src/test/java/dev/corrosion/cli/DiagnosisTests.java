@@ -3,6 +3,7 @@ package dev.corrosion.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.corrosion.internal.access.Scope;
 import com.jayway.jsonpath.JsonPath;
 import dev.corrosion.ActorId;
 import dev.corrosion.Corrosion;
@@ -19,7 +20,7 @@ import dev.corrosion.console.Console;
 import dev.corrosion.console.ConsoleOptions;
 import dev.corrosion.discovery.catalog.CatalogTables;
 import dev.corrosion.discovery.Standing;
-import dev.corrosion.http.AccessToken;
+import dev.corrosion.internal.access.AccessToken;
 import dev.corrosion.http.HttpApi;
 import dev.corrosion.http.HttpApiLimits;
 import dev.corrosion.http.HttpApiOptions;
@@ -85,8 +86,8 @@ class DiagnosisTests {
                         ? with(real.status(), List.of(members))
                         : method.invoke(real, arguments));
         List<AccessToken> tokens = List.of(
-                new AccessToken("operator", OPERATOR, Set.of(AccessToken.Scope.READ), Set.of()),
-                new AccessToken("limited", LIMITED, Set.of(AccessToken.Scope.READ), Set.of("machines")));
+                new AccessToken("operator", OPERATOR, Set.of(Scope.READ), Set.of()),
+                new AccessToken("limited", LIMITED, Set.of(Scope.READ), Set.of("machines")));
         console = new Console(node, Map.of(), new ConsoleOptions("/console", tokens, Set.of(), false));
         api = new HttpApi(node, new HttpApiOptions(tokens, false, HttpApiLimits.DEFAULT), List.of(), List.of(console.onPortOfApi()), Map.of());
         server = HttpServer.start(api, HttpServerOptions.of("127.0.0.1", 0));

@@ -3,8 +3,8 @@ package dev.corrosion.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.corrosion.cli.TestAgent.Result;
-import dev.corrosion.http.AccessToken;
-import dev.corrosion.http.AccessToken.Scope;
+import dev.corrosion.internal.access.AccessToken;
+import dev.corrosion.internal.access.Scope;
 import dev.corrosion.http.HttpApiLimits;
 import dev.corrosion.http.HttpApiOptions;
 import java.io.IOException;

@@ -1,6 +1,6 @@
 package dev.corrosion.console.autoconfigure;
 
-import dev.corrosion.http.AccessToken.Scope;
+import dev.corrosion.internal.access.Scope;
 import java.util.Set;
 import java.util.regex.Pattern;
 import org.springframework.boot.context.properties.ConfigurationProperties;

@@ -1,6 +1,6 @@
 package dev.corrosion.console.mvc;
 
-import dev.corrosion.http.AccessToken.Scope;
+import dev.corrosion.internal.access.Scope;
 import dev.corrosion.http.ApiHandler;
 import dev.corrosion.http.ApiResponse;
 import dev.corrosion.http.UnfinishedStreamException;

@@ -1,6 +1,6 @@
 package dev.corrosion.console.mvc;
 
-import dev.corrosion.http.AccessToken.Scope;
+import dev.corrosion.internal.access.Scope;
 import dev.corrosion.http.ApiRequest;
 import dev.corrosion.http.RequestBodyException;
 import jakarta.servlet.http.HttpServletRequest;

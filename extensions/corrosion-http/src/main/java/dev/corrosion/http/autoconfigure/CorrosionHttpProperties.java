@@ -1,9 +1,10 @@
 package dev.corrosion.http.autoconfigure;
 
+import dev.corrosion.internal.access.Scope;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.DurationRange;
 import dev.corrosion.Secrets;
-import dev.corrosion.http.AccessToken;
+import dev.corrosion.internal.access.AccessToken;
 import dev.corrosion.http.HttpApiLimits;
 import dev.corrosion.http.HttpApiOptions;
 import dev.corrosion.http.server.HttpServerOptions;
@@ -77,7 +78,7 @@ public record CorrosionHttpProperties(
     public record Token(
             String name,
             String token,
-            @DefaultValue("read") Set<AccessToken.Scope> scopes,
+            @DefaultValue("read") Set<Scope> scopes,
             @DefaultValue Set<String> tables) {
 
         /** Omits the secret. */

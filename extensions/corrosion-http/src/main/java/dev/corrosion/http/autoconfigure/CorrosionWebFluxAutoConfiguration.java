@@ -1,6 +1,6 @@
 package dev.corrosion.http.autoconfigure;
 
-import dev.corrosion.http.AccessToken.Scope;
+import dev.corrosion.internal.access.Scope;
 import dev.corrosion.http.HttpApi;
 import dev.corrosion.http.webflux.WebFluxMount;
 import dev.corrosion.internal.access.TokenFile;

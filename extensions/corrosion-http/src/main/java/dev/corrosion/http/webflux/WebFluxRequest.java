@@ -1,6 +1,6 @@
 package dev.corrosion.http.webflux;
 
-import dev.corrosion.http.AccessToken.Scope;
+import dev.corrosion.internal.access.Scope;
 import dev.corrosion.http.ApiRequest;
 import dev.corrosion.http.RequestBodyException;
 import dev.corrosion.internal.access.TokenFile;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import dev.corrosion.internal.access.Scope;
 import dev.corrosion.ActorId;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.Row;
@@ -19,7 +20,7 @@ import dev.corrosion.build.FailingDisk;
 import dev.corrosion.client.ClientOptions;
 import dev.corrosion.client.CorrosionClient;
 import dev.corrosion.client.UnknownOutcomeException;
-import dev.corrosion.http.AccessToken;
+import dev.corrosion.internal.access.AccessToken;
 import dev.corrosion.http.HttpApiLimits;
 import dev.corrosion.http.HttpApiOptions;
 import dev.corrosion.sql.SkipTriggers;
@@ -257,7 +258,7 @@ class ClientSessionTests {
     @Test
     void refusesClientWithoutValidToken(@TempDir Path other) {
         String secret = "bXkgdG9rZW4gZm9yIHRoZSBzZXNzaW9uIHRlc3Rz";
-        AccessToken token = new AccessToken("reader", secret, Set.of(AccessToken.Scope.READ), Set.of("todo"));
+        AccessToken token = new AccessToken("reader", secret, Set.of(Scope.READ), Set.of("todo"));
         HttpApiOptions tokens = new HttpApiOptions(List.of(token), true, HttpApiLimits.DEFAULT);
         try (TestServer guarded = TestServer.start(other, tokens)) {
             ClientOptions options = options(guarded.port());
@@ -276,12 +277,12 @@ class ClientSessionTests {
 
     @Test
     void letsOnlyTokensWithAllRightsSkipTriggers(@TempDir Path other) {
-        Set<AccessToken.Scope> both = Set.of(AccessToken.Scope.READ, AccessToken.Scope.WRITE);
+        Set<Scope> both = Set.of(Scope.READ, Scope.WRITE);
         String secret = "bXkgdG9rZW4gZm9yIHRoZSBzZXNzaW9uIHRlc3Rz";
         List<AccessToken> tokens = List.of(
                 new AccessToken("all", secret + "all", both, Set.of()),
                 new AccessToken("table", secret + "table", both, Set.of("todo")),
-                new AccessToken("writer", secret + "writer", Set.of(AccessToken.Scope.WRITE), Set.of()));
+                new AccessToken("writer", secret + "writer", Set.of(Scope.WRITE), Set.of()));
         try (TestServer guarded = TestServer.start(other, new HttpApiOptions(tokens, true, HttpApiLimits.DEFAULT))) {
             ClientOptions options = options(guarded.port());
             for (String token : List.of("table", "writer")) {

@@ -2,7 +2,7 @@ package dev.corrosion.postgres.autoconfigure;
 
 import dev.corrosion.CorrosionException;
 import dev.corrosion.DurationRange;
-import dev.corrosion.internal.access.Token;
+import dev.corrosion.internal.access.AccessToken;
 import dev.corrosion.postgres.server.PostgresLimits;
 import dev.corrosion.postgres.server.PostgresOptions;
 import dev.corrosion.postgres.server.TlsUpgrade;
@@ -66,7 +66,7 @@ public record CorrosionPostgresProperties(
             @DefaultValue("60s") Duration statementTimeout,
             @DefaultValue("30s") Duration idleTimeout) {}
 
-    PostgresOptions options(@Nullable TlsUpgrade tls, List<Token> tokens) {
+    PostgresOptions options(@Nullable TlsUpgrade tls, List<AccessToken> tokens) {
         try {
             require("startup-timeout", limits.startupTimeout());
             require("statement-timeout", limits.statementTimeout());

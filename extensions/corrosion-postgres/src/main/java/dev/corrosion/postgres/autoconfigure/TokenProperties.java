@@ -3,7 +3,7 @@ package dev.corrosion.postgres.autoconfigure;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.Secrets;
 import dev.corrosion.internal.access.Scope;
-import dev.corrosion.internal.access.Token;
+import dev.corrosion.internal.access.AccessToken;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -21,14 +21,14 @@ record TokenProperties(
 
     private static final String TOKENS = "corrosion.http.tokens";
 
-    static List<Token> bind(Environment environment) {
-        List<Token> tokens = new ArrayList<>();
+    static List<AccessToken> bind(Environment environment) {
+        List<AccessToken> tokens = new ArrayList<>();
         for (TokenProperties entry : Binder.get(environment)
                 .bind(TOKENS, Bindable.listOf(TokenProperties.class))
                 .orElseGet(List::of)) {
             try {
                 String secret = Secrets.require(entry.token, TOKENS + "[" + tokens.size() + "].token");
-                tokens.add(new Token(entry.name, secret, entry.scopes, entry.tables));
+                tokens.add(new AccessToken(entry.name, secret, entry.scopes, entry.tables));
             } catch (IllegalArgumentException e) {
                 throw new CorrosionException("invalid corrosion.http.* properties: " + e.getMessage(), e);
             }

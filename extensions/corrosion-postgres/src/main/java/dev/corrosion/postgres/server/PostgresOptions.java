@@ -1,7 +1,7 @@
 package dev.corrosion.postgres.server;
 
 import dev.corrosion.internal.access.Scope;
-import dev.corrosion.internal.access.Token;
+import dev.corrosion.internal.access.AccessToken;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -20,7 +20,7 @@ public record PostgresOptions(
         @Nullable TlsUpgrade tls,
         boolean requiresCertificate,
         PostgresLimits limits,
-        List<Token> users) {
+        List<AccessToken> users) {
 
     private static final int MAX_PORT = 65_535;
 

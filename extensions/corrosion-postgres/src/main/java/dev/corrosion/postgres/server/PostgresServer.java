@@ -9,7 +9,7 @@ import dev.corrosion.internal.Quietly;
 import dev.corrosion.internal.access.Caller;
 import dev.corrosion.internal.access.LocalUsers;
 import dev.corrosion.internal.access.SocketOwners;
-import dev.corrosion.internal.access.Token;
+import dev.corrosion.internal.access.AccessToken;
 import dev.corrosion.internal.access.TokenFile;
 import dev.corrosion.postgres.catalog.Catalog;
 import dev.corrosion.postgres.protocol.ScramUsers;
@@ -50,7 +50,7 @@ public final class PostgresServer implements AutoCloseable {
     /** Null if clients need a token or a certificate. */
     private final @Nullable LocalUsers localUsers;
 
-    private @Nullable ScramUsers<Token> users;
+    private @Nullable ScramUsers<AccessToken> users;
 
     private PostgresServer(
             Corrosion global,
@@ -175,14 +175,14 @@ public final class PostgresServer implements AutoCloseable {
         }
     }
 
-    private synchronized ScramUsers<Token> users() {
-        ScramUsers<Token> known = users;
+    private synchronized ScramUsers<AccessToken> users() {
+        ScramUsers<AccessToken> known = users;
         if (known == null) {
             TokenFile file = localUsers == null ? null : localUsers.token();
-            List<Token> tokens = file == null
+            List<AccessToken> tokens = file == null
                     ? options.users()
-                    : List.of(new Token(Startup.USER_OF_FILE, file.secret(), Caller.TRUSTED.scopes(), Set.of()));
-            known = new ScramUsers<>(tokens, Token::name, Token::secret);
+                    : List.of(new AccessToken(Startup.USER_OF_FILE, file.secret(), Caller.TRUSTED.scopes(), Set.of()));
+            known = new ScramUsers<>(tokens, AccessToken::name, AccessToken::secret);
             users = known;
         }
         return known;

@@ -4,7 +4,7 @@ import dev.corrosion.Corrosion;
 import dev.corrosion.internal.Threads;
 import dev.corrosion.internal.access.Caller;
 import dev.corrosion.internal.access.LocalUsers;
-import dev.corrosion.internal.access.Token;
+import dev.corrosion.internal.access.AccessToken;
 import dev.corrosion.internal.access.TokenFile;
 import dev.corrosion.postgres.protocol.FatalException;
 import dev.corrosion.postgres.protocol.Message;
@@ -45,7 +45,7 @@ final class Startup {
     private static final int SASL_FINAL = 12;
 
     private final PostgresOptions options;
-    private final Supplier<ScramUsers<Token>> users;
+    private final Supplier<ScramUsers<AccessToken>> users;
     private final @Nullable LocalUsers localUsers;
     private final Wire wire;
 
@@ -53,7 +53,7 @@ final class Startup {
      * @param users called when a client authenticates, since the keys of the passwords take a while
      * @param localUsers null if clients need a token or a certificate
      */
-    Startup(PostgresOptions options, Supplier<ScramUsers<Token>> users, @Nullable LocalUsers localUsers, Wire wire) {
+    Startup(PostgresOptions options, Supplier<ScramUsers<AccessToken>> users, @Nullable LocalUsers localUsers, Wire wire) {
         this.localUsers = localUsers;
         this.options = options;
         this.users = users;
@@ -185,7 +185,7 @@ final class Startup {
     }
 
     private Caller byPassword(String user) throws IOException {
-        ScramExchange<Token> exchange = new ScramExchange<>(users.get(), user);
+        ScramExchange<AccessToken> exchange = new ScramExchange<>(users.get(), user);
         PgBuffer mechanisms = wire.out().begin('R').writeInt(SASL);
         MessageWriter.string(mechanisms, ScramExchange.MECHANISM).writeByte(0);
         wire.out().end();

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.corrosion.http.autoconfigure.CorrosionHttpProperties;
 import dev.corrosion.internal.access.Scope;
-import dev.corrosion.internal.access.Token;
+import dev.corrosion.internal.access.AccessToken;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.context.properties.bind.Binder;
@@ -23,13 +23,10 @@ class TokenPropertiesTests {
 
     @Test
     void grantsWhatTheHttpApiGrants() {
-        List<Token> expected =
+        List<AccessToken> expected =
                 Binder.get(environment)
                         .bindOrCreate("corrosion.http", CorrosionHttpProperties.class)
-                        .accessTokens()
-                        .stream()
-                        .map(t -> new Token(t.name(), t.secret(), Scope.convert(t.scopes(), Scope.class), t.tables()))
-                        .toList();
+                        .accessTokens();
 
         assertThat(TokenProperties.bind(environment)).hasSize(2).isEqualTo(expected);
         assertThat(TokenProperties.bind(new MockEnvironment())).isEmpty();

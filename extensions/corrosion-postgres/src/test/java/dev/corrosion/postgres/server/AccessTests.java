@@ -8,7 +8,7 @@ import dev.corrosion.DataSourceOptions;
 import dev.corrosion.Statement;
 import dev.corrosion.build.BusyWriter;
 import dev.corrosion.internal.access.Scope;
-import dev.corrosion.internal.access.Token;
+import dev.corrosion.internal.access.AccessToken;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -45,7 +45,7 @@ class AccessTests {
 
     @BeforeAll
     static void start() {
-        List<Token> tokens = List.of(
+        List<AccessToken> tokens = List.of(
                 token("shop", Set.of(Scope.APPLICATION), Set.of()),
                 token("admin", Set.of(Scope.READ, Scope.WRITE), Set.of()),
                 token("reader", Set.of(Scope.READ), Set.of()),
@@ -58,8 +58,8 @@ class AccessTests {
         node.corrosion.write(Statement.of("INSERT INTO todo (id, title) VALUES (1, 'milk')"));
     }
 
-    private static Token token(String name, Set<Scope> scopes, Set<String> tables) {
-        return new Token(name, SECRET + name, scopes, tables);
+    private static AccessToken token(String name, Set<Scope> scopes, Set<String> tables) {
+        return new AccessToken(name, SECRET + name, scopes, tables);
     }
 
     @AfterAll

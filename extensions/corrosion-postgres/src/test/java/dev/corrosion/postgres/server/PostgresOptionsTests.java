@@ -3,7 +3,7 @@ package dev.corrosion.postgres.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.corrosion.internal.access.Scope;
-import dev.corrosion.internal.access.Token;
+import dev.corrosion.internal.access.AccessToken;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -14,7 +14,7 @@ class PostgresOptionsTests {
 
     @Test
     void doesNotPrintSecrets() {
-        Token token = new Token("writer", SECRET, Set.of(Scope.WRITE), Set.of());
+        AccessToken token = new AccessToken("writer", SECRET, Set.of(Scope.WRITE), Set.of());
 
         PostgresOptions options =
                 new PostgresOptions("127.0.0.1", 0, null, false, PostgresLimits.DEFAULT, List.of(token));

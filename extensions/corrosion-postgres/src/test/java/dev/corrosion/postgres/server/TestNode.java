@@ -2,7 +2,7 @@ package dev.corrosion.postgres.server;
 
 import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionOptions;
-import dev.corrosion.internal.access.Token;
+import dev.corrosion.internal.access.AccessToken;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -40,7 +40,7 @@ final class TestNode implements AutoCloseable {
         return new TestNode(directory, PostgresOptions.local(0));
     }
 
-    static TestNode start(Path directory, List<Token> tokens) {
+    static TestNode start(Path directory, List<AccessToken> tokens) {
         return new TestNode(
                 directory, new PostgresOptions("127.0.0.1", 0, null, false, PostgresLimits.DEFAULT, tokens));
     }

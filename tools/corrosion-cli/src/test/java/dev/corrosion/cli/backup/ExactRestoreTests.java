@@ -3,6 +3,7 @@ package dev.corrosion.cli.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.corrosion.internal.access.Scope;
 import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionOptions;
 import dev.corrosion.Statement;
@@ -10,7 +11,7 @@ import dev.corrosion.WriteResult;
 import dev.corrosion.cli.TestAgent;
 import dev.corrosion.cli.TestAgent.Result;
 import dev.corrosion.crdt.PackedKey;
-import dev.corrosion.http.AccessToken;
+import dev.corrosion.internal.access.AccessToken;
 import dev.corrosion.http.HttpApiLimits;
 import dev.corrosion.http.HttpApiOptions;
 import java.io.IOException;
@@ -139,7 +140,7 @@ class ExactRestoreTests {
     void tokenForOneTableRestoresItUnlessItHasTriggers() {
         Path backup = backupOf(OUTBOX, "INSERT INTO orders VALUES (1, 2)");
         String secret = "bXkgdG9rZW4gZm9yIHRoZSByZXN0b3JlIHRlc3Rz";
-        Set<AccessToken.Scope> scopes = Set.of(AccessToken.Scope.READ, AccessToken.Scope.WRITE);
+        Set<Scope> scopes = Set.of(Scope.READ, Scope.WRITE);
         TestAgent agent = start(
                 OUTBOX,
                 new AccessToken("some", secret, scopes, Set.of("orders", "outbox")),

@@ -2,10 +2,11 @@ package dev.corrosion.cli.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.corrosion.internal.access.Scope;
 import dev.corrosion.Statement;
 import dev.corrosion.cli.TestAgent;
 import dev.corrosion.cli.TestAgent.Result;
-import dev.corrosion.http.AccessToken;
+import dev.corrosion.internal.access.AccessToken;
 import dev.corrosion.http.HttpApiLimits;
 import dev.corrosion.http.HttpApiOptions;
 import java.io.IOException;
@@ -164,7 +165,7 @@ class ConfigImportTests {
     @Test
     void tokenThatCannotReadReplacesLists(@TempDir Path directory) throws IOException {
         String secret = "writer-0123456789abcdef";
-        AccessToken token = new AccessToken("writer", secret, Set.of(AccessToken.Scope.WRITE), Set.of());
+        AccessToken token = new AccessToken("writer", secret, Set.of(Scope.WRITE), Set.of());
         try (TestAgent guarded =
                 new TestAgent(directory, "", new HttpApiOptions(List.of(token), true, HttpApiLimits.DEFAULT))) {
             for (String text : List.of("{a: [1, 2], b: x, c: [1], d: 1}", "{a: [1], b: [1], c: x}")) {

@@ -6,12 +6,12 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /** Entry of {@code corrosion.http.tokens}: a secret, and the permissions of the {@link Caller} who knows it. */
-public record Token(String name, String secret, Set<Scope> scopes, Set<String> tables) {
+public record AccessToken(String name, String secret, Set<Scope> scopes, Set<String> tables) {
 
     /** Minimum length of a secret in characters. */
     public static final int MIN_SECRET = 16;
 
-    public Token {
+    public AccessToken {
         if (name.isBlank()) {
             throw new IllegalArgumentException("the name of a token must not be blank");
         }
@@ -35,6 +35,6 @@ public record Token(String name, String secret, Set<Scope> scopes, Set<String> t
     /** Omits the secret. */
     @Override
     public String toString() {
-        return "Token[name=" + name + ", scopes=" + scopes + ", tables=" + tables + "]";
+        return "AccessToken[name=" + name + ", scopes=" + scopes + ", tables=" + tables + "]";
     }
 }
