@@ -75,7 +75,8 @@ final class ClusterTransport {
 
     /** Returns a lookup of the addresses of the seed nodes. */
     static SeedHosts seeds(CorrosionOptions options) {
-        return new SeedHosts(options.cluster().bootstrap(), options.cluster().readyNodes(), UncachedLookup.SYSTEM, NAMES_PATIENCE);
+        return new SeedHosts(
+                options.cluster().bootstrap(), options.cluster().readyNodes(), UncachedLookup.SYSTEM, NAMES_PATIENCE);
     }
 
     /** Opens a transport on loopback and closes it, which loads native libraries and ciphers. */

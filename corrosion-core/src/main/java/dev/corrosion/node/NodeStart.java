@@ -57,7 +57,12 @@ final class NodeStart {
         this.host = host;
         this.binding =
                 ClusterBinding.of(options, () -> ClusterTransport.seeds(options).get());
-        this.seeds = new SeedResolver(options.cluster().bootstrap(), options.cluster().readyNodes(), registry, host.names(), host.newExecutor("seeds", 1, 1));
+        this.seeds = new SeedResolver(
+                options.cluster().bootstrap(),
+                options.cluster().readyNodes(),
+                registry,
+                host.names(),
+                host.newExecutor("seeds", 1, 1));
         this.schemaCheck = new SchemaCheck(options, host, binding, seeds, registry);
         this.check = StartCheck.run(
                 options.database(),

@@ -222,7 +222,8 @@ class DeliveryStateTest {
         start(
                 Map.of(),
                 Map.of(),
-                List.of(new Member(OTHER, "node", "", ADDRESS, Member.State.ALIVE, 0, Instant.ofEpochMilli(2000), null)));
+                List.of(new Member(
+                        OTHER, "node", "", ADDRESS, Member.State.ALIVE, 0, Instant.ofEpochMilli(2000), null)));
         other(instance("other", QUERY, 2000, Set.of("me"), Set.of(), false));
         put("a", 1);
         delete("a", 1);
@@ -335,8 +336,8 @@ class DeliveryStateTest {
     void namesRunningRowsOfAnInstanceThatJoins() {
         start(Map.of(), Map.of("a", 1L), List.of(member(OTHER, Member.State.ALIVE)));
         assertThat(calls).hasSize(1);
-        send(new DeliveryEvent.Members(
-                List.of(new Member(OTHER, "node", "", ADDRESS, Member.State.ALIVE, 0, Instant.ofEpochMilli(500_000), null))));
+        send(new DeliveryEvent.Members(List.of(
+                new Member(OTHER, "node", "", ADDRESS, Member.State.ALIVE, 0, Instant.ofEpochMilli(500_000), null))));
         other(instance("other", QUERY + 1, 500_000, Set.of("me"), Set.of(), false)); // has a later query, and takes all
 
         Instance told = lastWrite().instance();
@@ -499,8 +500,8 @@ class DeliveryStateTest {
     @Test
     void saysThatAnotherInstanceHasALaterQuery() {
         start(Map.of(), Map.of("a", 1L), List.of());
-        send(new DeliveryEvent.Members(
-                List.of(new Member(OTHER, "node", "", ADDRESS, Member.State.ALIVE, 0, Instant.ofEpochMilli(500_000), null))));
+        send(new DeliveryEvent.Members(List.of(
+                new Member(OTHER, "node", "", ADDRESS, Member.State.ALIVE, 0, Instant.ofEpochMilli(500_000), null))));
         other(instance("other", QUERY + 1, 500_000, Set.of("me"), Set.of(), false));
         passes(Duration.ofSeconds(30));
         passes(Duration.ofSeconds(30));

@@ -47,7 +47,15 @@ final class ManyInstances implements AutoCloseable {
 
     void add() {
         ActorId id = new ActorId(UUID.randomUUID());
-        members.add(new Member(id, "node", "", new InetSocketAddress(InetAddress.getLoopbackAddress(), 1), Member.State.ALIVE, 0, corrosion.status().startedAt(), null));
+        members.add(new Member(
+                id,
+                "node",
+                "",
+                new InetSocketAddress(InetAddress.getLoopbackAddress(), 1),
+                Member.State.ALIVE,
+                0,
+                corrosion.status().startedAt(),
+                null));
         changes.tryEmitNext(List.copyOf(members)).orThrow();
         instances.add(SharedDelivery.start(
                 new Node(id),

@@ -260,7 +260,8 @@ class ConnectivityTest {
     }
 
     private ConnectivityWarnings node(String... bootstrap) {
-        SeedResolver seeds = new SeedResolver(List.of(bootstrap), null, null, UncachedLookup.SYSTEM, new DirectExecutor());
+        SeedResolver seeds =
+                new SeedResolver(List.of(bootstrap), null, null, UncachedLookup.SYSTEM, new DirectExecutor());
         seeds.resolve(found -> {});
         return new ConnectivityWarnings(
                 new VirtualLoop(),

@@ -1,16 +1,16 @@
 package dev.corrosion.discovery;
 
-import dev.corrosion.discovery.catalog.ServiceName;
-import dev.corrosion.discovery.catalog.CatalogTables;
 import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.Internal;
 import dev.corrosion.Row;
 import dev.corrosion.discovery.catalog.Catalog;
+import dev.corrosion.discovery.catalog.CatalogTables;
 import dev.corrosion.discovery.catalog.Columns;
 import dev.corrosion.discovery.catalog.LiveCatalog;
 import dev.corrosion.discovery.catalog.ManagementServers;
 import dev.corrosion.discovery.catalog.Port;
+import dev.corrosion.discovery.catalog.ServiceName;
 import dev.corrosion.discovery.catalog.SnapshotMap;
 import dev.corrosion.internal.Pool;
 import dev.corrosion.spring.LiveStreams;

@@ -1,7 +1,7 @@
 package dev.corrosion.discovery;
 
-import dev.corrosion.discovery.catalog.ServiceName;
 import dev.corrosion.discovery.InstanceIndex.InstanceEntry;
+import dev.corrosion.discovery.catalog.ServiceName;
 import dev.corrosion.discovery.catalog.Shares;
 import dev.corrosion.discovery.registration.ProcessMarker;
 import io.netty.util.NetUtil;

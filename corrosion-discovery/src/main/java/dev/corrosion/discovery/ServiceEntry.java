@@ -1,11 +1,11 @@
 package dev.corrosion.discovery;
 
-import dev.corrosion.discovery.catalog.ServiceName;
 import dev.corrosion.discovery.InstanceIndex.InstanceEntry;
 import dev.corrosion.discovery.catalog.Catalog;
 import dev.corrosion.discovery.catalog.CatalogRow;
 import dev.corrosion.discovery.catalog.Columns;
 import dev.corrosion.discovery.catalog.ManagementServers;
+import dev.corrosion.discovery.catalog.ServiceName;
 import dev.corrosion.discovery.catalog.Shares;
 import io.netty.util.NetUtil;
 import java.util.ArrayList;

@@ -2,12 +2,12 @@ package dev.corrosion.discovery;
 
 import static dev.corrosion.discovery.catalog.Columns.text;
 
-import dev.corrosion.discovery.catalog.ServiceName;
-import dev.corrosion.discovery.catalog.CatalogTables;
 import dev.corrosion.Row;
 import dev.corrosion.discovery.catalog.CatalogRow;
+import dev.corrosion.discovery.catalog.CatalogTables;
 import dev.corrosion.discovery.catalog.Columns;
 import dev.corrosion.discovery.catalog.InstanceKey;
+import dev.corrosion.discovery.catalog.ServiceName;
 import dev.corrosion.discovery.catalog.Shares;
 import dev.corrosion.spring.StandardJsonParser;
 import java.util.ArrayList;

@@ -5,11 +5,11 @@ import static org.mockito.AdditionalAnswers.delegatesTo;
 import static org.mockito.Mockito.doReturn;
 import static org.mockito.Mockito.mock;
 
-import dev.corrosion.discovery.registration.AbsentNodeReaper;
-import dev.corrosion.discovery.catalog.CatalogTables;
 import dev.corrosion.Corrosion;
 import dev.corrosion.Member;
 import dev.corrosion.Statement;
+import dev.corrosion.discovery.catalog.CatalogTables;
+import dev.corrosion.discovery.registration.AbsentNodeReaper;
 import java.sql.SQLException;
 import java.time.Clock;
 import java.time.Duration;

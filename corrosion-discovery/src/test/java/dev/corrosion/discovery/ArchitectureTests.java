@@ -4,13 +4,7 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
-import static java.util.Map.entry;
 
-import java.util.Set;
-import dev.corrosion.discovery.registration.AbsentNodeReaper;
-import dev.corrosion.discovery.catalog.ServiceName;
-import dev.corrosion.discovery.catalog.CatalogTables;
-import dev.corrosion.discovery.catalog.CallableHost;
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.importer.ImportOption;
@@ -22,7 +16,7 @@ import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 import dev.corrosion.Corrosion;
 import dev.corrosion.discovery.writer.CatalogWrite;
 import java.util.List;
-import java.util.Map;
+import java.util.Set;
 
 /** Enforces the layers that docs/internals/architecture.md describes. */
 @AnalyzeClasses(packages = "dev.corrosion.discovery", importOptions = ImportOption.DoNotIncludeTests.class)

@@ -2,8 +2,8 @@ package dev.corrosion.discovery;
 
 import static org.awaitility.Awaitility.await;
 
-import dev.corrosion.discovery.catalog.CatalogTables;
 import dev.corrosion.MembershipOptions;
+import dev.corrosion.discovery.catalog.CatalogTables;
 import dev.corrosion.test.TestCluster;
 import java.time.Duration;
 

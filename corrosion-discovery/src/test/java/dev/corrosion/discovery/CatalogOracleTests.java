@@ -56,7 +56,8 @@ class CatalogOracleTests {
         try (FakeCluster cluster = new FakeCluster()) {
             RandomCatalogHistory history = new RandomCatalogHistory(cluster, seed);
             LiveStreams streams = new LiveStreams();
-            try (CorrosionDiscovery first = new CorrosionDiscovery(history.localNode(), streams, DiscoveryOptions.DEFAULT);
+            try (CorrosionDiscovery first =
+                            new CorrosionDiscovery(history.localNode(), streams, DiscoveryOptions.DEFAULT);
                     CorrosionDiscovery second =
                             new CorrosionDiscovery(history.localNode(), streams, options("second", false));
                     CorrosionDiscovery everything =
@@ -67,7 +68,8 @@ class CatalogOracleTests {
                     assertAnswers(cluster, second, "second", description);
                     assertAllInstances(cluster, everything, description);
                 }
-                try (CorrosionDiscovery reopened = new CorrosionDiscovery(history.localNode(), streams, DiscoveryOptions.DEFAULT)) {
+                try (CorrosionDiscovery reopened =
+                        new CorrosionDiscovery(history.localNode(), streams, DiscoveryOptions.DEFAULT)) {
                     assertThat(contents(reopened)).as("seed " + seed).isEqualTo(contents(first));
                 }
             }

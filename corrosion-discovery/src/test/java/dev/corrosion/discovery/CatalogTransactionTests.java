@@ -3,10 +3,10 @@ package dev.corrosion.discovery;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.corrosion.discovery.catalog.CatalogTables;
 import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionOptions;
 import dev.corrosion.Statement;
+import dev.corrosion.discovery.catalog.CatalogTables;
 import dev.corrosion.discovery.catalog.LiveCatalog;
 import dev.corrosion.internal.NodeInternals;
 import dev.corrosion.spring.LiveStreams;

@@ -76,7 +76,8 @@ class CorrosionDiscoveryTests {
             assertThat(instance.getInstanceId())
                     .isEqualTo("orders:" + remoteNode.actorId().shortId() + ":9000");
         });
-        assertThat(new CorrosionDiscoveryClient(discovery, 0, OtherDiscoveryClients.NONE).getServices()).containsExactly("orders");
+        assertThat(new CorrosionDiscoveryClient(discovery, 0, OtherDiscoveryClients.NONE).getServices())
+                .containsExactly("orders");
     }
 
     @Test
@@ -242,7 +243,8 @@ class CorrosionDiscoveryTests {
                     .getInstances("mail")
                     .collectList()
                     .toFuture();
-            var blocking = new FutureTask<>(() -> new CorrosionDiscoveryClient(early, 0, OtherDiscoveryClients.NONE).getInstances("mail"));
+            var blocking = new FutureTask<>(
+                    () -> new CorrosionDiscoveryClient(early, 0, OtherDiscoveryClients.NONE).getInstances("mail"));
             Thread caller = new Thread(blocking);
             caller.start();
             await().until(() -> caller.getState() == Thread.State.WAITING);

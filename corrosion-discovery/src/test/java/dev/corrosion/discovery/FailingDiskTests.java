@@ -3,7 +3,6 @@ package dev.corrosion.discovery;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.corrosion.discovery.registration.AbsentNodeReaper;
 import dev.corrosion.Corrosion;
 import dev.corrosion.DataSourceOptions;
 import dev.corrosion.Statement;
@@ -11,6 +10,7 @@ import dev.corrosion.build.BusyWriter;
 import dev.corrosion.build.FailingDisk;
 import dev.corrosion.discovery.catalog.Catalog;
 import dev.corrosion.discovery.catalog.LiveCatalog;
+import dev.corrosion.discovery.registration.AbsentNodeReaper;
 import dev.corrosion.discovery.registration.CorrosionServiceRegistry;
 import dev.corrosion.discovery.registration.Machine;
 import dev.corrosion.spring.LiveStreams;
@@ -34,7 +34,8 @@ class FailingDiskTests {
 
     private final TestCluster cluster = CatalogClusters.start(3);
     private final Corrosion caller = cluster.node(0).corrosion();
-    private final CorrosionDiscovery discovery = new CorrosionDiscovery(caller, new LiveStreams(), DiscoveryOptions.DEFAULT);
+    private final CorrosionDiscovery discovery =
+            new CorrosionDiscovery(caller, new LiveStreams(), DiscoveryOptions.DEFAULT);
 
     @AfterEach
     void close() {

@@ -1,6 +1,5 @@
 package dev.corrosion.discovery;
 
-import dev.corrosion.discovery.catalog.CatalogTables;
 import dev.corrosion.AcknowledgedWrite;
 import dev.corrosion.Acknowledgement;
 import dev.corrosion.ActorId;
@@ -18,6 +17,7 @@ import dev.corrosion.SubscriptionOptions;
 import dev.corrosion.SubscriptionPlan;
 import dev.corrosion.TableUpdate;
 import dev.corrosion.WriteResult;
+import dev.corrosion.discovery.catalog.CatalogTables;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -314,7 +314,25 @@ public final class FakeCluster implements AutoCloseable {
 
         @Override
         public NodeStatus status() {
-            return new NodeStatus(id, "node", new InetSocketAddress(hosts.getOrDefault(id, "127.0.0.1"), 1), startedAt, database, 0, "development", others(id), List.of(), Map.of(), List.of(), Map.of(), List.of(), List.of(), List.of(), NodeActivity.NONE, NodeStatus.Certificates.NONE, NodeStatus.UNKNOWN_SOFTWARE);
+            return new NodeStatus(
+                    id,
+                    "node",
+                    new InetSocketAddress(hosts.getOrDefault(id, "127.0.0.1"), 1),
+                    startedAt,
+                    database,
+                    0,
+                    "development",
+                    others(id),
+                    List.of(),
+                    Map.of(),
+                    List.of(),
+                    Map.of(),
+                    List.of(),
+                    List.of(),
+                    List.of(),
+                    NodeActivity.NONE,
+                    NodeStatus.Certificates.NONE,
+                    NodeStatus.UNKNOWN_SOFTWARE);
         }
 
         @Override

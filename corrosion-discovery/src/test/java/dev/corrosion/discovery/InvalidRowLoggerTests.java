@@ -33,7 +33,8 @@ class InvalidRowLoggerTests {
                     ServiceRows.set("d", "metadata = 'none', zone = 'north'"),
                     ServiceRows.set("e", "tags = '{', scheme = 'ht tp'"),
                     ServiceRows.set("f", "port = 'web'"));
-            try (CorrosionDiscovery discovery = new CorrosionDiscovery(node, new LiveStreams(), DiscoveryOptions.DEFAULT)) {
+            try (CorrosionDiscovery discovery =
+                    new CorrosionDiscovery(node, new LiveStreams(), DiscoveryOptions.DEFAULT)) {
                 cluster.write(ServiceRows.set("a", "updated_at = 1"));
 
                 assertThat(discovery.instances("orders"))

@@ -27,7 +27,8 @@ class LookupAllocationTests {
                             + " INSERT INTO services (instance_id, service, node_id, host, port, status)"
                             + " SELECT 'i' || i, 's' || (i % ?), ?, '10.0.0.1', 80, 'UP' FROM n",
                     INSTANCES, SERVICES, node.actorId().toString()));
-            try (CorrosionDiscovery discovery = new CorrosionDiscovery(node, new LiveStreams(), DiscoveryOptions.DEFAULT)) {
+            try (CorrosionDiscovery discovery =
+                    new CorrosionDiscovery(node, new LiveStreams(), DiscoveryOptions.DEFAULT)) {
                 DiscoveryClient client = new CorrosionDiscoveryClient(discovery, 0, OtherDiscoveryClients.NONE);
                 String[] names = client.getServices().toArray(String[]::new);
                 assertThat(names).hasSize(SERVICES);

@@ -55,7 +55,8 @@ class ManagementServerTests {
     }
 
     private void assertListed(String... services) {
-        assertThat(new CorrosionDiscoveryClient(discovery, 0, OtherDiscoveryClients.NONE).getServices()).containsExactly(services);
+        assertThat(new CorrosionDiscoveryClient(discovery, 0, OtherDiscoveryClients.NONE).getServices())
+                .containsExactly(services);
         assertThat(new CorrosionReactiveDiscoveryClient(discovery, 0)
                         .getServices()
                         .toIterable())

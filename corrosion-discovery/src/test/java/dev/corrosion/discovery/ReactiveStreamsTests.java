@@ -2,7 +2,6 @@ package dev.corrosion.discovery;
 
 import static dev.corrosion.discovery.StreamVerification.tck;
 
-import dev.corrosion.discovery.catalog.CatalogTables;
 import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionOptions;
 import dev.corrosion.Row;
@@ -10,6 +9,7 @@ import dev.corrosion.Statement;
 import dev.corrosion.SubscriptionOptions;
 import dev.corrosion.client.ClientOptions;
 import dev.corrosion.client.CorrosionClient;
+import dev.corrosion.discovery.catalog.CatalogTables;
 import dev.corrosion.http.HttpApi;
 import dev.corrosion.http.HttpApiOptions;
 import dev.corrosion.http.server.HttpServer;

@@ -40,7 +40,8 @@ class RefusedInstanceTests {
     private final FakeCluster cluster = new FakeCluster();
     private final Corrosion caller = cluster.join(1, Instant.EPOCH);
     private final Corrosion lost = cluster.join(2, Instant.EPOCH);
-    private final CorrosionDiscovery discovery = new CorrosionDiscovery(caller, new LiveStreams(), DiscoveryOptions.DEFAULT);
+    private final CorrosionDiscovery discovery =
+            new CorrosionDiscovery(caller, new LiveStreams(), DiscoveryOptions.DEFAULT);
 
     /** Its port refuses connections. */
     private final Socket crashed = new Socket();

@@ -3,12 +3,12 @@ package dev.corrosion.discovery;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.corrosion.discovery.registration.AbsentNodeReaper;
 import dev.corrosion.Corrosion;
 import dev.corrosion.Statement;
 import dev.corrosion.build.Seeds;
 import dev.corrosion.client.ClientOptions;
 import dev.corrosion.client.CorrosionClient;
+import dev.corrosion.discovery.registration.AbsentNodeReaper;
 import dev.corrosion.discovery.registration.CorrosionServiceRegistry;
 import dev.corrosion.discovery.registration.Registrations;
 import dev.corrosion.http.HttpApi;

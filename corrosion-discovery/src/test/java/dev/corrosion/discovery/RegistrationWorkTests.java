@@ -2,10 +2,10 @@ package dev.corrosion.discovery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.corrosion.discovery.catalog.CatalogTables;
 import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionOptions;
 import dev.corrosion.Statement;
+import dev.corrosion.discovery.catalog.CatalogTables;
 import dev.corrosion.discovery.catalog.LiveCatalog;
 import dev.corrosion.discovery.foreign.ForeignRegistry;
 import dev.corrosion.discovery.foreign.ForeignService;

@@ -29,7 +29,8 @@ class ReusedAddressTests {
     void instanceOfLostNodeIsOutIfAnotherNodeHasItsAddress(Member.State state, String nodeHost, int port, String left)
             throws SQLException {
         try (FakeCluster cluster = new FakeCluster();
-                CorrosionDiscovery discovery = new CorrosionDiscovery(cluster.join(1, START), new LiveStreams(), DiscoveryOptions.DEFAULT)) {
+                CorrosionDiscovery discovery =
+                        new CorrosionDiscovery(cluster.join(1, START), new LiveStreams(), DiscoveryOptions.DEFAULT)) {
             Corrosion first = cluster.join(2, START);
             Corrosion second = cluster.join(3, START);
             cluster.changeHost(first, "10.0.0.2");

@@ -23,7 +23,8 @@ class ServiceEntryTests {
                     ServiceRows.instance(node, "web", "web-1", 80),
                     ServiceRows.instance(node, "db", "db-1", 81),
                     Statement.of("UPDATE services SET tags = 'invalid', host = '127.0.0.1'"));
-            try (CorrosionDiscovery discovery = new CorrosionDiscovery(node, new LiveStreams(), DiscoveryOptions.DEFAULT)) {
+            try (CorrosionDiscovery discovery =
+                    new CorrosionDiscovery(node, new LiveStreams(), DiscoveryOptions.DEFAULT)) {
                 assertThat(discovery.currentCatalog().orElseThrow().values())
                         .hasSize(2)
                         .allMatch(CatalogService::hasOnlyIpAddresses);

@@ -3,11 +3,11 @@ package dev.corrosion.discovery;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.corrosion.discovery.catalog.CatalogTables;
 import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionOptions;
 import dev.corrosion.Row;
 import dev.corrosion.Statement;
+import dev.corrosion.discovery.catalog.CatalogTables;
 import dev.corrosion.spring.LiveStreams;
 import java.nio.file.Path;
 import java.sql.SQLException;

@@ -3,8 +3,8 @@ package dev.corrosion.discovery;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.corrosion.discovery.catalog.ServiceName;
 import dev.corrosion.discovery.catalog.CallableHost;
+import dev.corrosion.discovery.catalog.ServiceName;
 import java.net.URI;
 import java.util.Random;
 import java.util.stream.Collectors;

@@ -117,7 +117,25 @@ public final class StubCorrosion implements Corrosion {
     public NodeStatus status() {
         statusCalls.incrementAndGet();
         onStatus.run();
-        return new NodeStatus(actorId(), "stub", new InetSocketAddress(InetAddress.getLoopbackAddress(), 8787), Instant.EPOCH, Path.of("data", "corrosion.db"), 4096, "development", members, List.of("todos"), versions, List.of(), counters, problems, warnings, verifications, activity, NodeStatus.Certificates.NONE, NodeStatus.UNKNOWN_SOFTWARE);
+        return new NodeStatus(
+                actorId(),
+                "stub",
+                new InetSocketAddress(InetAddress.getLoopbackAddress(), 8787),
+                Instant.EPOCH,
+                Path.of("data", "corrosion.db"),
+                4096,
+                "development",
+                members,
+                List.of("todos"),
+                versions,
+                List.of(),
+                counters,
+                problems,
+                warnings,
+                verifications,
+                activity,
+                NodeStatus.Certificates.NONE,
+                NodeStatus.UNKNOWN_SOFTWARE);
     }
 
     @Override

@@ -1,13 +1,11 @@
 package dev.corrosion;
 
-import java.util.stream.Stream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Options for opening a node. Immutable. The methods of the {@link Builder} describe each option. */
@@ -257,7 +255,8 @@ public final class CorrosionOptions {
 
         /** Adds a schema source that may replace parts of others. */
         public Builder schema(SchemaSource source) {
-            values.schema = Stream.concat(values.schema.stream(), Stream.of(source)).toList();
+            values.schema =
+                    Stream.concat(values.schema.stream(), Stream.of(source)).toList();
             return this;
         }
 

@@ -59,7 +59,8 @@ public record DataSourceOptions(
     }
 
     private static Duration requirePositive(String name, Duration timeout) {
-        new OptionCheck("").require(timeout.compareTo(Duration.ZERO) > 0, name, timeout, "must be positive, not " + timeout);
+        new OptionCheck("")
+                .require(timeout.compareTo(Duration.ZERO) > 0, name, timeout, "must be positive, not " + timeout);
         return timeout.compareTo(MAX) > 0 ? MAX : timeout;
     }
 }

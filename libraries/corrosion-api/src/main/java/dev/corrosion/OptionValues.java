@@ -13,20 +13,31 @@ final class OptionValues implements Cloneable {
     private static final int MAX_PORT = 65_535;
 
     @Nullable Path database;
+
     List<CorrosionOptions.SchemaSource> schema = List.of();
     boolean allowDestructiveSchema;
     String name = DEFAULT_NAME;
     String application = "";
+
     @Nullable Duration waitForSync;
+
     String region = "";
     String clusterId = "";
+
     @Nullable String host;
+
     @Nullable Integer port;
+
     @Nullable String advertisedHost;
+
     List<String> bootstrap = List.of();
+
     @Nullable String readyNodes;
+
     List<IpNetwork> networks = List.of();
+
     @Nullable String secret;
+
     Duration syncInterval = Duration.ofSeconds(5);
     boolean keepIdentity;
     Synchronous synchronous = Synchronous.FULL;
@@ -39,8 +50,11 @@ final class OptionValues implements Cloneable {
     SubscriptionLimits subscriptions = SubscriptionLimits.DEFAULT;
     List<WriteRule> writeRules = List.of();
     List<String> acceptedSecrets = List.of();
+
     @Nullable CertificateSource certificates;
+
     List<String> revoked = List.of();
+
     @Nullable Path revokedFile;
 
     OptionValues copy() {
@@ -115,8 +129,8 @@ final class OptionValues implements Cloneable {
         if (secret.length() < CorrosionOptions.MIN_SECRET_LENGTH) {
             throw new UnusableSecretException(
                     setting,
-                    "has " + secret.length() + " characters, but needs at least " + CorrosionOptions.MIN_SECRET_LENGTH + ": "
-                            + Secrets.howToMakeKey());
+                    "has " + secret.length() + " characters, but needs at least " + CorrosionOptions.MIN_SECRET_LENGTH
+                            + ": " + Secrets.howToMakeKey());
         }
         return secret;
     }

@@ -26,9 +26,10 @@ class MembershipOptionsTest {
                         .probeInterval(Duration.ofSeconds(2))
                         .build())
                 .withMessage("corrosion.cluster.membership.probe-interval must not be longer than"
- + " corrosion.cluster.membership.max-probe-interval (PT1S)");
+                        + " corrosion.cluster.membership.max-probe-interval (PT1S)");
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> MembershipOptions.builder().suspicionStretch(0).build())
+                .isThrownBy(
+                        () -> MembershipOptions.builder().suspicionStretch(0).build())
                 .withMessage("corrosion.cluster.membership.suspicion-stretch must be at least 1, not 0");
     }
 }

@@ -81,7 +81,11 @@ public final class SeedResolver implements AutoCloseable {
      * @throws CorrosionException if an entry is not {@code host}, {@code host:port} or {@code [ipv6]:port}
      */
     public SeedResolver(
-            List<String> bootstrap, @Nullable String readyNodes, @Nullable SeedRegistry registry, NameLookup names, ExecutorService executor) {
+            List<String> bootstrap,
+            @Nullable String readyNodes,
+            @Nullable SeedRegistry registry,
+            NameLookup names,
+            ExecutorService executor) {
         this.names = names;
         this.executor = executor;
         this.registry = registry;
@@ -116,7 +120,8 @@ public final class SeedResolver implements AutoCloseable {
     }
 
     /** Returns a lookup for each seed node. */
-    static List<Supplier<List<InetSocketAddress>>> lookUps(List<String> bootstrap, @Nullable String readyNodes, NameLookup names) {
+    static List<Supplier<List<InetSocketAddress>>> lookUps(
+            List<String> bootstrap, @Nullable String readyNodes, NameLookup names) {
         List<HostAndPort> seeds = parse(bootstrap);
         Optional<String> service = service(seeds, parseReady(readyNodes));
         return seeds.stream()

@@ -17,12 +17,16 @@ class SeedHostsTest {
     void laterCallGetsTheAnswerOfASlowLookup() {
         Semaphore answers = new Semaphore(0);
         AtomicInteger lookups = new AtomicInteger();
-        SeedHosts seeds = new SeedHosts(List.of("tasks.orders"), null, (host, port) -> {
+        SeedHosts seeds = new SeedHosts(
+                List.of("tasks.orders"),
+                null,
+                (host, port) -> {
                     if (lookups.incrementAndGet() == 1) {
                         answers.acquireUninterruptibly();
                     }
                     return List.of(new InetSocketAddress(ip("10.0.1.6"), port));
-                }, Duration.ofMillis(1));
+                },
+                Duration.ofMillis(1));
 
         assertThat(seeds.get()).isEmpty();
         assertThat(seeds.get()).isEmpty();

@@ -122,7 +122,15 @@ class PlantedBugsTest {
     }
 
     private static Member with(Member member, Member.State state) {
-        return new Member(member.id(), member.name(), member.region(), member.address(), state, member.incarnation(), member.startedAt(), null);
+        return new Member(
+                member.id(),
+                member.name(),
+                member.region(),
+                member.address(),
+                state,
+                member.incarnation(),
+                member.startedAt(),
+                null);
     }
 
     /** Violates I2. */

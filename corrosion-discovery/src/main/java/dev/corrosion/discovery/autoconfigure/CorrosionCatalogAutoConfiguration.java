@@ -2,9 +2,9 @@ package dev.corrosion.discovery.autoconfigure;
 
 import dev.corrosion.Corrosion;
 import dev.corrosion.DurationRange;
-import dev.corrosion.discovery.registration.AbsentNodeReaper;
 import dev.corrosion.discovery.catalog.CatalogTables;
 import dev.corrosion.discovery.catalog.SteadyClock;
+import dev.corrosion.discovery.registration.AbsentNodeReaper;
 import dev.corrosion.discovery.registration.TrafficRuleWriter;
 import dev.corrosion.spring.CorrosionDatabases;
 import dev.corrosion.spring.CorrosionSchema;

@@ -1,8 +1,8 @@
 package dev.corrosion.discovery.autoconfigure;
 
-import dev.corrosion.IpNetwork;
 import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionException;
+import dev.corrosion.IpNetwork;
 import dev.corrosion.client.CorrosionClient;
 import dev.corrosion.discovery.OtherDiscoveryClients;
 import dev.corrosion.discovery.autoconfigure.WebServerDetails.Server;

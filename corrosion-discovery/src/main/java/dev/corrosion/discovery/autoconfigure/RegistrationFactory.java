@@ -1,8 +1,8 @@
 package dev.corrosion.discovery.autoconfigure;
 
-import dev.corrosion.discovery.catalog.ServiceName;
 import dev.corrosion.discovery.autoconfigure.WebServerDetails.Server;
 import dev.corrosion.discovery.catalog.ManagementMetadata;
+import dev.corrosion.discovery.catalog.ServiceName;
 import dev.corrosion.discovery.registration.CorrosionManagementRegistrationCustomizer;
 import dev.corrosion.discovery.registration.CorrosionRegistration;
 import dev.corrosion.discovery.registration.CorrosionRegistrationCustomizer;

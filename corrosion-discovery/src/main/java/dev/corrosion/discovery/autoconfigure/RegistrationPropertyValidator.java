@@ -39,7 +39,9 @@ final class RegistrationPropertyValidator {
                 "management.suffix",
                 "",
                 "must not be empty, since the management server needs a service name of its own");
-        properties.preferredNetworks().forEach(text -> convert("preferred-networks", text, () -> IpNetwork.parse(text)));
+        properties
+                .preferredNetworks()
+                .forEach(text -> convert("preferred-networks", text, () -> IpNetwork.parse(text)));
         validateHost("ip-address", properties.ipAddress());
         if (!properties.preferIpAddress()) {
             validateHost("hostname", properties.hostname());

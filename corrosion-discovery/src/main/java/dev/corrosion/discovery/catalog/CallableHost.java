@@ -1,6 +1,5 @@
 package dev.corrosion.discovery.catalog;
 
-import dev.corrosion.Internal;
 import dev.corrosion.internal.AddressText;
 import java.net.URI;
 import java.net.URISyntaxException;

@@ -1,8 +1,7 @@
 package dev.corrosion.discovery.catalog;
 
-import dev.corrosion.discovery.Standing;
-import dev.corrosion.Internal;
 import dev.corrosion.client.catalog.CatalogViews;
+import dev.corrosion.discovery.Standing;
 import dev.corrosion.internal.BuiltInSchemas;
 import dev.corrosion.spring.CorrosionSchema;
 import java.util.Locale;
@@ -52,7 +51,7 @@ public final class CatalogTables {
     public static final long LOST_TOGETHER_MILLIS = 60_000;
 
     /** SQL condition for rows whose status allows calls, at least as a last resort. */
-    static final String SERVING = "(status = 'UP' OR status = 'DOWN' AND status_detail GLOB '" + UNHEALTHY + "*')";
+    public static final String SERVING = "(status = 'UP' OR status = 'DOWN' AND status_detail GLOB '" + UNHEALTHY + "*')";
 
     private static final String TABLES = """
             -- corrosion:priority machines services checks traffic_rules

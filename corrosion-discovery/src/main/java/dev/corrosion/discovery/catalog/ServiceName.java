@@ -1,6 +1,5 @@
 package dev.corrosion.discovery.catalog;
 
-import dev.corrosion.Internal;
 import java.net.IDN;
 import java.text.Normalizer;
 import java.util.Locale;

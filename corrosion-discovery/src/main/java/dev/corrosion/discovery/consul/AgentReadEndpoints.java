@@ -1,12 +1,11 @@
 package dev.corrosion.discovery.consul;
 
-import dev.corrosion.discovery.entries.CatalogEntities;
 import dev.corrosion.Corrosion;
 import dev.corrosion.Member;
 import dev.corrosion.NodeStatus;
+import dev.corrosion.discovery.consul.filter.Filter;
 import dev.corrosion.discovery.entries.CatalogEntities.Check;
 import dev.corrosion.discovery.entries.CatalogEntities.Instance;
-import dev.corrosion.discovery.consul.filter.Filter;
 import dev.corrosion.discovery.foreign.ForeignRegistry;
 import dev.corrosion.discovery.foreign.ForeignRegistry.CheckState;
 import dev.corrosion.discovery.foreign.ForeignService;

@@ -1,9 +1,9 @@
 package dev.corrosion.discovery.consul;
 
-import dev.corrosion.discovery.entries.CatalogEntities;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.OverloadedException;
 import dev.corrosion.discovery.catalog.LiveCatalog;
+import dev.corrosion.discovery.entries.CatalogEntities;
 import dev.corrosion.discovery.foreign.CheckStatus;
 import dev.corrosion.discovery.foreign.ForeignRegistry;
 import dev.corrosion.discovery.foreign.ForeignService;

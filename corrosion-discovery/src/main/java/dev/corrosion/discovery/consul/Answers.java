@@ -1,10 +1,10 @@
 package dev.corrosion.discovery.consul;
 
-import dev.corrosion.discovery.entries.CatalogView;
 import dev.corrosion.OverloadedException;
 import dev.corrosion.discovery.catalog.Catalog;
 import dev.corrosion.discovery.catalog.LiveCatalog;
 import dev.corrosion.discovery.catalog.LookupMemory;
+import dev.corrosion.discovery.entries.CatalogView;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;

@@ -1,12 +1,12 @@
 package dev.corrosion.discovery.consul;
 
-import dev.corrosion.discovery.entries.CatalogView;
-import dev.corrosion.discovery.entries.CatalogEntities;
 import dev.corrosion.discovery.catalog.LookupMemory;
+import dev.corrosion.discovery.consul.filter.Filter;
+import dev.corrosion.discovery.entries.CatalogEntities;
 import dev.corrosion.discovery.entries.CatalogEntities.Check;
 import dev.corrosion.discovery.entries.CatalogEntities.Instance;
 import dev.corrosion.discovery.entries.CatalogEntities.Node;
-import dev.corrosion.discovery.consul.filter.Filter;
+import dev.corrosion.discovery.entries.CatalogView;
 import dev.corrosion.http.ApiException;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -199,8 +199,7 @@ final class CatalogReadEndpoints {
         for (Node node : selected) {
             boolean failed = node.hasFailed(needed.contains(node.id()));
             String name = failed && workingNames.contains(node.name()) ? node.id() : node.name();
-            ofNodes.add(mapper.check(
-                    node.name(), Check.standing("Membership state of the node", node.standing(), "")));
+            ofNodes.add(mapper.check(node.name(), Check.standing("Membership state of the node", node.standing(), "")));
             ofNodes.add(mapper.check(name, Check.serfHealth(failed)));
             if (failed) {
                 failedNames.add(name);

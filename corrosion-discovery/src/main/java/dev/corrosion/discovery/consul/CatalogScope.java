@@ -1,7 +1,7 @@
 package dev.corrosion.discovery.consul;
 
-import dev.corrosion.discovery.catalog.ServiceName;
 import dev.corrosion.discovery.catalog.Catalog;
+import dev.corrosion.discovery.catalog.ServiceName;
 import dev.corrosion.discovery.catalog.SnapshotMap;
 import java.util.ArrayList;
 import java.util.List;

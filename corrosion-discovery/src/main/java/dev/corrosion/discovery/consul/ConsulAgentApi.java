@@ -1,7 +1,6 @@
 package dev.corrosion.discovery.consul;
 
 import dev.corrosion.Corrosion;
-import dev.corrosion.Internal;
 import dev.corrosion.discovery.catalog.LiveCatalog;
 import dev.corrosion.discovery.foreign.ForeignRegistry;
 import dev.corrosion.http.ApiException;

@@ -1,6 +1,5 @@
 package dev.corrosion.discovery.consul;
 
-import dev.corrosion.discovery.entries.CatalogEntities;
 import dev.corrosion.discovery.catalog.CatalogTables;
 import dev.corrosion.discovery.entries.CatalogEntities.Check;
 import dev.corrosion.discovery.entries.CatalogEntities.Instance;

@@ -1,10 +1,9 @@
 package dev.corrosion.discovery.consul;
 
-import dev.corrosion.discovery.entries.CatalogEntities;
-import dev.corrosion.discovery.entries.CatalogEntities.Instance;
 import dev.corrosion.discovery.consul.filter.Filter;
 import dev.corrosion.discovery.consul.filter.FilterParser;
 import dev.corrosion.discovery.consul.filter.GoBoolean;
+import dev.corrosion.discovery.entries.CatalogEntities.Instance;
 import dev.corrosion.http.ApiException;
 import dev.corrosion.http.ApiExtension.Call;
 import java.util.List;

@@ -69,11 +69,12 @@ public final class CatalogEntities {
 
         /** Returns the check that shows the standing of a node or an instance. */
         public static Check standing(String name, Standing standing, String output) {
-            String status = switch (standing) {
-                case UP -> "passing";
-                case SUSPECT, KEPT -> "warning";
-                case OUT -> "critical";
-            };
+            String status =
+                    switch (standing) {
+                        case UP -> "passing";
+                        case SUSPECT, KEPT -> "warning";
+                        case OUT -> "critical";
+                    };
             return new Check("standing", name, "", status, output, "", true);
         }
 
@@ -124,8 +125,8 @@ public final class CatalogEntities {
             long created,
             long changed) {
 
-        public static final Instance SAMPLE =
-                new Instance(Node.SAMPLE, "", "", "", List.of(), "", 0, Map.of(), 1, true, false, List.of(Check.SAMPLE), 0, 0);
+        public static final Instance SAMPLE = new Instance(
+                Node.SAMPLE, "", "", "", List.of(), "", 0, Map.of(), 1, true, false, List.of(Check.SAMPLE), 0, 0);
 
         /** Returns this instance with all checks passing, as Consul's clients expect of what they get for {@code ?passing}. */
         public Instance passing() {

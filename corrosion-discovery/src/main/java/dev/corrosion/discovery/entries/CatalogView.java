@@ -1,11 +1,10 @@
 package dev.corrosion.discovery.entries;
 
-import dev.corrosion.discovery.entries.CatalogEntities;
-import dev.corrosion.discovery.catalog.ServiceName;
 import dev.corrosion.discovery.Standing;
 import dev.corrosion.discovery.catalog.Catalog;
 import dev.corrosion.discovery.catalog.CatalogRow;
 import dev.corrosion.discovery.catalog.Columns;
+import dev.corrosion.discovery.catalog.ServiceName;
 import dev.corrosion.discovery.catalog.Shares;
 import dev.corrosion.discovery.entries.CatalogEntities.Instance;
 import dev.corrosion.discovery.entries.CatalogEntities.Node;
@@ -107,11 +106,7 @@ public final class CatalogView {
                 Choice choice = choices.get(index);
                 CatalogRow row = choice.row();
                 return EntityMapper.instance(
-                        row.row(),
-                        node(row.nodeId()),
-                        row.standing(),
-                        choice.best(),
-                        choice.weight());
+                        row.row(), node(row.nodeId()), row.standing(), choice.best(), choice.weight());
             }
 
             @Override

@@ -4,11 +4,10 @@ import static dev.corrosion.discovery.catalog.Columns.number;
 import static dev.corrosion.discovery.catalog.Columns.putUnlessEmpty;
 import static dev.corrosion.discovery.catalog.Columns.text;
 
-import dev.corrosion.discovery.entries.CatalogEntities;
 import dev.corrosion.Row;
 import dev.corrosion.client.traffic.TrafficRule;
-import dev.corrosion.discovery.catalog.CatalogTables;
 import dev.corrosion.discovery.Standing;
+import dev.corrosion.discovery.catalog.CatalogTables;
 import dev.corrosion.discovery.catalog.Columns;
 import dev.corrosion.discovery.catalog.Maintenance;
 import dev.corrosion.discovery.catalog.Shares;
@@ -55,8 +54,7 @@ final class EntityMapper {
      * @param best whether it is callable, and its service has no instance with a better standing
      * @param weight what follows from the shares of traffic rules, if its service has any
      */
-    static Instance instance(
-            Row row, Node node, Standing standing, boolean best, Shares.@Nullable Weight weight) {
+    static Instance instance(Row row, Node node, Standing standing, boolean best, Shares.@Nullable Weight weight) {
         boolean chosen = best && (weight == null || weight.value() > 0);
         List<Check> checks = new ArrayList<>();
         checks.add(Check.standing("Availability of the instance", standing, standing.name()));

@@ -2,7 +2,6 @@ package dev.corrosion.discovery.eureka;
 
 import com.sun.net.httpserver.Headers;
 import dev.corrosion.Corrosion;
-import dev.corrosion.Internal;
 import dev.corrosion.OverloadedException;
 import dev.corrosion.WriteResult;
 import dev.corrosion.discovery.catalog.Catalog;

@@ -4,8 +4,8 @@ import static dev.corrosion.discovery.catalog.Columns.text;
 
 import dev.corrosion.Row;
 import dev.corrosion.Statement;
-import dev.corrosion.discovery.catalog.CatalogTables;
 import dev.corrosion.discovery.ServiceStatus;
+import dev.corrosion.discovery.catalog.CatalogTables;
 import dev.corrosion.discovery.catalog.Columns;
 import dev.corrosion.discovery.catalog.ManagementMetadata;
 import dev.corrosion.discovery.eureka.Instance.Name;

@@ -1,9 +1,9 @@
 package dev.corrosion.discovery.eureka;
 
 import dev.corrosion.WriteResult;
-import dev.corrosion.discovery.catalog.CatalogTables;
 import dev.corrosion.discovery.Standing;
 import dev.corrosion.discovery.catalog.Catalog;
+import dev.corrosion.discovery.catalog.CatalogTables;
 import dev.corrosion.discovery.eureka.Instance.Name;
 import dev.corrosion.discovery.eureka.Registration.State;
 import dev.corrosion.discovery.writer.CatalogWrite;

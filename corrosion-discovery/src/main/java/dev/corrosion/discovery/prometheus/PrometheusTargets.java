@@ -1,10 +1,8 @@
 package dev.corrosion.discovery.prometheus;
 
-import dev.corrosion.Corrosion;
-import dev.corrosion.Internal;
-import dev.corrosion.discovery.catalog.ServiceName;
 import dev.corrosion.discovery.catalog.LiveCatalog;
 import dev.corrosion.discovery.catalog.LookupMemory;
+import dev.corrosion.discovery.catalog.ServiceName;
 import dev.corrosion.discovery.entries.CatalogEntities.Instance;
 import dev.corrosion.discovery.entries.CatalogView;
 import dev.corrosion.http.ApiException;
@@ -14,7 +12,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;

@@ -1,14 +1,14 @@
 package dev.corrosion.discovery.registration;
 
-import dev.corrosion.discovery.Standing;
-import dev.corrosion.discovery.ServiceStatus;
-import dev.corrosion.discovery.catalog.CatalogTables;
 import dev.corrosion.Corrosion;
 import dev.corrosion.Internal;
 import dev.corrosion.NodeStatus;
 import dev.corrosion.Row;
 import dev.corrosion.Statement;
 import dev.corrosion.SyncState;
+import dev.corrosion.discovery.ServiceStatus;
+import dev.corrosion.discovery.Standing;
+import dev.corrosion.discovery.catalog.CatalogTables;
 import dev.corrosion.discovery.catalog.NodeAvailability;
 import dev.corrosion.discovery.catalog.RepeatedTask;
 import dev.corrosion.discovery.writer.CatalogWrite;

@@ -1,7 +1,7 @@
 package dev.corrosion.discovery.registration;
 
-import dev.corrosion.IpNetwork;
 import dev.corrosion.Internal;
+import dev.corrosion.IpNetwork;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;

@@ -3,8 +3,8 @@ package dev.corrosion.discovery.registration;
 import static dev.corrosion.discovery.registration.RegistrationCallbacks.safely;
 
 import dev.corrosion.Internal;
-import dev.corrosion.discovery.catalog.CatalogTables;
 import dev.corrosion.discovery.ServiceStatus;
+import dev.corrosion.discovery.catalog.CatalogTables;
 import dev.corrosion.discovery.registration.ApplicationRows.DeregistrationResult;
 import dev.corrosion.internal.FailureLog;
 import dev.corrosion.internal.Pool;

@@ -1,9 +1,9 @@
 package dev.corrosion.discovery.registration;
 
 import dev.corrosion.Internal;
+import dev.corrosion.discovery.ServiceStatus;
 import dev.corrosion.discovery.catalog.CallableHost;
 import dev.corrosion.discovery.catalog.ServiceName;
-import dev.corrosion.discovery.ServiceStatus;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;

@@ -12,9 +12,9 @@ class AgentPropertiesTests {
 
     @Test
     void bindsPropertiesWithDefaults() {
-        assertThat(bind(Map.of())).isEqualTo(new Agent(true));
+        assertThat(bind(Map.of())).isEqualTo(new Agent(true, "dc1"));
         assertThat(bind(Map.of("agent.datacenter", "east"))).isEqualTo(new Agent(true, "east"));
-        assertThat(bind(Map.of("agent.enabled", "false"))).isEqualTo(new Agent(false));
+        assertThat(bind(Map.of("agent.enabled", "false"))).isEqualTo(new Agent(false, "dc1"));
     }
 
     private static Agent bind(Map<String, String> properties) {

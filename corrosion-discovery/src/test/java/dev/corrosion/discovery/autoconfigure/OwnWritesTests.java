@@ -3,7 +3,6 @@ package dev.corrosion.discovery.autoconfigure;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.corrosion.http.ApiRequest;
 import dev.corrosion.discovery.CorrosionDiscovery;
 import dev.corrosion.discovery.catalog.LiveCatalog;
 import dev.corrosion.discovery.consul.ConsulAgentApi;
@@ -73,7 +72,13 @@ class OwnWritesTests {
     }
 
     private static void put(ConsulAgentApi api, String path, String body) {
-        api.answer(new ApiExtension.Call("PUT", "/v1/agent/service/" + path, Map.of(), Map.of(), body.getBytes(StandardCharsets.UTF_8), Mockito.mock(ApiExtension.Permissions.class)));
+        api.answer(new ApiExtension.Call(
+                "PUT",
+                "/v1/agent/service/" + path,
+                Map.of(),
+                Map.of(),
+                body.getBytes(StandardCharsets.UTF_8),
+                Mockito.mock(ApiExtension.Permissions.class)));
     }
 
     @Configuration(proxyBeanMethods = false)

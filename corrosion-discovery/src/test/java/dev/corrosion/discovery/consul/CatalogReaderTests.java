@@ -2,13 +2,13 @@ package dev.corrosion.discovery.consul;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.corrosion.discovery.entries.CatalogReader;
-import dev.corrosion.discovery.entries.CatalogEntities;
 import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionOptions;
 import dev.corrosion.Row;
 import dev.corrosion.Statement;
 import dev.corrosion.discovery.catalog.CatalogTables;
+import dev.corrosion.discovery.entries.CatalogEntities;
+import dev.corrosion.discovery.entries.CatalogReader;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;

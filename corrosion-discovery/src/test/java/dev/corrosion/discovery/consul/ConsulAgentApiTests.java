@@ -3,10 +3,10 @@ package dev.corrosion.discovery.consul;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.corrosion.discovery.DiscoveryOptions;
 import com.sun.net.httpserver.HttpServer;
 import dev.corrosion.Statement;
 import dev.corrosion.discovery.CorrosionDiscovery;
+import dev.corrosion.discovery.DiscoveryOptions;
 import dev.corrosion.discovery.foreign.CheckKind;
 import dev.corrosion.discovery.foreign.ServiceCheck;
 import dev.corrosion.discovery.foreign.Thresholds;
@@ -148,7 +148,8 @@ class ConsulAgentApiTests {
                 "[{ServicePort: 80, ServicePorts: " + ports + ", ServiceLocality: " + locality + "}]",
                 get("/v1/catalog/service/web?filter=ServiceLocality.Region==eu").body(),
                 JSONCompareMode.LENIENT);
-        try (CorrosionDiscovery discovery = new CorrosionDiscovery(agent.node, new LiveStreams(), DiscoveryOptions.DEFAULT)) {
+        try (CorrosionDiscovery discovery =
+                new CorrosionDiscovery(agent.node, new LiveStreams(), DiscoveryOptions.DEFAULT)) {
             assertThat(discovery.instances("web").get(0).getMetadata())
                     .containsEntry("zone", "eu-1")
                     .doesNotContainKey("consul-fields");
@@ -213,7 +214,15 @@ class ConsulAgentApiTests {
         assertThat(check.thresholds()).isEqualTo(new Thresholds(2, 3, 3));
         assertThat(check.deregisterAfter()).isEqualTo(Duration.ofMinutes(90));
         assertThat(check.kind())
-                .isEqualTo(new CheckKind.Http(URI.create("http://127.0.0.1:1/ready"), "HEAD", Map.of("Host", "db.example"), "", new CheckKind.Tls("", true), Duration.ofSeconds(90), Duration.ofMinutes(2), true));
+                .isEqualTo(new CheckKind.Http(
+                        URI.create("http://127.0.0.1:1/ready"),
+                        "HEAD",
+                        Map.of("Host", "db.example"),
+                        "",
+                        new CheckKind.Tls("", true),
+                        Duration.ofSeconds(90),
+                        Duration.ofMinutes(2),
+                        true));
     }
 
     @Test

@@ -2,17 +2,17 @@ package dev.corrosion.discovery.consul;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.corrosion.http.ApiRequest;
 import dev.corrosion.Corrosion;
 import dev.corrosion.Member;
 import dev.corrosion.Statement;
-import dev.corrosion.discovery.catalog.CatalogTables;
 import dev.corrosion.discovery.FakeCluster;
 import dev.corrosion.discovery.ServiceRows;
+import dev.corrosion.discovery.catalog.CatalogTables;
 import dev.corrosion.discovery.catalog.LiveCatalog;
 import dev.corrosion.discovery.foreign.ForeignRegistry;
 import dev.corrosion.http.ApiExtension;
 import dev.corrosion.http.ApiExtension.Call;
+import dev.corrosion.http.ApiRequest;
 import dev.corrosion.http.ApiResponse;
 import java.sql.SQLException;
 import java.time.Instant;
@@ -200,7 +200,8 @@ class ConsulHealthChecksTests {
         Corrosion node = nodes.get(0);
         try (LiveCatalog catalog = LiveCatalog.complete(node)) {
             ConsulAgentApi api = new ConsulAgentApi(node, new ForeignRegistry(node), "default", "dc1", catalog);
-            ApiResponse response = api.answer(new Call("GET", "/v1/" + parts[0], query, ApiRequest.each(query), new byte[0], ALL));
+            ApiResponse response =
+                    api.answer(new Call("GET", "/v1/" + parts[0], query, ApiRequest.each(query), new byte[0], ALL));
             api.stop();
             return JSON.readTree(((ApiResponse.Content) response.body()).bytes());
         }

@@ -3,8 +3,8 @@ package dev.corrosion.discovery.consul;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
-import dev.corrosion.http.ApiRequest;
 import dev.corrosion.http.ApiExtension.Call;
+import dev.corrosion.http.ApiRequest;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -88,7 +88,8 @@ class ResponseIndexesTests {
 
     private static BlockingQueryOptions options(Map<String, String> query) {
         return BlockingQueryOptions.of(
-                new Call("GET", "/v1/catalog/services", query, ApiRequest.each(query), new byte[0], null), new Random(1));
+                new Call("GET", "/v1/catalog/services", query, ApiRequest.each(query), new byte[0], null),
+                new Random(1));
     }
 
     private static boolean isCurrent(Map<String, String> query, String content) {

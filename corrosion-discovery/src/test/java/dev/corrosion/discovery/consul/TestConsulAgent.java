@@ -2,21 +2,21 @@ package dev.corrosion.discovery.consul;
 
 import static org.awaitility.Awaitility.await;
 
-import dev.corrosion.discovery.entries.CatalogReader;
-import dev.corrosion.discovery.entries.CatalogView;
 import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionOptions;
 import dev.corrosion.Statement;
 import dev.corrosion.discovery.catalog.CatalogTables;
 import dev.corrosion.discovery.catalog.LiveCatalog;
+import dev.corrosion.discovery.entries.CatalogReader;
+import dev.corrosion.discovery.entries.CatalogView;
 import dev.corrosion.discovery.foreign.ForeignRegistry;
-import dev.corrosion.internal.access.AccessToken;
-import dev.corrosion.internal.access.Scope;
 import dev.corrosion.http.HttpApi;
 import dev.corrosion.http.HttpApiLimits;
 import dev.corrosion.http.HttpApiOptions;
 import dev.corrosion.http.server.HttpServer;
 import dev.corrosion.http.server.HttpServerOptions;
+import dev.corrosion.internal.access.AccessToken;
+import dev.corrosion.internal.access.Scope;
 import java.net.URI;
 import java.net.URLEncoder;
 import java.net.http.HttpClient;

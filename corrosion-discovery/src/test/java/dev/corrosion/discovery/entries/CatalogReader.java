@@ -1,8 +1,5 @@
 package dev.corrosion.discovery.entries;
 
-import dev.corrosion.discovery.entries.EntityMapper;
-import dev.corrosion.discovery.entries.CatalogView;
-import dev.corrosion.discovery.entries.CatalogEntities;
 import dev.corrosion.Corrosion;
 import dev.corrosion.Row;
 import dev.corrosion.Statement;

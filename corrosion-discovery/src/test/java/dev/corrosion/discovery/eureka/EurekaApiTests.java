@@ -7,13 +7,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.entry;
 import static org.awaitility.Awaitility.await;
 
-import dev.corrosion.discovery.DiscoveryOptions;
 import dev.corrosion.Corrosion;
 import dev.corrosion.OverloadedException;
 import dev.corrosion.Row;
 import dev.corrosion.Statement;
 import dev.corrosion.build.BusyWriter;
 import dev.corrosion.discovery.CorrosionDiscovery;
+import dev.corrosion.discovery.DiscoveryOptions;
 import dev.corrosion.discovery.ServiceRows;
 import dev.corrosion.discovery.catalog.LiveCatalog;
 import dev.corrosion.discovery.writer.CatalogWrite;
@@ -79,7 +79,8 @@ class EurekaApiTests {
                         "metadata", Map.of("zone", "north", "weight", "3", "rack", "7")));
         agent.register("SHOP", "starting", Map.of("vipAddress", "orders", "status", "STARTING"));
 
-        try (CorrosionDiscovery discovery = new CorrosionDiscovery(agent.node, new LiveStreams(), DiscoveryOptions.DEFAULT)) {
+        try (CorrosionDiscovery discovery =
+                new CorrosionDiscovery(agent.node, new LiveStreams(), DiscoveryOptions.DEFAULT)) {
             assertThat(discovery.instances("orders")).hasSize(1);
             ServiceInstance instance = discovery.instances("orders").get(0);
             assertThat(instance.getInstanceId()).isEqualTo("a:orders:8443");

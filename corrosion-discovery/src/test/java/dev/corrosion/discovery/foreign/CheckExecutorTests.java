@@ -209,7 +209,15 @@ class CheckExecutorTests {
     }
 
     private CheckExecutor.Result execute(int port, String path, String method, Map<String, String> headers) {
-        return executor.execute(new CheckKind.Http(URI.create("http://127.0.0.1:" + port + path), method, headers, "hello", CheckKind.Tls.DEFAULT, SHORT_INTERVAL, LONG_TIMEOUT, true))
+        return executor.execute(new CheckKind.Http(
+                        URI.create("http://127.0.0.1:" + port + path),
+                        method,
+                        headers,
+                        "hello",
+                        CheckKind.Tls.DEFAULT,
+                        SHORT_INTERVAL,
+                        LONG_TIMEOUT,
+                        true))
                 .join();
     }
 
@@ -227,7 +235,15 @@ class CheckExecutorTests {
     }
 
     private CheckExecutor.Result http(String url, Duration timeout) {
-        return executor.execute(new CheckKind.Http(URI.create(url), "GET", Map.of("X-Key", "token"), "", CheckKind.Tls.DEFAULT, INTERVAL, timeout, true))
+        return executor.execute(new CheckKind.Http(
+                        URI.create(url),
+                        "GET",
+                        Map.of("X-Key", "token"),
+                        "",
+                        CheckKind.Tls.DEFAULT,
+                        INTERVAL,
+                        timeout,
+                        true))
                 .join();
     }
 

@@ -309,8 +309,8 @@ class ForeignRegistryTests {
         Path database = Files.createFile(directory.resolve("data.db"));
         Path log = directory.resolve("data.db-registrations/log");
         restartWith(database);
-        ServiceCheck hourly =
-                new ServiceCheck("long", "long", "", new CheckKind.Ttl(Duration.ofHours(1)), CheckStatus.PASSING, Thresholds.NONE, null);
+        ServiceCheck hourly = new ServiceCheck(
+                "long", "long", "", new CheckKind.Ttl(Duration.ofHours(1)), CheckStatus.PASSING, Thresholds.NONE, null);
         registry.register(service("web", ttl("short", null), hourly, http("http", null)));
         registry.report("short", CheckStatus.PASSING, "");
         time.advanceTimeBy(TTL.minusSeconds(1));
@@ -367,16 +367,39 @@ class ForeignRegistryTests {
     }
 
     private static ServiceCheck ttl(String id, Duration deregisterAfter) {
-        return new ServiceCheck(id, id, "", new CheckKind.Ttl(TTL), CheckStatus.CRITICAL, Thresholds.NONE, deregisterAfter);
+        return new ServiceCheck(
+                id, id, "", new CheckKind.Ttl(TTL), CheckStatus.CRITICAL, Thresholds.NONE, deregisterAfter);
     }
 
     private static ServiceCheck http(String id, Duration deregisterAfter) {
         Duration interval = Duration.ofSeconds(1);
-        return new ServiceCheck(id, id, "", new CheckKind.Http(URI.create("http://10.0.0.1/health?q=%22x%22"), "GET", Map.of("X-A", "\"b\""), "", CheckKind.Tls.DEFAULT, interval, interval, true), CheckStatus.CRITICAL, Thresholds.NONE, deregisterAfter);
+        return new ServiceCheck(
+                id,
+                id,
+                "",
+                new CheckKind.Http(
+                        URI.create("http://10.0.0.1/health?q=%22x%22"),
+                        "GET",
+                        Map.of("X-A", "\"b\""),
+                        "",
+                        CheckKind.Tls.DEFAULT,
+                        interval,
+                        interval,
+                        true),
+                CheckStatus.CRITICAL,
+                Thresholds.NONE,
+                deregisterAfter);
     }
 
     private static ServiceCheck tcp(String id) {
-        return new ServiceCheck(id, id, "", new CheckKind.Tcp("::1", 80, Duration.ofSeconds(2), Duration.ofSeconds(1)), CheckStatus.CRITICAL, Thresholds.NONE, null);
+        return new ServiceCheck(
+                id,
+                id,
+                "",
+                new CheckKind.Tcp("::1", 80, Duration.ofSeconds(2), Duration.ofSeconds(1)),
+                CheckStatus.CRITICAL,
+                Thresholds.NONE,
+                null);
     }
 
     private String status(String check) {

@@ -3,9 +3,9 @@ package dev.corrosion.discovery.loadbalancer;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.corrosion.discovery.DiscoveryOptions;
 import dev.corrosion.Corrosion;
 import dev.corrosion.discovery.CorrosionDiscovery;
+import dev.corrosion.discovery.DiscoveryOptions;
 import dev.corrosion.discovery.FakeCluster;
 import dev.corrosion.discovery.ServiceRows;
 import dev.corrosion.spring.LiveStreams;

@@ -2,10 +2,10 @@ package dev.corrosion.discovery.position;
 
 import com.sun.net.httpserver.HttpServer;
 import dev.corrosion.Corrosion;
-import dev.corrosion.discovery.catalog.CatalogTables;
 import dev.corrosion.discovery.CorrosionDiscovery;
 import dev.corrosion.discovery.FewerAutoConfigurations;
 import dev.corrosion.discovery.ServiceRows;
+import dev.corrosion.discovery.catalog.CatalogTables;
 import dev.corrosion.spring.position.Positions;
 import dev.corrosion.sql.Untraced;
 import dev.corrosion.test.TestCluster;

@@ -2,13 +2,12 @@ package dev.corrosion.discovery.prometheus;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-
 import static org.awaitility.Awaitility.await;
-import dev.corrosion.discovery.catalog.LiveCatalog;
-import dev.corrosion.http.ApiRequest;
+
 import dev.corrosion.Corrosion;
 import dev.corrosion.Statement;
 import dev.corrosion.discovery.catalog.CatalogTables;
+import dev.corrosion.discovery.catalog.LiveCatalog;
 import dev.corrosion.http.ApiException;
 import dev.corrosion.http.ApiExtension.Call;
 import dev.corrosion.http.ApiExtension.Permissions;
@@ -165,10 +164,12 @@ class PrometheusTargetsTests {
     void refusesOtherRequests() {
         assertThatThrownBy(() -> get("services=a")).hasMessageContaining("Unknown parameter services");
         assertThatThrownBy(() -> get("healthy=maybe")).hasMessageContaining("must be true or false");
-        assertThatThrownBy(() -> targets.answer(new Call("POST", "/v1/prometheus/targets", Map.of(), Map.of(), new byte[0], ALL)))
+        assertThatThrownBy(() -> targets.answer(
+                        new Call("POST", "/v1/prometheus/targets", Map.of(), Map.of(), new byte[0], ALL)))
                 .isInstanceOfSatisfying(
                         ApiException.class, e -> assertThat(e.status()).isEqualTo(405));
-        assertThatThrownBy(() -> targets.answer(new Call("GET", "/v1/prometheus/targetsX", Map.of(), Map.of(), new byte[0], ALL)))
+        assertThatThrownBy(() -> targets.answer(
+                        new Call("GET", "/v1/prometheus/targetsX", Map.of(), Map.of(), new byte[0], ALL)))
                 .isInstanceOfSatisfying(
                         ApiException.class, e -> assertThat(e.status()).isEqualTo(404));
     }

@@ -74,6 +74,24 @@ class DeregistrationFailureTests {
     }
 
     private static NodeStatus status() {
-        return new NodeStatus(ID, "n", new InetSocketAddress(1), Instant.EPOCH, Path.of("x"), 0, "", List.of(), List.of(), Map.of(), List.of(), Map.of(), List.of(), List.of(), List.of(), NodeActivity.NONE, NodeStatus.Certificates.NONE, NodeStatus.UNKNOWN_SOFTWARE);
+        return new NodeStatus(
+                ID,
+                "n",
+                new InetSocketAddress(1),
+                Instant.EPOCH,
+                Path.of("x"),
+                0,
+                "",
+                List.of(),
+                List.of(),
+                Map.of(),
+                List.of(),
+                Map.of(),
+                List.of(),
+                List.of(),
+                List.of(),
+                NodeActivity.NONE,
+                NodeStatus.Certificates.NONE,
+                NodeStatus.UNKNOWN_SOFTWARE);
     }
 }

@@ -54,8 +54,7 @@ public record CorrosionReport(
             long databaseBytes,
             String security,
             @Nullable Instant certificateExpires,
-            String software) {
-    }
+            String software) {}
 
     /**
      * Member as seen by this node.
@@ -77,8 +76,7 @@ public record CorrosionReport(
             @Nullable Double roundTripMillis,
             long missing,
             @Nullable Instant certificateExpires,
-            @Nullable String software) {
-    }
+            @Nullable String software) {}
 
     /** Versions of one actor that are applied here. Gaps have the form {@code first-last}. */
     public record VersionsView(long head, long missing, List<String> gaps, List<NodeStatus.Partial> partial) {}

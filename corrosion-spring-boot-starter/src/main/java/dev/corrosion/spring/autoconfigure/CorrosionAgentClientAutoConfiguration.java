@@ -1,8 +1,8 @@
 package dev.corrosion.spring.autoconfigure;
 
-import dev.corrosion.Internal;
 import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionException;
+import dev.corrosion.Internal;
 import dev.corrosion.client.ClientOptions;
 import dev.corrosion.client.CorrosionClient;
 import dev.corrosion.spring.autoconfigure.databases.DatabaseProperties;

@@ -1,9 +1,9 @@
 package dev.corrosion.spring.autoconfigure;
 
-import dev.corrosion.Internal;
 import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.CorrosionOptions;
+import dev.corrosion.Internal;
 import dev.corrosion.named.DatabaseLayout;
 import dev.corrosion.spring.CorrosionConversions;
 import dev.corrosion.spring.CorrosionDatabases;

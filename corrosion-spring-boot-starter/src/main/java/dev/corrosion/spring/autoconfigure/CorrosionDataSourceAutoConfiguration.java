@@ -1,7 +1,7 @@
 package dev.corrosion.spring.autoconfigure;
 
-import dev.corrosion.Internal;
 import dev.corrosion.Corrosion;
+import dev.corrosion.Internal;
 import dev.corrosion.spring.CorrosionJdbc;
 import javax.sql.DataSource;
 import org.slf4j.Logger;

@@ -1,7 +1,7 @@
 package dev.corrosion.spring.autoconfigure;
 
-import dev.corrosion.Internal;
 import dev.corrosion.Corrosion;
+import dev.corrosion.Internal;
 import dev.corrosion.client.CorrosionClient;
 import dev.corrosion.spring.CorrosionDatabases;
 import dev.corrosion.spring.actuate.AgentHealthIndicator;

@@ -1,7 +1,7 @@
 package dev.corrosion.spring.autoconfigure;
 
-import dev.corrosion.Internal;
 import dev.corrosion.Corrosion;
+import dev.corrosion.Internal;
 import dev.corrosion.spring.jooq.ValueBinding;
 import org.jooq.DSLContext;
 import org.jooq.ExecuteListenerProvider;

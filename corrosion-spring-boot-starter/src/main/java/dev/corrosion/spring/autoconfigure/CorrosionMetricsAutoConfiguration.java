@@ -1,7 +1,7 @@
 package dev.corrosion.spring.autoconfigure;
 
-import dev.corrosion.Internal;
 import dev.corrosion.Corrosion;
+import dev.corrosion.Internal;
 import dev.corrosion.spring.CorrosionDatabases;
 import dev.corrosion.spring.actuate.CorrosionMetrics;
 import dev.corrosion.spring.actuate.ListenerMetrics;

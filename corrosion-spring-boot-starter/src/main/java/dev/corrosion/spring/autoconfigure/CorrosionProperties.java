@@ -1,28 +1,27 @@
 package dev.corrosion.spring.autoconfigure;
 
-import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
-import dev.corrosion.spring.autoconfigure.settings.PropertyCheck;
-import dev.corrosion.DurationRange;
-import dev.corrosion.IpNetwork;
-import java.util.Optional;
 import dev.corrosion.ActorId;
 import dev.corrosion.DataSourceOptions;
+import dev.corrosion.DurationRange;
 import dev.corrosion.Internal;
+import dev.corrosion.IpNetwork;
 import dev.corrosion.MembershipOptions;
 import dev.corrosion.MembershipPreset;
 import dev.corrosion.SubscriptionLimits;
 import dev.corrosion.Synchronous;
 import dev.corrosion.internal.DatabaseNames;
+import dev.corrosion.spring.autoconfigure.settings.PropertyCheck;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
-import org.springframework.boot.context.properties.bind.ConstructorBinding;
 import org.springframework.boot.context.properties.bind.DefaultValue;
+import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
 import org.springframework.util.unit.DataSize;
 
 /**
@@ -211,22 +210,22 @@ public record CorrosionProperties(
      * @param retention Time for which a member that is down or has left stays in the list of members.
      */
     public record Membership(
-                @DefaultValue("lan") MembershipPreset preset,
-                @Nullable Duration smallProbeInterval,
-                @Nullable Duration probeInterval,
-                @Nullable Duration maxProbeInterval,
-                @Nullable Duration probeTimeout,
-                @Nullable Duration probeSlack,
-                @Nullable Duration maxProbeTimeout,
-                @Nullable Integer indirectProbes,
-                @Nullable Integer maxHealthMultiplier,
-                @Nullable Duration minSuspicion,
-                @Nullable Integer suspicionMultiplier,
-                @Nullable Integer suspicionStretch,
-                @Nullable Integer confirmations,
-                @Nullable Duration gossipInterval,
-                @Nullable Duration compareInterval,
-                @Nullable Duration retention) {
+            @DefaultValue("lan") MembershipPreset preset,
+            @Nullable Duration smallProbeInterval,
+            @Nullable Duration probeInterval,
+            @Nullable Duration maxProbeInterval,
+            @Nullable Duration probeTimeout,
+            @Nullable Duration probeSlack,
+            @Nullable Duration maxProbeTimeout,
+            @Nullable Integer indirectProbes,
+            @Nullable Integer maxHealthMultiplier,
+            @Nullable Duration minSuspicion,
+            @Nullable Integer suspicionMultiplier,
+            @Nullable Integer suspicionStretch,
+            @Nullable Integer confirmations,
+            @Nullable Duration gossipInterval,
+            @Nullable Duration compareInterval,
+            @Nullable Duration retention) {
 
         /** Values that are not set are those of the preset. */
         MembershipOptions options() {

@@ -1,7 +1,7 @@
 package dev.corrosion.spring.autoconfigure;
 
-import dev.corrosion.Internal;
 import dev.corrosion.Corrosion;
+import dev.corrosion.Internal;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.stream.Collectors;

@@ -8,7 +8,6 @@ import dev.corrosion.Row;
 import dev.corrosion.Statement;
 import dev.corrosion.SyncState;
 import dev.corrosion.internal.WalFile;
-import dev.corrosion.named.DatabaseLayout;
 import dev.corrosion.node.NodeProvider;
 import dev.corrosion.sql.PlainSql;
 import dev.corrosion.store.sqlite.NativeLibrary;

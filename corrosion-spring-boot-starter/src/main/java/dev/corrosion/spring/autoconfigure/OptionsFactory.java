@@ -1,21 +1,20 @@
 package dev.corrosion.spring.autoconfigure;
 
-import dev.corrosion.spring.autoconfigure.settings.MissingUnits;
-import dev.corrosion.OptionCheck.InvalidOptionException;
-import dev.corrosion.DurationRange;
-import dev.corrosion.OptionCheck;
-import java.util.Objects;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.CorrosionOptions;
-import dev.corrosion.IpNetwork;
+import dev.corrosion.DurationRange;
+import dev.corrosion.OptionCheck;
+import dev.corrosion.OptionCheck.InvalidOptionException;
 import dev.corrosion.internal.BuiltInSchemas;
 import dev.corrosion.internal.DatabaseNames;
 import dev.corrosion.spring.CorrosionSchema;
 import dev.corrosion.spring.autoconfigure.databases.DatabaseProperties;
 import dev.corrosion.spring.autoconfigure.settings.BundleCertificates;
+import dev.corrosion.spring.autoconfigure.settings.MissingUnits;
 import dev.corrosion.spring.autoconfigure.settings.PropertyCheck;
 import dev.corrosion.spring.autoconfigure.settings.SchemaFiles;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -68,7 +67,8 @@ final class OptionsFactory {
 
         MissingUnits.refuse(binder, "corrosion", CorrosionProperties.class);
         properties.listener().check();
-        PropertyCheck.below("corrosion.readiness.").within(DurationRange.TIMEOUT, "timeout", properties.readiness().timeout());
+        PropertyCheck.below("corrosion.readiness.")
+                .within(DurationRange.TIMEOUT, "timeout", properties.readiness().timeout());
         CorrosionProperties.Cluster cluster = properties.cluster();
         List<String> seeds = connection.bootstrap();
         String name = properties.node().name();
@@ -135,7 +135,8 @@ final class OptionsFactory {
     }
 
     private @Nullable String readyNodes(List<String> seeds) {
-        String readyNodes = Objects.requireNonNullElse(properties.readiness().readyNodes(), "").strip();
+        String readyNodes = Objects.requireNonNullElse(properties.readiness().readyNodes(), "")
+                .strip();
         if (readyNodes.isEmpty() || seeds.isEmpty()) {
             return null;
         }

@@ -1,6 +1,5 @@
 package dev.corrosion.spring.data;
 
-import java.util.Collection;
 import org.springframework.data.jdbc.core.dialect.JdbcDialect;
 import org.springframework.data.relational.core.sql.render.PostgresUpsertRenderContext;
 import org.springframework.data.relational.core.sql.render.UpsertRenderContext;

@@ -47,7 +47,15 @@ class ActuateTests {
     }
 
     private static Member member(long id, Member.State state) {
-        return new Member(new ActorId(new UUID(0, id)), "n" + id, "", new InetSocketAddress(InetAddress.getLoopbackAddress(), 1), state, 0, Instant.EPOCH, null);
+        return new Member(
+                new ActorId(new UUID(0, id)),
+                "n" + id,
+                "",
+                new InetSocketAddress(InetAddress.getLoopbackAddress(), 1),
+                state,
+                0,
+                Instant.EPOCH,
+                null);
     }
 
     @Test

@@ -303,7 +303,9 @@ class CorrosionAutoConfigurationTests {
                         "corrosion.cluster.membership.probe-slack=50",
                         "corrosion.cluster.verify-interval=0",
                         "corrosion.cluster.sync-interval=50ms")
-                .run(context -> assertThat(context.getBean(CorrosionOptions.class).syncInterval()).hasMillis(50));
+                .run(context -> assertThat(
+                                context.getBean(CorrosionOptions.class).syncInterval())
+                        .hasMillis(50));
     }
 
     @Test

@@ -88,7 +88,10 @@ class BackupRotationTests {
     }
 
     private void check(Corrosion node) {
-        new BackupSchedule(node, new BackupProperties(backups.path(), "@daily", KEEP, "0600"), Clock.fixed(now, ZoneOffset.UTC))
+        new BackupSchedule(
+                        node,
+                        new BackupProperties(backups.path(), "@daily", KEEP, "0600"),
+                        Clock.fixed(now, ZoneOffset.UTC))
                 .check();
     }
 

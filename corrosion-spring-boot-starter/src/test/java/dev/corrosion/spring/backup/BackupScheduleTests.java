@@ -206,7 +206,8 @@ class BackupScheduleTests {
         assertThatThrownBy(() -> new BackupProperties(backups, "3:00", 7, "0600"))
                 .isInstanceOf(InvalidConfigurationPropertyValueException.class)
                 .hasMessageContaining("corrosion.backup.cron");
-        assertThatThrownBy(() -> new BackupProperties(backups, DAILY, 0, "0600")).hasMessageContaining("corrosion.backup.keep");
+        assertThatThrownBy(() -> new BackupProperties(backups, DAILY, 0, "0600"))
+                .hasMessageContaining("corrosion.backup.keep");
     }
 
     @Test

@@ -18,7 +18,9 @@ final class RowValues {
     private RowValues() {}
 
     static boolean allowsExpressions(Environment environment) {
-        return Binder.get(environment).bindOrCreate("corrosion.config", CorrosionConfigProperties.class).allowExpressions();
+        return Binder.get(environment)
+                .bindOrCreate("corrosion.config", CorrosionConfigProperties.class)
+                .allowExpressions();
     }
 
     /**

@@ -1,7 +1,7 @@
 package dev.corrosion.console;
 
-import dev.corrosion.internal.access.Scope;
 import dev.corrosion.http.ApiRequest;
+import dev.corrosion.internal.access.Scope;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import dev.corrosion.http.ApiRequest;
 import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionOptions;
 import dev.corrosion.Row;
@@ -14,6 +13,7 @@ import dev.corrosion.delivery.DeliveryTables;
 import dev.corrosion.discovery.catalog.CatalogTables;
 import dev.corrosion.http.ApiException;
 import dev.corrosion.http.ApiExtension;
+import dev.corrosion.http.ApiRequest;
 import dev.corrosion.http.ApiResponse;
 import dev.corrosion.spring.StandardJsonParser;
 import java.nio.charset.StandardCharsets;
@@ -72,8 +72,8 @@ class ConsoleDataTests {
             @Override
             public void requireWrite(String table) {}
         };
-        ApiResponse response = data.answer(
-                new ApiExtension.Call(method, "/api/" + path, query, ApiRequest.each(query), body.getBytes(StandardCharsets.UTF_8), all));
+        ApiResponse response = data.answer(new ApiExtension.Call(
+                method, "/api/" + path, query, ApiRequest.each(query), body.getBytes(StandardCharsets.UTF_8), all));
         byte[] json = ((ApiResponse.Content) response.body()).bytes();
         return StandardJsonParser.INSTANCE.parseMap(new String(json, StandardCharsets.UTF_8));
     }

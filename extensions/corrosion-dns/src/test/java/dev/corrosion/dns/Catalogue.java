@@ -2,11 +2,11 @@ package dev.corrosion.dns;
 
 import static org.awaitility.Awaitility.await;
 
-import dev.corrosion.discovery.DiscoveryOptions;
 import dev.corrosion.Corrosion;
 import dev.corrosion.Statement;
-import dev.corrosion.discovery.catalog.CatalogTables;
 import dev.corrosion.discovery.CorrosionDiscovery;
+import dev.corrosion.discovery.DiscoveryOptions;
+import dev.corrosion.discovery.catalog.CatalogTables;
 import dev.corrosion.dns.catalog.CatalogFollower;
 import dev.corrosion.dns.zone.ZoneOptions;
 import dev.corrosion.spring.LiveStreams;

@@ -1,6 +1,5 @@
 package dev.corrosion.http;
 
-
 /**
  * Paths that are served on the port of the HTTP API by a handler of their own. It receives requests as they are, before their client
  * is authenticated, and with their whole path.

@@ -1,9 +1,9 @@
 package dev.corrosion.http;
 
-import dev.corrosion.internal.access.AccessToken;
-import dev.corrosion.internal.access.Scope;
 import dev.corrosion.internal.Sha256;
+import dev.corrosion.internal.access.AccessToken;
 import dev.corrosion.internal.access.Caller;
+import dev.corrosion.internal.access.Scope;
 import dev.corrosion.internal.access.TokenFile;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;

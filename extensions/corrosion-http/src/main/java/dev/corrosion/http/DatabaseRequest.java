@@ -1,7 +1,7 @@
 package dev.corrosion.http;
 
-import dev.corrosion.internal.access.Scope;
 import dev.corrosion.internal.DatabaseNames;
+import dev.corrosion.internal.access.Scope;
 import dev.corrosion.internal.access.TokenFile;
 import java.util.List;
 import java.util.Map;

@@ -1,6 +1,5 @@
 package dev.corrosion.http;
 
-
 /** Thrown if the body of a request cannot be read. */
 public final class RequestBodyException extends RuntimeException {
 

@@ -2,7 +2,6 @@ package dev.corrosion.http;
 
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.mockito.Mockito.mock;
 
 import dev.corrosion.internal.access.AccessToken;
 import dev.corrosion.internal.access.Scope;

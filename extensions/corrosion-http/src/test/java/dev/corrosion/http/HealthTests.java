@@ -51,7 +51,25 @@ class HealthTests {
                 0,
                 List.of(),
                 Map.of());
-        return new NodeStatus(new ActorId(new UUID(0, 1)), "node", new InetSocketAddress(1), Instant.EPOCH, Path.of("none"), 0, "development", List.of(), List.of(), Map.of(), List.of(), Map.of(), List.of(), List.of(), List.of(), activity, NodeStatus.Certificates.NONE, NodeStatus.UNKNOWN_SOFTWARE);
+        return new NodeStatus(
+                new ActorId(new UUID(0, 1)),
+                "node",
+                new InetSocketAddress(1),
+                Instant.EPOCH,
+                Path.of("none"),
+                0,
+                "development",
+                List.of(),
+                List.of(),
+                Map.of(),
+                List.of(),
+                Map.of(),
+                List.of(),
+                List.of(),
+                List.of(),
+                activity,
+                NodeStatus.Certificates.NONE,
+                NodeStatus.UNKNOWN_SOFTWARE);
     }
 
     private static Latency latency(Timing what, long millis) {

@@ -3,7 +3,6 @@ package dev.corrosion.test;
 import dev.corrosion.CorrosionOptions;
 import dev.corrosion.MembershipOptions;
 import dev.corrosion.Synchronous;
-import dev.corrosion.named.DatabaseLayout;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -66,7 +65,8 @@ final class TestOptions {
      * the database, the addresses and the credentials.
      */
     static CorrosionOptions.Builder like(CorrosionOptions application) {
-        CorrosionOptions.Builder options = application.withoutSchema()
+        CorrosionOptions.Builder options = application
+                .withoutSchema()
                 .synchronous(Synchronous.NORMAL)
                 .writeRules(List.of())
                 .networks(List.of())

@@ -73,6 +73,7 @@ class TestOptionsTest {
         assertThat(options.database()).isEqualTo(Path.of("a", "corrosion.db"));
         assertThat(options.secret()).isNull();
         assertThat(options.cluster())
-                .isEqualTo(new CorrosionOptions.Cluster("", "localhost", 10_000, null, List.of("localhost:10001"), null, List.of()));
+                .isEqualTo(new CorrosionOptions.Cluster(
+                        "", "localhost", 10_000, null, List.of("localhost:10001"), null, List.of()));
     }
 }

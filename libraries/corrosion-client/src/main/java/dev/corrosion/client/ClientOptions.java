@@ -63,7 +63,14 @@ public record ClientOptions(
      * @throws IllegalArgumentException if an address is invalid
      */
     public static ClientOptions of(List<String> agents) {
-        return new ClientOptions(agents.stream().map(ClientOptions::address).toList(), "", null, null, DEFAULT_TIMEOUT, DEFAULT_TIMEOUT, null);
+        return new ClientOptions(
+                agents.stream().map(ClientOptions::address).toList(),
+                "",
+                null,
+                null,
+                DEFAULT_TIMEOUT,
+                DEFAULT_TIMEOUT,
+                null);
     }
 
     public ClientOptions withName(String newName) {

@@ -55,7 +55,8 @@ public final class DatabaseLayout {
 
     /** Returns the options of a named node, without seed nodes. Its security is that of the cluster. */
     public CorrosionOptions.Builder named(CorrosionOptions application, String name) {
-        CorrosionOptions.Builder options = application.withoutSchema()
+        CorrosionOptions.Builder options = application
+                .withoutSchema()
                 .database(DatabaseNames.directory(application.database().resolveSibling(""), name)
                         .resolve(DatabaseNames.FILE))
                 .clusterId(clusterId(application.cluster().id(), name))

@@ -3,7 +3,6 @@ package dev.corrosion.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.corrosion.internal.access.Scope;
 import com.jayway.jsonpath.JsonPath;
 import dev.corrosion.ActorId;
 import dev.corrosion.Corrosion;
@@ -18,14 +17,15 @@ import dev.corrosion.client.CorrosionClient;
 import dev.corrosion.client.diagnosis.Diagnosis;
 import dev.corrosion.console.Console;
 import dev.corrosion.console.ConsoleOptions;
-import dev.corrosion.discovery.catalog.CatalogTables;
 import dev.corrosion.discovery.Standing;
-import dev.corrosion.internal.access.AccessToken;
+import dev.corrosion.discovery.catalog.CatalogTables;
 import dev.corrosion.http.HttpApi;
 import dev.corrosion.http.HttpApiLimits;
 import dev.corrosion.http.HttpApiOptions;
 import dev.corrosion.http.server.HttpServer;
 import dev.corrosion.http.server.HttpServerOptions;
+import dev.corrosion.internal.access.AccessToken;
+import dev.corrosion.internal.access.Scope;
 import dev.corrosion.spring.actuate.AgentHealthIndicator;
 import dev.corrosion.spring.actuate.CorrosionHealthIndicator;
 import java.io.PrintWriter;
@@ -89,7 +89,12 @@ class DiagnosisTests {
                 new AccessToken("operator", OPERATOR, Set.of(Scope.READ), Set.of()),
                 new AccessToken("limited", LIMITED, Set.of(Scope.READ), Set.of("machines")));
         console = new Console(node, Map.of(), new ConsoleOptions("/console", tokens, Set.of(), false));
-        api = new HttpApi(node, new HttpApiOptions(tokens, false, HttpApiLimits.DEFAULT), List.of(), List.of(console.onPortOfApi()), Map.of());
+        api = new HttpApi(
+                node,
+                new HttpApiOptions(tokens, false, HttpApiLimits.DEFAULT),
+                List.of(),
+                List.of(console.onPortOfApi()),
+                Map.of());
         server = HttpServer.start(api, HttpServerOptions.of("127.0.0.1", 0));
         // The first connection loads classes, which takes longer on a busy machine than the command line waits.
         connect(OPERATOR).close();
@@ -107,7 +112,15 @@ class DiagnosisTests {
     void allNameTroublesOfOthersAndStayUpWhileTheWriterIsHeld() throws Exception {
         start(
                 CorrosionOptions.builder(),
-                new Member(new ActorId(new UUID(1, 2)), "web-2", "", new InetSocketAddress("127.0.0.2", 7), Member.State.DOWN, 1, Instant.EPOCH, null));
+                new Member(
+                        new ActorId(new UUID(1, 2)),
+                        "web-2",
+                        "",
+                        new InetSocketAddress("127.0.0.2", 7),
+                        Member.State.DOWN,
+                        1,
+                        Instant.EPOCH,
+                        null));
         instance("a1", "a", "UP", "");
         instance("a2", "A", "DOWN", "");
         instance("b0", "b", "OUT_OF_SERVICE", "maintenance");
@@ -176,11 +189,21 @@ class DiagnosisTests {
         InetSocketAddress address = new InetSocketAddress("127.0.0.2", 7);
         start(
                 CorrosionOptions.builder(),
-                new Member(new ActorId(new UUID(1, 2)), "web-2", "", address, Member.State.DOWN, 1, Instant.EPOCH, null),
-                new Member(new ActorId(new UUID(1, 3)), "web-2", "", address, Member.State.ALIVE, 1, Instant.EPOCH, null));
+                new Member(
+                        new ActorId(new UUID(1, 2)), "web-2", "", address, Member.State.DOWN, 1, Instant.EPOCH, null),
+                new Member(
+                        new ActorId(new UUID(1, 3)), "web-2", "", address, Member.State.ALIVE, 1, Instant.EPOCH, null));
         assertThat(Diagnosis.current(node).findings(node.status())).isEmpty();
 
-        Member formerSelf = new Member(new ActorId(new UUID(1, 4)), "web-1", "", node.status().address(), Member.State.DOWN, 1, Instant.EPOCH, null);
+        Member formerSelf = new Member(
+                new ActorId(new UUID(1, 4)),
+                "web-1",
+                "",
+                node.status().address(),
+                Member.State.DOWN,
+                1,
+                Instant.EPOCH,
+                null);
         assertThat(Diagnosis.current(node).findings(with(node.status(), List.of(formerSelf))))
                 .isEmpty();
     }
@@ -195,7 +218,15 @@ class DiagnosisTests {
                     .bootstrap(List.of("127.0.0.1:" + peer.status().address().getPort())));
             await().until(() -> node.status().activity().sync().synced());
         }
-        Member author = new Member(new ActorId(new UUID(1, 2)), "web-2", "", node.status().address(), Member.State.DOWN, 1, Instant.EPOCH, null);
+        Member author = new Member(
+                new ActorId(new UUID(1, 2)),
+                "web-2",
+                "",
+                node.status().address(),
+                Member.State.DOWN,
+                1,
+                Instant.EPOCH,
+                null);
         Map<ActorId, NodeStatus.Versions> gap =
                 Map.of(author.id(), new NodeStatus.Versions(3, List.of(new NodeStatus.Range(2, 2)), List.of()));
 
@@ -353,6 +384,24 @@ class DiagnosisTests {
     }
 
     private static NodeStatus with(NodeStatus s, List<Member> members, Map<ActorId, NodeStatus.Versions> versions) {
-        return new NodeStatus(s.actorId(), s.name(), s.address(), s.startedAt(), s.database(), s.databaseBytes(), s.security(), members, s.tables(), versions, s.subscriptions(), s.counters(), s.problems(), s.warnings(), s.verifications(), s.activity(), s.certificates(), NodeStatus.UNKNOWN_SOFTWARE);
+        return new NodeStatus(
+                s.actorId(),
+                s.name(),
+                s.address(),
+                s.startedAt(),
+                s.database(),
+                s.databaseBytes(),
+                s.security(),
+                members,
+                s.tables(),
+                versions,
+                s.subscriptions(),
+                s.counters(),
+                s.problems(),
+                s.warnings(),
+                s.verifications(),
+                s.activity(),
+                s.certificates(),
+                NodeStatus.UNKNOWN_SOFTWARE);
     }
 }

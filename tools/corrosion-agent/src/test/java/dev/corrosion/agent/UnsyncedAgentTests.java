@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import dev.corrosion.discovery.DiscoveryOptions;
 import dev.corrosion.Corrosion;
 import dev.corrosion.Statement;
 import dev.corrosion.build.FailingDisk;
 import dev.corrosion.client.ClientOptions;
 import dev.corrosion.client.CorrosionClient;
 import dev.corrosion.discovery.CorrosionDiscovery;
+import dev.corrosion.discovery.DiscoveryOptions;
 import dev.corrosion.discovery.catalog.LiveCatalog;
 import dev.corrosion.dns.autoconfigure.DnsServerLifecycle;
 import dev.corrosion.http.autoconfigure.HttpServerLifecycle;
@@ -132,7 +132,8 @@ class UnsyncedAgentTests {
     void isNotReadyButDropsStoppedInstancesWhileItCannotWrite() throws Exception {
         try (ConfigurableApplicationContext agent = run("full", "", context -> {});
                 CorrosionClient client = CorrosionClient.connect(client(agent));
-                CorrosionDiscovery ofClient = new CorrosionDiscovery(client, new LiveStreams(), DiscoveryOptions.DEFAULT)) {
+                CorrosionDiscovery ofClient =
+                        new CorrosionDiscovery(client, new LiveStreams(), DiscoveryOptions.DEFAULT)) {
             Corrosion node = agent.getBean(Corrosion.class);
             try (ConfigurableApplicationContext other =
                     run("other", "127.0.0.1:" + node.status().address().getPort(), Duration.ZERO, context -> {})) {

@@ -3,10 +3,10 @@ package dev.corrosion.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.corrosion.cli.TestAgent.Result;
-import dev.corrosion.internal.access.AccessToken;
-import dev.corrosion.internal.access.Scope;
 import dev.corrosion.http.HttpApiLimits;
 import dev.corrosion.http.HttpApiOptions;
+import dev.corrosion.internal.access.AccessToken;
+import dev.corrosion.internal.access.Scope;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,20 +3,20 @@ package dev.corrosion.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.corrosion.discovery.DiscoveryOptions;
 import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionOptions;
 import dev.corrosion.WriteRule;
 import dev.corrosion.cli.TestAgent.Result;
 import dev.corrosion.client.ClientOptions;
 import dev.corrosion.client.CorrosionClient;
-import dev.corrosion.discovery.catalog.CatalogTables;
 import dev.corrosion.discovery.CorrosionDiscovery;
+import dev.corrosion.discovery.DiscoveryOptions;
+import dev.corrosion.discovery.catalog.CatalogTables;
 import dev.corrosion.discovery.registration.TrafficRuleWriter;
-import dev.corrosion.internal.access.AccessToken;
-import dev.corrosion.internal.access.Scope;
 import dev.corrosion.http.HttpApiLimits;
 import dev.corrosion.http.HttpApiOptions;
+import dev.corrosion.internal.access.AccessToken;
+import dev.corrosion.internal.access.Scope;
 import dev.corrosion.spring.LiveStreams;
 import java.nio.file.Path;
 import java.util.List;
@@ -170,7 +170,8 @@ class TrafficTests {
     void applicationOfAnAgentFollowsTheRules() {
         ClientOptions options = ClientOptions.of(List.of(agent.address())).withToken(READER);
         try (CorrosionClient client = CorrosionClient.connect(options);
-                CorrosionDiscovery discovery = new CorrosionDiscovery(client, new LiveStreams(), DiscoveryOptions.DEFAULT)) {
+                CorrosionDiscovery discovery =
+                        new CorrosionDiscovery(client, new LiveStreams(), DiscoveryOptions.DEFAULT)) {
             run("services drain orders --instance o1");
             run("services weight orders --version 2 20%");
 

@@ -1,7 +1,7 @@
 package dev.corrosion.spring.autoconfigure.databases;
 
-import dev.corrosion.OptionCheck;
 import dev.corrosion.CorrosionOptions;
+import dev.corrosion.OptionCheck;
 import dev.corrosion.Secrets;
 import dev.corrosion.internal.DatabaseNames;
 import dev.corrosion.named.DatabaseLayout;

@@ -26,7 +26,8 @@ public final class MissingUnits {
         List<String> small = new ArrayList<>();
         binder.bind(prefix, Bindable.of(properties), new BindHandler() {
             @Override
-            public Object onSuccess(ConfigurationPropertyName name, Bindable<?> target, BindContext context, Object value) {
+            public Object onSuccess(
+                    ConfigurationPropertyName name, Bindable<?> target, BindContext context, Object value) {
                 if (isSmall(name.toString(), value)) {
                     small.add(name.toString());
                 }

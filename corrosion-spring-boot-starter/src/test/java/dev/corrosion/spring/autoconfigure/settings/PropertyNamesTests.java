@@ -3,15 +3,15 @@ package dev.corrosion.spring.autoconfigure.settings;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.InstanceOfAssertFactories.STRING;
 
-import org.junit.jupiter.api.io.TempDir;
-import java.nio.file.Path;
-import java.nio.file.Files;
-import java.net.URLClassLoader;
-import java.net.URL;
 import java.io.IOException;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
 import org.springframework.core.env.MapPropertySource;
 import org.springframework.core.env.StandardEnvironment;
@@ -56,8 +56,10 @@ class PropertyNamesTests {
         StandardEnvironment environment = new StandardEnvironment();
         environment.getPropertySources().addLast(new MapPropertySource("application.yaml", token));
         ConfigurationPropertySources.attach(environment);
-        try (URLClassLoader loader = new URLClassLoader(new URL[] {module.toUri().toURL()}, getClass().getClassLoader())) {
-            assertThat(PropertyNames.unknown(environment, KnownProperties.read(loader))).isEmpty();
+        try (URLClassLoader loader = new URLClassLoader(
+                new URL[] {module.toUri().toURL()}, getClass().getClassLoader())) {
+            assertThat(PropertyNames.unknown(environment, KnownProperties.read(loader)))
+                    .isEmpty();
         }
     }
 

@@ -2,9 +2,9 @@ package dev.corrosion.console.autoconfigure;
 
 import dev.corrosion.Corrosion;
 import dev.corrosion.console.ConsoleOptions;
-import dev.corrosion.internal.access.AccessToken;
 import dev.corrosion.http.autoconfigure.CorrosionHttpProperties;
 import dev.corrosion.http.autoconfigure.HttpServerLifecycle;
+import dev.corrosion.internal.access.AccessToken;
 import dev.corrosion.internal.access.TokenFile;
 import dev.corrosion.spring.internal.WebSecurity;
 import java.util.List;

@@ -1,10 +1,10 @@
 package dev.corrosion.console.mvc;
 
-import dev.corrosion.internal.access.Scope;
 import dev.corrosion.http.ApiHandler;
 import dev.corrosion.http.ApiResponse;
 import dev.corrosion.http.UnfinishedStreamException;
 import dev.corrosion.http.webflux.Logins;
+import dev.corrosion.internal.access.Scope;
 import dev.corrosion.spring.internal.MountLifecycle;
 import jakarta.servlet.AsyncContext;
 import jakarta.servlet.http.HttpServletRequest;

@@ -1,8 +1,8 @@
 package dev.corrosion.console.mvc;
 
-import dev.corrosion.internal.access.Scope;
 import dev.corrosion.http.ApiRequest;
 import dev.corrosion.http.RequestBodyException;
+import dev.corrosion.internal.access.Scope;
 import jakarta.servlet.http.HttpServletRequest;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

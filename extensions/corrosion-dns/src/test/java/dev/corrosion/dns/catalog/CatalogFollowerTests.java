@@ -3,9 +3,9 @@ package dev.corrosion.dns.catalog;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.corrosion.discovery.DiscoveryOptions;
 import dev.corrosion.Corrosion;
 import dev.corrosion.discovery.CorrosionDiscovery;
+import dev.corrosion.discovery.DiscoveryOptions;
 import dev.corrosion.dns.Catalogue;
 import dev.corrosion.spring.LiveStreams;
 import dev.corrosion.test.TestCluster;
@@ -24,7 +24,8 @@ class CatalogFollowerTests {
     void queryDoesNotWaitForTheStreamOfChanges() {
         try (TestCluster cluster = Catalogue.cluster(1)) {
             Corrosion node = cluster.node(0).corrosion();
-            try (CorrosionDiscovery discovery = new CorrosionDiscovery(node, new LiveStreams(), DiscoveryOptions.DEFAULT)) {
+            try (CorrosionDiscovery discovery =
+                    new CorrosionDiscovery(node, new LiveStreams(), DiscoveryOptions.DEFAULT)) {
                 CorrosionDiscovery slow =
                         Mockito.mock(CorrosionDiscovery.class, AdditionalAnswers.delegatesTo(discovery));
                 Mockito.doReturn(Flux.never()).when(slow).immediateCatalogs();

@@ -1,13 +1,13 @@
 package dev.corrosion.http.autoconfigure;
 
-import dev.corrosion.internal.access.Scope;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.DurationRange;
 import dev.corrosion.Secrets;
-import dev.corrosion.internal.access.AccessToken;
 import dev.corrosion.http.HttpApiLimits;
 import dev.corrosion.http.HttpApiOptions;
 import dev.corrosion.http.server.HttpServerOptions;
+import dev.corrosion.internal.access.AccessToken;
+import dev.corrosion.internal.access.Scope;
 import io.netty.handler.ssl.SslContext;
 import java.time.Duration;
 import java.util.List;

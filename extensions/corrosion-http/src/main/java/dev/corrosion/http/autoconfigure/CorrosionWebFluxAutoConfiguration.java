@@ -1,8 +1,8 @@
 package dev.corrosion.http.autoconfigure;
 
-import dev.corrosion.internal.access.Scope;
 import dev.corrosion.http.HttpApi;
 import dev.corrosion.http.webflux.WebFluxMount;
+import dev.corrosion.internal.access.Scope;
 import dev.corrosion.internal.access.TokenFile;
 import dev.corrosion.spring.internal.ConditionalOnSetting;
 import dev.corrosion.spring.internal.WebSecurity;

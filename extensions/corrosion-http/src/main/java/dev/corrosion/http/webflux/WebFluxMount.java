@@ -1,9 +1,9 @@
 package dev.corrosion.http.webflux;
 
-import dev.corrosion.internal.access.Scope;
 import dev.corrosion.http.ApiHandler;
 import dev.corrosion.http.ApiResponse;
 import dev.corrosion.http.UnfinishedStreamException;
+import dev.corrosion.internal.access.Scope;
 import dev.corrosion.internal.access.TokenFile;
 import dev.corrosion.spring.internal.MountLifecycle;
 import java.time.Duration;

@@ -1,8 +1,8 @@
 package dev.corrosion.http.webflux;
 
-import dev.corrosion.internal.access.Scope;
 import dev.corrosion.http.ApiRequest;
 import dev.corrosion.http.RequestBodyException;
+import dev.corrosion.internal.access.Scope;
 import dev.corrosion.internal.access.TokenFile;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;

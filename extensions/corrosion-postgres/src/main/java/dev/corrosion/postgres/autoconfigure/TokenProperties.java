@@ -2,8 +2,8 @@ package dev.corrosion.postgres.autoconfigure;
 
 import dev.corrosion.CorrosionException;
 import dev.corrosion.Secrets;
-import dev.corrosion.internal.access.Scope;
 import dev.corrosion.internal.access.AccessToken;
+import dev.corrosion.internal.access.Scope;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

@@ -4,7 +4,6 @@ import dev.corrosion.postgres.sql.CopyOptions;
 import dev.corrosion.postgres.type.PgBuffer;
 import dev.corrosion.postgres.type.PgType;
 import java.time.ZoneId;
-import java.time.ZoneOffset;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

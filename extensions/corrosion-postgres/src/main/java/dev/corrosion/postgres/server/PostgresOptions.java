@@ -1,6 +1,5 @@
 package dev.corrosion.postgres.server;
 
-import dev.corrosion.internal.access.Scope;
 import dev.corrosion.internal.access.AccessToken;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -2,9 +2,9 @@ package dev.corrosion.postgres.server;
 
 import dev.corrosion.Corrosion;
 import dev.corrosion.internal.Threads;
+import dev.corrosion.internal.access.AccessToken;
 import dev.corrosion.internal.access.Caller;
 import dev.corrosion.internal.access.LocalUsers;
-import dev.corrosion.internal.access.AccessToken;
 import dev.corrosion.internal.access.TokenFile;
 import dev.corrosion.postgres.protocol.FatalException;
 import dev.corrosion.postgres.protocol.Message;
@@ -53,7 +53,11 @@ final class Startup {
      * @param users called when a client authenticates, since the keys of the passwords take a while
      * @param localUsers null if clients need a token or a certificate
      */
-    Startup(PostgresOptions options, Supplier<ScramUsers<AccessToken>> users, @Nullable LocalUsers localUsers, Wire wire) {
+    Startup(
+            PostgresOptions options,
+            Supplier<ScramUsers<AccessToken>> users,
+            @Nullable LocalUsers localUsers,
+            Wire wire) {
         this.localUsers = localUsers;
         this.options = options;
         this.users = users;

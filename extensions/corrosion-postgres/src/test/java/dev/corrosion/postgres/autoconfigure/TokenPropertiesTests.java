@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.corrosion.http.autoconfigure.CorrosionHttpProperties;
-import dev.corrosion.internal.access.Scope;
 import dev.corrosion.internal.access.AccessToken;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -23,10 +22,9 @@ class TokenPropertiesTests {
 
     @Test
     void grantsWhatTheHttpApiGrants() {
-        List<AccessToken> expected =
-                Binder.get(environment)
-                        .bindOrCreate("corrosion.http", CorrosionHttpProperties.class)
-                        .accessTokens();
+        List<AccessToken> expected = Binder.get(environment)
+                .bindOrCreate("corrosion.http", CorrosionHttpProperties.class)
+                .accessTokens();
 
         assertThat(TokenProperties.bind(environment)).hasSize(2).isEqualTo(expected);
         assertThat(TokenProperties.bind(new MockEnvironment())).isEmpty();

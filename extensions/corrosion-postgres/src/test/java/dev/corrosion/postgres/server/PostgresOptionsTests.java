@@ -2,8 +2,8 @@ package dev.corrosion.postgres.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.corrosion.internal.access.Scope;
 import dev.corrosion.internal.access.AccessToken;
+import dev.corrosion.internal.access.Scope;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;

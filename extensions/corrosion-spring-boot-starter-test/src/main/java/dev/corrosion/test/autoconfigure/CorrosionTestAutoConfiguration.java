@@ -1,7 +1,7 @@
 package dev.corrosion.test.autoconfigure;
 
-import dev.corrosion.Internal;
 import dev.corrosion.CorrosionOptions;
+import dev.corrosion.Internal;
 import dev.corrosion.spring.autoconfigure.CorrosionAgentClientAutoConfiguration;
 import dev.corrosion.spring.autoconfigure.CorrosionAutoConfiguration;
 import dev.corrosion.spring.autoconfigure.CorrosionConnectionDetails;

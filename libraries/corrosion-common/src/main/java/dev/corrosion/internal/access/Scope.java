@@ -1,6 +1,5 @@
 package dev.corrosion.internal.access;
 
-
 /** Operations that a client may be permitted. */
 public enum Scope {
     /** Queries, subscriptions, updates, table statistics and health. */

@@ -1,12 +1,12 @@
 package dev.corrosion.benchmarks.discovery;
 
-import dev.corrosion.discovery.catalog.LiveCatalog;
 import dev.corrosion.Corrosion;
 import dev.corrosion.Statement;
 import dev.corrosion.benchmarks.support.Answers;
 import dev.corrosion.benchmarks.support.Nodes;
 import dev.corrosion.benchmarks.support.Usage;
 import dev.corrosion.discovery.catalog.CatalogTables;
+import dev.corrosion.discovery.catalog.LiveCatalog;
 import dev.corrosion.discovery.consul.ConsulAgentApi;
 import dev.corrosion.discovery.foreign.ForeignRegistry;
 import dev.corrosion.http.HttpApi;
@@ -57,8 +57,10 @@ public final class ConsulApiNode implements Answers.Answerer {
         node = opened;
         ForeignRegistry registry = new ForeignRegistry(opened);
         registry.start();
-        HttpApi api =
-                new HttpApi(opened, HttpApiOptions.DEFAULT, List.of(new ConsulAgentApi(opened, registry, "default", "dc1", LiveCatalog.complete(opened))));
+        HttpApi api = new HttpApi(
+                opened,
+                HttpApiOptions.DEFAULT,
+                List.of(new ConsulAgentApi(opened, registry, "default", "dc1", LiveCatalog.complete(opened))));
         HttpServer server = HttpServer.start(api, HttpServerOptions.of("127.0.0.1", 0));
         return Nodes.address(opened) + " " + server.address().getPort();
     }
