@@ -61,7 +61,7 @@ class DeliveryStateTest {
     }
 
     private static Member member(ActorId id, Member.State state) {
-        return new Member(id, "node", ADDRESS, state, 0, Instant.ofEpochMilli(500));
+        return new Member(id, "node", "", ADDRESS, state, 0, Instant.ofEpochMilli(500), null);
     }
 
     private static Row row(String id, long total) {
@@ -321,8 +321,8 @@ class DeliveryStateTest {
     void namesRunningRowsOfAnInstanceThatJoins() {
         start(Map.of(), Map.of("a", 1L), List.of(member(OTHER, Member.State.ALIVE)));
         assertThat(calls).hasSize(1);
-        send(new DeliveryEvent.Members(
-                List.of(new Member(OTHER, "node", ADDRESS, Member.State.ALIVE, 0, Instant.ofEpochMilli(500_000)))));
+        send(new DeliveryEvent.Members(List.of(
+                new Member(OTHER, "node", "", ADDRESS, Member.State.ALIVE, 0, Instant.ofEpochMilli(500_000), null))));
         other(instance("other", QUERY + 1, 500_000, Set.of("me"), Set.of(), false)); // has a later query, and takes all
 
         Instance told = lastWrite().instance();
@@ -451,7 +451,7 @@ class DeliveryStateTest {
     void namesInstancesThatDoNotAnswerAndGoesOn() {
         start(Map.of(), Map.of("a", 1L), List.of());
         calls.clear();
-        Member member = new Member(OTHER, "node", ADDRESS, Member.State.ALIVE, 0, Instant.ofEpochMilli(500));
+        Member member = new Member(OTHER, "node", "", ADDRESS, Member.State.ALIVE, 0, Instant.ofEpochMilli(500), null);
         send(new DeliveryEvent.Members(List.of(member)));
         other(instance("other", QUERY, 500, Set.of(), Set.of(), false));
         passes(Duration.ofSeconds(29));
@@ -485,8 +485,8 @@ class DeliveryStateTest {
     @Test
     void saysThatAnotherInstanceHasALaterQuery() {
         start(Map.of(), Map.of("a", 1L), List.of());
-        send(new DeliveryEvent.Members(
-                List.of(new Member(OTHER, "node", ADDRESS, Member.State.ALIVE, 0, Instant.ofEpochMilli(500_000)))));
+        send(new DeliveryEvent.Members(List.of(
+                new Member(OTHER, "node", "", ADDRESS, Member.State.ALIVE, 0, Instant.ofEpochMilli(500_000), null))));
         other(instance("other", QUERY + 1, 500_000, Set.of("me"), Set.of(), false));
         passes(Duration.ofSeconds(30));
         passes(Duration.ofSeconds(30));

@@ -50,10 +50,12 @@ final class ManyInstances implements AutoCloseable {
         members.add(new Member(
                 id,
                 "node",
+                "",
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 1),
                 Member.State.ALIVE,
                 0,
-                corrosion.status().startedAt()));
+                corrosion.status().startedAt(),
+                null));
         changes.tryEmitNext(List.copyOf(members)).orThrow();
         instances.add(SharedDelivery.start(
                 new Node(id),

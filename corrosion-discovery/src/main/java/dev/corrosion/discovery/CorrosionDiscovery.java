@@ -5,10 +5,12 @@ import dev.corrosion.CorrosionException;
 import dev.corrosion.Internal;
 import dev.corrosion.Row;
 import dev.corrosion.discovery.catalog.Catalog;
+import dev.corrosion.discovery.catalog.CatalogTables;
 import dev.corrosion.discovery.catalog.Columns;
 import dev.corrosion.discovery.catalog.LiveCatalog;
 import dev.corrosion.discovery.catalog.ManagementServers;
 import dev.corrosion.discovery.catalog.Port;
+import dev.corrosion.discovery.catalog.ServiceName;
 import dev.corrosion.discovery.catalog.SnapshotMap;
 import dev.corrosion.internal.Pool;
 import dev.corrosion.spring.LiveStreams;
@@ -70,11 +72,6 @@ public final class CorrosionDiscovery implements AutoCloseable {
 
     /** The rows of the index. Used by the listener of the source only. */
     private SnapshotMap<Catalog.Service> indexed = SnapshotMap.empty();
-
-    /** Creates the catalogue with {@link DiscoveryOptions#DEFAULT}. */
-    public CorrosionDiscovery(Corrosion corrosion, LiveStreams liveStreams) {
-        this(corrosion, liveStreams, DiscoveryOptions.DEFAULT);
-    }
 
     /** Reads the catalogue and starts to follow its changes. Does not take ownership of {@code corrosion}. */
     public CorrosionDiscovery(Corrosion corrosion, LiveStreams liveStreams, DiscoveryOptions options) {

@@ -4,8 +4,10 @@ import static dev.corrosion.discovery.catalog.Columns.text;
 
 import dev.corrosion.Row;
 import dev.corrosion.discovery.catalog.CatalogRow;
+import dev.corrosion.discovery.catalog.CatalogTables;
 import dev.corrosion.discovery.catalog.Columns;
 import dev.corrosion.discovery.catalog.InstanceKey;
+import dev.corrosion.discovery.catalog.ServiceName;
 import dev.corrosion.discovery.catalog.Shares;
 import dev.corrosion.spring.StandardJsonParser;
 import java.util.ArrayList;

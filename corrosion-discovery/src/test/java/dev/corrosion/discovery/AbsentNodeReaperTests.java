@@ -8,6 +8,8 @@ import static org.mockito.Mockito.mock;
 import dev.corrosion.Corrosion;
 import dev.corrosion.Member;
 import dev.corrosion.Statement;
+import dev.corrosion.discovery.catalog.CatalogTables;
+import dev.corrosion.discovery.registration.AbsentNodeReaper;
 import java.sql.SQLException;
 import java.time.Clock;
 import java.time.Duration;

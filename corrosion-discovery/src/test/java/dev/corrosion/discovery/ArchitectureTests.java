@@ -4,7 +4,6 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
-import static java.util.Map.entry;
 
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
@@ -17,7 +16,7 @@ import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 import dev.corrosion.Corrosion;
 import dev.corrosion.discovery.writer.CatalogWrite;
 import java.util.List;
-import java.util.Map;
+import java.util.Set;
 
 /** Enforces the layers that docs/internals/architecture.md describes. */
 @AnalyzeClasses(packages = "dev.corrosion.discovery", importOptions = ImportOption.DoNotIncludeTests.class)
@@ -25,19 +24,8 @@ class ArchitectureTests {
 
     private static final String ROOT = "dev.corrosion.discovery.";
 
-    /** Released types, which keep their package although they belong to a lower layer, and two that create the entries. */
-    private static final Map<String, String> PLACED = Map.ofEntries(
-            entry("CallableHost", "terms"),
-            entry("CatalogTables", "terms"),
-            entry("ServiceName", "terms"),
-            entry("ServiceStatus", "terms"),
-            entry("Standing", "terms"),
-            entry("consul.CatalogEntities", "entries"),
-            entry("consul.CatalogReader", "entries"),
-            entry("consul.CatalogSource", "entries"),
-            entry("consul.CatalogView", "entries"),
-            entry("consul.EntityMapper", "entries"),
-            entry("AbsentNodeReaper", "registration"));
+    /** Enums of the API, which users find in the root package, and which all layers use. */
+    private static final Set<String> TERMS = Set.of("ServiceStatus", "Standing");
 
     @ArchTest
     static final ArchRule dependsOnlyOnTheseLibraries = classes()
@@ -128,13 +116,16 @@ class ArchitectureTests {
                 String.join(", ", names), type -> List.of(names).contains(part(type)));
     }
 
-    /** Returns the package of a type below the root, unless the type is {@link #PLACED} elsewhere. */
+    /** Returns the package of a type below the root, unless it is one of the {@link #TERMS}. */
     private static String part(JavaClass type) {
         String name = type.getBaseComponentType().getName().replaceFirst("\\$.*", "");
         if (!name.startsWith(ROOT)) {
             return "outside";
         }
         String below = name.substring(ROOT.length());
-        return PLACED.getOrDefault(below, below.contains(".") ? below.substring(0, below.lastIndexOf('.')) : "root");
+        if (TERMS.contains(below)) {
+            return "terms";
+        }
+        return below.contains(".") ? below.substring(0, below.lastIndexOf('.')) : "root";
     }
 }

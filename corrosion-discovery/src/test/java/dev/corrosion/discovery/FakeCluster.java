@@ -18,6 +18,7 @@ import dev.corrosion.SubscriptionPlan;
 import dev.corrosion.SyncState;
 import dev.corrosion.TableUpdate;
 import dev.corrosion.WriteResult;
+import dev.corrosion.discovery.catalog.CatalogTables;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -202,7 +203,7 @@ public final class FakeCluster implements AutoCloseable {
     private void member(ActorId id, Member.State state, Instant startedAt) {
         InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), 1);
         synchronized (this) {
-            members.put(id, new Member(id, "node", address, state, 0, startedAt));
+            members.put(id, new Member(id, "node", "", address, state, 0, startedAt, null));
             write(Statement.of(
                     "INSERT INTO corrosion_members VALUES (?, 'node', '', '127.0.0.1', 1, ?, 0, ?, ?)"
                             + " ON CONFLICT DO UPDATE SET state = excluded.state, started_at = excluded.started_at,"
@@ -331,7 +332,8 @@ public final class FakeCluster implements AutoCloseable {
                     List.of(),
                     List.of(),
                     NodeActivity.NONE,
-                    NodeStatus.Certificates.NONE);
+                    NodeStatus.Certificates.NONE,
+                    NodeStatus.UNKNOWN_SOFTWARE);
         }
 
         @Override

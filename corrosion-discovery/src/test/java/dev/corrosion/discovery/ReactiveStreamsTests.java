@@ -9,6 +9,7 @@ import dev.corrosion.Statement;
 import dev.corrosion.SubscriptionOptions;
 import dev.corrosion.client.ClientOptions;
 import dev.corrosion.client.CorrosionClient;
+import dev.corrosion.discovery.catalog.CatalogTables;
 import dev.corrosion.http.HttpApi;
 import dev.corrosion.http.HttpApiOptions;
 import dev.corrosion.http.server.HttpServer;
@@ -141,7 +142,7 @@ class ReactiveStreamsTests {
 
     @TestFactory
     Stream<DynamicContainer> discovery() {
-        CorrosionDiscovery discovery = closing(new CorrosionDiscovery(node, streams));
+        CorrosionDiscovery discovery = closing(new CorrosionDiscovery(node, streams, DiscoveryOptions.DEFAULT));
         CorrosionReactiveDiscoveryClient client = new CorrosionReactiveDiscoveryClient(discovery, 0);
         keepWriting(ServiceRows.set("other-0", "port = port % 60000 + 1"));
         return Stream.of(

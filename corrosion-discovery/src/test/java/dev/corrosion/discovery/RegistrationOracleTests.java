@@ -8,6 +8,7 @@ import dev.corrosion.Statement;
 import dev.corrosion.build.Seeds;
 import dev.corrosion.client.ClientOptions;
 import dev.corrosion.client.CorrosionClient;
+import dev.corrosion.discovery.registration.AbsentNodeReaper;
 import dev.corrosion.discovery.registration.CorrosionServiceRegistry;
 import dev.corrosion.discovery.registration.Registrations;
 import dev.corrosion.http.HttpApi;

@@ -96,7 +96,7 @@ public final class StubCorrosion implements Corrosion {
 
     @Override
     public SubscriptionPlan explain(Statement statement) {
-        return new SubscriptionPlan(1, "", List.of("todos"), columns);
+        return new SubscriptionPlan(1, "", List.of("todos"), columns, null);
     }
 
     @Override
@@ -135,7 +135,8 @@ public final class StubCorrosion implements Corrosion {
                 warnings,
                 verifications,
                 activity,
-                NodeStatus.Certificates.NONE);
+                NodeStatus.Certificates.NONE,
+                NodeStatus.UNKNOWN_SOFTWARE);
     }
 
     @Override

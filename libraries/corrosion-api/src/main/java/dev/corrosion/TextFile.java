@@ -18,6 +18,7 @@ import org.yaml.snakeyaml.reader.UnicodeReader;
  * Decodes text files as editors save them: UTF-8, or UTF-16 with a byte-order mark. Anything else is rejected, since a
  * wrong guess would give one node different data.
  */
+@Internal
 public final class TextFile {
 
     private TextFile() {}

@@ -101,7 +101,6 @@ class ModuleDependenciesTests {
                             "dev.corrosion.client.internal",
                             "dev.corrosion.spring.internal",
                             "dev.corrosion.spring",
-                            "dev.corrosion.http.AccessToken", // in deprecated signatures only
                             "dev.corrosion.spring.autoconfigure",
                             "dev.corrosion.store.sqlite.NativeLibrary",
                             "dev.corrosion.store.sqlite.ConnectionExtension")),
@@ -113,6 +112,7 @@ class ModuleDependenciesTests {
                             "dev.corrosion.discovery.autoconfigure",
                             "dev.corrosion.discovery.catalog.Columns",
                             "dev.corrosion.discovery.catalog.NodeRows",
+                            "dev.corrosion.discovery.catalog.ServiceName",
                             "dev.corrosion.discovery.catalog.SnapshotMap",
                             "dev.corrosion.spring")),
             Map.entry(

@@ -19,6 +19,7 @@ class SeedHostsTest {
         AtomicInteger lookups = new AtomicInteger();
         SeedHosts seeds = new SeedHosts(
                 List.of("tasks.orders"),
+                null,
                 (host, port) -> {
                     if (lookups.incrementAndGet() == 1) {
                         answers.acquireUninterruptibly();

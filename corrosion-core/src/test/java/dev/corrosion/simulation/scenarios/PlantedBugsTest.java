@@ -129,7 +129,8 @@ class PlantedBugsTest {
                 member.address(),
                 state,
                 member.incarnation(),
-                member.startedAt());
+                member.startedAt(),
+                null);
     }
 
     /** Violates I2. */

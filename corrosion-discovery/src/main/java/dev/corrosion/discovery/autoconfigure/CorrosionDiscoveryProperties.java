@@ -1,13 +1,11 @@
 package dev.corrosion.discovery.autoconfigure;
 
-import dev.corrosion.Internal;
 import dev.corrosion.discovery.DiscoveryOptions;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
-import org.springframework.boot.context.properties.bind.ConstructorBinding;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
 /**
@@ -33,7 +31,6 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param configServer Discovery of Spring Cloud Config Servers during startup.
  */
 @ConfigurationProperties("corrosion.discovery")
-@Internal
 public record CorrosionDiscoveryProperties(
         @DefaultValue("true") boolean enabled,
         @DefaultValue("0") int order,
@@ -77,16 +74,7 @@ public record CorrosionDiscoveryProperties(
      */
     public record Agent(
             @DefaultValue("true") boolean enabled,
-            @DefaultValue("dc1") String datacenter) {
-
-        @ConstructorBinding
-        public Agent {}
-
-        /** Creates properties with Consul's default datacenter. */
-        public Agent(boolean enabled) {
-            this(enabled, "dc1");
-        }
-    }
+            @DefaultValue("dc1") String datacenter) {}
 
     /**
      * Discovery of Spring Cloud Config Servers during startup.

@@ -4,7 +4,6 @@ import static dev.corrosion.discovery.catalog.Columns.text;
 
 import dev.corrosion.IpNetwork;
 import dev.corrosion.Row;
-import dev.corrosion.discovery.CatalogTables;
 import dev.corrosion.discovery.ServiceStatus;
 import dev.corrosion.discovery.Standing;
 import java.util.Objects;

@@ -1,10 +1,12 @@
 package dev.corrosion.discovery.consul;
 
 import dev.corrosion.discovery.catalog.LookupMemory;
-import dev.corrosion.discovery.consul.CatalogEntities.Check;
-import dev.corrosion.discovery.consul.CatalogEntities.Instance;
-import dev.corrosion.discovery.consul.CatalogEntities.Node;
 import dev.corrosion.discovery.consul.filter.Filter;
+import dev.corrosion.discovery.entries.CatalogEntities;
+import dev.corrosion.discovery.entries.CatalogEntities.Check;
+import dev.corrosion.discovery.entries.CatalogEntities.Instance;
+import dev.corrosion.discovery.entries.CatalogEntities.Node;
+import dev.corrosion.discovery.entries.CatalogView;
 import dev.corrosion.http.ApiException;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -189,16 +191,15 @@ final class CatalogReadEndpoints {
         }
         List<Node> selected = source.nodes().stream().filter(nodes).toList();
         Set<String> workingNames = selected.stream()
-                .filter(node -> !CatalogEntities.hasFailed(source.standing(node.id()), needed.contains(node.id())))
+                .filter(node -> !node.hasFailed(needed.contains(node.id())))
                 .map(Node::name)
                 .collect(Collectors.toSet());
         List<Map<String, Object>> ofNodes = new ArrayList<>();
         Set<String> failedNames = new HashSet<>();
         for (Node node : selected) {
-            boolean failed = CatalogEntities.hasFailed(source.standing(node.id()), needed.contains(node.id()));
+            boolean failed = node.hasFailed(needed.contains(node.id()));
             String name = failed && workingNames.contains(node.name()) ? node.id() : node.name();
-            ofNodes.add(mapper.check(
-                    node.name(), Check.standing("Membership state of the node", source.standing(node.id()), "")));
+            ofNodes.add(mapper.check(node.name(), Check.standing("Membership state of the node", node.standing(), "")));
             ofNodes.add(mapper.check(name, Check.serfHealth(failed)));
             if (failed) {
                 failedNames.add(name);

@@ -3,7 +3,7 @@ package dev.corrosion.discovery.loadbalancer;
 import static org.springframework.cloud.loadbalancer.core.CachingServiceInstanceListSupplier.SERVICE_INSTANCE_CACHE_NAME;
 
 import dev.corrosion.discovery.CorrosionDiscovery;
-import dev.corrosion.discovery.ServiceName;
+import dev.corrosion.discovery.catalog.ServiceName;
 import dev.corrosion.internal.Pool;
 import java.time.Duration;
 import java.util.Collection;
@@ -57,14 +57,6 @@ public final class LoadBalancerCacheRefresher implements SmartLifecycle {
     private final Map<String, Disposable> timers = new ConcurrentHashMap<>();
 
     private CorrosionDiscovery.@Nullable Listening listener;
-
-    /** Creates the bean for clients that use the registered spellings of service names. */
-    public LoadBalancerCacheRefresher(
-            CorrosionDiscovery discovery,
-            ObjectProvider<LoadBalancerCacheManager> caches,
-            Predicate<String> isOnlyProvider) {
-        this(discovery, caches, isOnlyProvider, discovery::services);
-    }
 
     /**
      * Creates the bean, which follows changes while it is running.

@@ -1,6 +1,7 @@
 package dev.corrosion.discovery.registration;
 
 import dev.corrosion.Internal;
+import dev.corrosion.IpNetwork;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
@@ -33,7 +34,7 @@ public record AdvertisedHost(
         @Nullable String hostname,
         @Nullable String ipAddress,
         boolean preferIpAddress,
-        List<Network> preferredNetworks,
+        List<IpNetwork> preferredNetworks,
         @Nullable InetAddress serverAddress,
         InetSocketAddress nodeAddress,
         boolean networkIsConfigured,

@@ -76,6 +76,7 @@ class OwnWritesTests {
                 "PUT",
                 "/v1/agent/service/" + path,
                 Map.of(),
+                Map.of(),
                 body.getBytes(StandardCharsets.UTF_8),
                 Mockito.mock(ApiExtension.Permissions.class)));
     }

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import com.sun.net.httpserver.HttpServer;
 import dev.corrosion.Statement;
 import dev.corrosion.discovery.CorrosionDiscovery;
+import dev.corrosion.discovery.DiscoveryOptions;
 import dev.corrosion.discovery.foreign.CheckKind;
 import dev.corrosion.discovery.foreign.ServiceCheck;
 import dev.corrosion.discovery.foreign.Thresholds;
@@ -147,7 +148,8 @@ class ConsulAgentApiTests {
                 "[{ServicePort: 80, ServicePorts: " + ports + ", ServiceLocality: " + locality + "}]",
                 get("/v1/catalog/service/web?filter=ServiceLocality.Region==eu").body(),
                 JSONCompareMode.LENIENT);
-        try (CorrosionDiscovery discovery = new CorrosionDiscovery(agent.node, new LiveStreams())) {
+        try (CorrosionDiscovery discovery =
+                new CorrosionDiscovery(agent.node, new LiveStreams(), DiscoveryOptions.DEFAULT)) {
             assertThat(discovery.instances("web").get(0).getMetadata())
                     .containsEntry("zone", "eu-1")
                     .doesNotContainKey("consul-fields");
@@ -219,7 +221,8 @@ class ConsulAgentApiTests {
                         "",
                         new CheckKind.Tls("", true),
                         Duration.ofSeconds(90),
-                        Duration.ofMinutes(2)));
+                        Duration.ofMinutes(2),
+                        true));
     }
 
     @Test

@@ -11,14 +11,17 @@ import dev.corrosion.OverloadedException;
 import dev.corrosion.Statement;
 import dev.corrosion.build.Seeds;
 import dev.corrosion.build.Tier;
-import dev.corrosion.discovery.CatalogTables;
 import dev.corrosion.discovery.FakeCluster;
 import dev.corrosion.discovery.RandomCatalogHistory;
+import dev.corrosion.discovery.catalog.CatalogTables;
 import dev.corrosion.discovery.catalog.LiveCatalog;
+import dev.corrosion.discovery.entries.CatalogReader;
+import dev.corrosion.discovery.entries.CatalogView;
 import dev.corrosion.discovery.foreign.ForeignRegistry;
 import dev.corrosion.discovery.prometheus.PrometheusTargets;
 import dev.corrosion.http.ApiExtension;
 import dev.corrosion.http.ApiExtension.Call;
+import dev.corrosion.http.ApiRequest;
 import dev.corrosion.http.ApiResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -236,8 +239,8 @@ class LookupOracleTests {
     }
 
     private static void assertEqualsViews(Corrosion node, LiveCatalog catalog, String description) {
-        CatalogSource views = new CatalogReader(node);
-        CatalogSource memory = new CatalogView(catalog.current());
+        CatalogReader views = new CatalogReader(node);
+        CatalogView memory = new CatalogView(catalog.current());
         assertThat(memory.nodes()).as(description).isEqualTo(views.nodes());
         for (String namespace : List.of("default", "second")) {
             assertThat(memory.instances(namespace)).as(description).isEqualTo(views.instances(namespace));
@@ -247,10 +250,6 @@ class LookupOracleTests {
                     .as(description)
                     .isEqualTo(views.instances("default", service));
         }
-        Call targets = call("prometheus/targets");
-        assertThat(text(new PrometheusTargets("default", catalog).answer(targets)))
-                .as(description)
-                .isEqualTo(text(new PrometheusTargets(node, "default").answer(targets)));
     }
 
     private static ConsulAgentApi api(Corrosion node, LiveCatalog catalog) {
@@ -275,7 +274,7 @@ class LookupOracleTests {
             String[] parameter = (parts[i] + "=").split("=", -1);
             query.put(parameter[0], parameter[1]);
         }
-        return new Call("GET", "/v1/" + parts[0], query, new byte[0], ALL);
+        return new Call("GET", "/v1/" + parts[0], query, ApiRequest.each(query), new byte[0], ALL);
     }
 
     private static String text(ApiResponse response) {

@@ -5,16 +5,18 @@ import static org.awaitility.Awaitility.await;
 import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionOptions;
 import dev.corrosion.Statement;
-import dev.corrosion.discovery.CatalogTables;
+import dev.corrosion.discovery.catalog.CatalogTables;
 import dev.corrosion.discovery.catalog.LiveCatalog;
+import dev.corrosion.discovery.entries.CatalogReader;
+import dev.corrosion.discovery.entries.CatalogView;
 import dev.corrosion.discovery.foreign.ForeignRegistry;
-import dev.corrosion.http.AccessToken;
-import dev.corrosion.http.AccessToken.Scope;
 import dev.corrosion.http.HttpApi;
 import dev.corrosion.http.HttpApiLimits;
 import dev.corrosion.http.HttpApiOptions;
 import dev.corrosion.http.server.HttpServer;
 import dev.corrosion.http.server.HttpServerOptions;
+import dev.corrosion.internal.access.AccessToken;
+import dev.corrosion.internal.access.Scope;
 import java.net.URI;
 import java.net.URLEncoder;
 import java.net.http.HttpClient;
@@ -64,7 +66,7 @@ final class TestConsulAgent implements AutoCloseable {
                 true,
                 HttpApiLimits.DEFAULT);
         catalog = LiveCatalog.complete(node);
-        api = new ConsulAgentApi(node, registry, "default", ConsulAgentApi.DEFAULT_DATACENTER, catalog);
+        api = new ConsulAgentApi(node, registry, "default", "dc1", catalog);
         httpApi = new HttpApi(node, options, List.of(api));
         server = HttpServer.start(httpApi, HttpServerOptions.of("127.0.0.1", 0));
         // Right after the start, the node is not in the table of members yet.

@@ -166,7 +166,7 @@ class CheckExecutorTests {
     }
 
     private CheckExecutor.Result tls(URI url, CheckKind.Tls tls) {
-        return executor.execute(new CheckKind.Http(url, "GET", Map.of(), "", tls, INTERVAL, LONG_TIMEOUT))
+        return executor.execute(new CheckKind.Http(url, "GET", Map.of(), "", tls, INTERVAL, LONG_TIMEOUT, true))
                 .join();
     }
 
@@ -216,7 +216,8 @@ class CheckExecutorTests {
                         "hello",
                         CheckKind.Tls.DEFAULT,
                         SHORT_INTERVAL,
-                        LONG_TIMEOUT))
+                        LONG_TIMEOUT,
+                        true))
                 .join();
     }
 
@@ -234,7 +235,15 @@ class CheckExecutorTests {
     }
 
     private CheckExecutor.Result http(String url, Duration timeout) {
-        return executor.execute(new CheckKind.Http(URI.create(url), "GET", Map.of("X-Key", "token"), INTERVAL, timeout))
+        return executor.execute(new CheckKind.Http(
+                        URI.create(url),
+                        "GET",
+                        Map.of("X-Key", "token"),
+                        "",
+                        CheckKind.Tls.DEFAULT,
+                        INTERVAL,
+                        timeout,
+                        true))
                 .join();
     }
 

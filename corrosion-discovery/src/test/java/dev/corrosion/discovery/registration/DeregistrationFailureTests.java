@@ -91,6 +91,7 @@ class DeregistrationFailureTests {
                 List.of(),
                 List.of(),
                 NodeActivity.NONE,
-                NodeStatus.Certificates.NONE);
+                NodeStatus.Certificates.NONE,
+                NodeStatus.UNKNOWN_SOFTWARE);
     }
 }

@@ -2,6 +2,7 @@ package dev.corrosion.spring.autoconfigure;
 
 import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionException;
+import dev.corrosion.Internal;
 import dev.corrosion.client.ClientOptions;
 import dev.corrosion.client.CorrosionClient;
 import dev.corrosion.spring.autoconfigure.databases.DatabaseProperties;
@@ -38,6 +39,7 @@ import org.springframework.core.io.support.ResourcePatternResolver;
 @ConditionalOnMissingBean(name = "corrosionTestOpener") // a cluster in memory takes the place of the agent
 @Conditional(CorrosionAgentClientAutoConfiguration.UsesAgent.class)
 @EnableConfigurationProperties({CorrosionProperties.class, AgentProperties.class, DatabaseProperties.class})
+@Internal
 public final class CorrosionAgentClientAutoConfiguration {
 
     private static final Logger log = LoggerFactory.getLogger(CorrosionAgentClientAutoConfiguration.class);
@@ -91,7 +93,7 @@ public final class CorrosionAgentClientAutoConfiguration {
             DatabaseProperties database,
             Environment environment,
             ObjectProvider<SslBundles> bundles) {
-        new PropertyCheck("corrosion.database.")
+        PropertyCheck.below("corrosion.database.")
                 .require(
                         database.held().isEmpty(),
                         "held",

@@ -1,6 +1,7 @@
 package dev.corrosion.spring.autoconfigure;
 
 import dev.corrosion.Corrosion;
+import dev.corrosion.Internal;
 import dev.corrosion.client.CorrosionClient;
 import dev.corrosion.spring.CorrosionDatabases;
 import dev.corrosion.spring.actuate.AgentHealthIndicator;
@@ -22,6 +23,7 @@ import org.springframework.context.annotation.Bean;
 @ConditionalOnClass({HealthIndicator.class, ConditionalOnEnabledHealthIndicator.class})
 @ConditionalOnBean(Corrosion.class)
 @ConditionalOnEnabledHealthIndicator("corrosion")
+@Internal
 public final class CorrosionHealthAutoConfiguration {
 
     @Bean

@@ -1,6 +1,7 @@
 package dev.corrosion.spring.autoconfigure;
 
 import dev.corrosion.Corrosion;
+import dev.corrosion.Internal;
 import dev.corrosion.spring.CorrosionDatabases;
 import dev.corrosion.spring.actuate.CorrosionMetrics;
 import dev.corrosion.spring.actuate.ListenerMetrics;
@@ -19,6 +20,7 @@ import org.springframework.context.annotation.Bean;
 @ConditionalOnClass(MeterBinder.class)
 @ConditionalOnBean(Corrosion.class)
 @ConditionalOnLocalNode
+@Internal
 public final class CorrosionMetricsAutoConfiguration {
 
     @Bean

@@ -1,6 +1,7 @@
 package dev.corrosion.spring.autoconfigure;
 
 import dev.corrosion.Corrosion;
+import dev.corrosion.Internal;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -23,6 +24,7 @@ import org.springframework.core.env.MapPropertySource;
 @AutoConfiguration(after = CorrosionAutoConfiguration.class)
 @ConditionalOnClass(name = "org.springframework.cloud.context.properties.ConfigurationPropertiesRebinder")
 @ConditionalOnBean(Corrosion.class)
+@Internal
 public final class CorrosionRefreshAutoConfiguration {
 
     private static final String PROPERTY = "spring.cloud.refresh.never-refreshable";

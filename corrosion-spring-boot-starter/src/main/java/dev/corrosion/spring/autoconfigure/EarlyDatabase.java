@@ -8,7 +8,6 @@ import dev.corrosion.Row;
 import dev.corrosion.Statement;
 import dev.corrosion.SyncState;
 import dev.corrosion.internal.WalFile;
-import dev.corrosion.named.DatabaseLayout;
 import dev.corrosion.node.NodeProvider;
 import dev.corrosion.sql.PlainSql;
 import dev.corrosion.store.sqlite.NativeLibrary;
@@ -103,7 +102,7 @@ public final class EarlyDatabase {
         if (NodeProvider.isOpen(options.database()) || DataDirectories.isShared(options.database())) {
             return true;
         }
-        CorrosionOptions.Builder unchanged = DatabaseLayout.like(options);
+        CorrosionOptions.Builder unchanged = options.withoutSchema();
         NodeProvider.storedSchema(options.database()).forEach(unchanged::schema);
         try (Corrosion node = Corrosion.open(unchanged.build())) {
             return SyncWaits.await(

@@ -10,9 +10,10 @@ import dev.corrosion.Row;
 import dev.corrosion.Statement;
 import dev.corrosion.client.diagnosis.CallReason;
 import dev.corrosion.delivery.DeliveryTables;
-import dev.corrosion.discovery.CatalogTables;
+import dev.corrosion.discovery.catalog.CatalogTables;
 import dev.corrosion.http.ApiException;
 import dev.corrosion.http.ApiExtension;
+import dev.corrosion.http.ApiRequest;
 import dev.corrosion.http.ApiResponse;
 import dev.corrosion.spring.StandardJsonParser;
 import java.nio.charset.StandardCharsets;
@@ -71,8 +72,8 @@ class ConsoleDataTests {
             @Override
             public void requireWrite(String table) {}
         };
-        ApiResponse response = data.answer(
-                new ApiExtension.Call(method, "/api/" + path, query, body.getBytes(StandardCharsets.UTF_8), all));
+        ApiResponse response = data.answer(new ApiExtension.Call(
+                method, "/api/" + path, query, ApiRequest.each(query), body.getBytes(StandardCharsets.UTF_8), all));
         byte[] json = ((ApiResponse.Content) response.body()).bytes();
         return StandardJsonParser.INSTANCE.parseMap(new String(json, StandardCharsets.UTF_8));
     }

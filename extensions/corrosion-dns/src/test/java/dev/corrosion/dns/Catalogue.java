@@ -4,8 +4,9 @@ import static org.awaitility.Awaitility.await;
 
 import dev.corrosion.Corrosion;
 import dev.corrosion.Statement;
-import dev.corrosion.discovery.CatalogTables;
 import dev.corrosion.discovery.CorrosionDiscovery;
+import dev.corrosion.discovery.DiscoveryOptions;
+import dev.corrosion.discovery.catalog.CatalogTables;
 import dev.corrosion.dns.catalog.CatalogFollower;
 import dev.corrosion.dns.zone.ZoneOptions;
 import dev.corrosion.spring.LiveStreams;
@@ -25,7 +26,7 @@ public final class Catalogue implements AutoCloseable {
 
     public Catalogue(Corrosion node, ZoneOptions options) {
         this.node = node;
-        this.discovery = new CorrosionDiscovery(node, new LiveStreams());
+        this.discovery = new CorrosionDiscovery(node, new LiveStreams(), DiscoveryOptions.DEFAULT);
         this.follower = new CatalogFollower(node, discovery, options);
     }
 

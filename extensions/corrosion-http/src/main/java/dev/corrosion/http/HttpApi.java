@@ -3,7 +3,6 @@ package dev.corrosion.http;
 import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.DataSourceOptions;
-import dev.corrosion.Internal;
 import dev.corrosion.OverloadedException;
 import dev.corrosion.client.protocol.SessionCodec;
 import dev.corrosion.internal.DatabaseNames;
@@ -29,7 +28,6 @@ import reactor.core.publisher.Mono;
  * HTTP API of a node, independent of the server that receives the requests. Authenticates requests, routes them and creates the
  * responses. Thread-safe; does not block the calling thread.
  */
-@Internal
 public final class HttpApi implements ApiHandler, AutoCloseable {
 
     private static final Logger log = LoggerFactory.getLogger(HttpApi.class);
@@ -93,21 +91,14 @@ public final class HttpApi implements ApiHandler, AutoCloseable {
 
     /** Creates the API with extensions. */
     public HttpApi(Corrosion corrosion, HttpApiOptions options, List<ApiExtension> extensions) {
-        this(corrosion, options, extensions, List.of());
-    }
-
-    /**
-     * Creates the API with extensions, and with handlers of other paths.
-     *
-     * @param corrosion the node; it is not closed with the API
-     */
-    public HttpApi(Corrosion corrosion, HttpApiOptions options, List<ApiExtension> extensions, List<ApiMount> mounts) {
-        this(corrosion, options, extensions, mounts, Map.of());
+        this(corrosion, options, extensions, List.of(), Map.of());
     }
 
     /**
      * Creates the API of a node that holds named databases.
      *
+     * @param corrosion the node; it is not closed with the API
+     * @param mounts handlers of other paths
      * @param named their APIs, which are served below {@code /v1/databases/NAME/} and closed with this one
      */
     public HttpApi(

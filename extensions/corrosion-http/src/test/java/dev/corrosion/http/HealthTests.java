@@ -68,7 +68,8 @@ class HealthTests {
                 List.of(),
                 List.of(),
                 activity,
-                NodeStatus.Certificates.NONE);
+                NodeStatus.Certificates.NONE,
+                NodeStatus.UNKNOWN_SOFTWARE);
     }
 
     private static Latency latency(Timing what, long millis) {

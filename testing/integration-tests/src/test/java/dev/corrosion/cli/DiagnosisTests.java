@@ -17,14 +17,15 @@ import dev.corrosion.client.CorrosionClient;
 import dev.corrosion.client.diagnosis.Diagnosis;
 import dev.corrosion.console.Console;
 import dev.corrosion.console.ConsoleOptions;
-import dev.corrosion.discovery.CatalogTables;
 import dev.corrosion.discovery.Standing;
-import dev.corrosion.http.AccessToken;
+import dev.corrosion.discovery.catalog.CatalogTables;
 import dev.corrosion.http.HttpApi;
 import dev.corrosion.http.HttpApiLimits;
 import dev.corrosion.http.HttpApiOptions;
 import dev.corrosion.http.server.HttpServer;
 import dev.corrosion.http.server.HttpServerOptions;
+import dev.corrosion.internal.access.AccessToken;
+import dev.corrosion.internal.access.Scope;
 import dev.corrosion.spring.actuate.AgentHealthIndicator;
 import dev.corrosion.spring.actuate.CorrosionHealthIndicator;
 import java.io.PrintWriter;
@@ -85,14 +86,15 @@ class DiagnosisTests {
                         ? with(real.status(), List.of(members))
                         : method.invoke(real, arguments));
         List<AccessToken> tokens = List.of(
-                new AccessToken("operator", OPERATOR, Set.of(AccessToken.Scope.READ), Set.of()),
-                new AccessToken("limited", LIMITED, Set.of(AccessToken.Scope.READ), Set.of("machines")));
-        console = new Console(node, new ConsoleOptions("/console", tokens, Set.of(), false));
+                new AccessToken("operator", OPERATOR, Set.of(Scope.READ), Set.of()),
+                new AccessToken("limited", LIMITED, Set.of(Scope.READ), Set.of("machines")));
+        console = new Console(node, Map.of(), new ConsoleOptions("/console", tokens, Set.of(), false));
         api = new HttpApi(
                 node,
                 new HttpApiOptions(tokens, false, HttpApiLimits.DEFAULT),
                 List.of(),
-                List.of(console.onPortOfApi()));
+                List.of(console.onPortOfApi()),
+                Map.of());
         server = HttpServer.start(api, HttpServerOptions.of("127.0.0.1", 0));
         // The first connection loads classes, which takes longer on a busy machine than the command line waits.
         connect(OPERATOR).close();
@@ -113,10 +115,12 @@ class DiagnosisTests {
                 new Member(
                         new ActorId(new UUID(1, 2)),
                         "web-2",
+                        "",
                         new InetSocketAddress("127.0.0.2", 7),
                         Member.State.DOWN,
                         1,
-                        Instant.EPOCH));
+                        Instant.EPOCH,
+                        null));
         instance("a1", "a", "UP", "");
         instance("a2", "A", "DOWN", "");
         instance("b0", "b", "OUT_OF_SERVICE", "maintenance");
@@ -185,12 +189,21 @@ class DiagnosisTests {
         InetSocketAddress address = new InetSocketAddress("127.0.0.2", 7);
         start(
                 CorrosionOptions.builder(),
-                new Member(new ActorId(new UUID(1, 2)), "web-2", address, Member.State.DOWN, 1, Instant.EPOCH),
-                new Member(new ActorId(new UUID(1, 3)), "web-2", address, Member.State.ALIVE, 1, Instant.EPOCH));
+                new Member(
+                        new ActorId(new UUID(1, 2)), "web-2", "", address, Member.State.DOWN, 1, Instant.EPOCH, null),
+                new Member(
+                        new ActorId(new UUID(1, 3)), "web-2", "", address, Member.State.ALIVE, 1, Instant.EPOCH, null));
         assertThat(Diagnosis.current(node).findings(node.status())).isEmpty();
 
         Member formerSelf = new Member(
-                new ActorId(new UUID(1, 4)), "web-1", node.status().address(), Member.State.DOWN, 1, Instant.EPOCH);
+                new ActorId(new UUID(1, 4)),
+                "web-1",
+                "",
+                node.status().address(),
+                Member.State.DOWN,
+                1,
+                Instant.EPOCH,
+                null);
         assertThat(Diagnosis.current(node).findings(with(node.status(), List.of(formerSelf))))
                 .isEmpty();
     }
@@ -206,7 +219,14 @@ class DiagnosisTests {
             await().until(() -> node.status().activity().sync().synced());
         }
         Member author = new Member(
-                new ActorId(new UUID(1, 2)), "web-2", node.status().address(), Member.State.DOWN, 1, Instant.EPOCH);
+                new ActorId(new UUID(1, 2)),
+                "web-2",
+                "",
+                node.status().address(),
+                Member.State.DOWN,
+                1,
+                Instant.EPOCH,
+                null);
         Map<ActorId, NodeStatus.Versions> gap =
                 Map.of(author.id(), new NodeStatus.Versions(3, List.of(new NodeStatus.Range(2, 2)), List.of()));
 
@@ -381,6 +401,7 @@ class DiagnosisTests {
                 s.warnings(),
                 s.verifications(),
                 s.activity(),
-                s.certificates());
+                s.certificates(),
+                NodeStatus.UNKNOWN_SOFTWARE);
     }
 }

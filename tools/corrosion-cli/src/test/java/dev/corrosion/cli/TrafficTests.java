@@ -9,13 +9,14 @@ import dev.corrosion.WriteRule;
 import dev.corrosion.cli.TestAgent.Result;
 import dev.corrosion.client.ClientOptions;
 import dev.corrosion.client.CorrosionClient;
-import dev.corrosion.discovery.CatalogTables;
 import dev.corrosion.discovery.CorrosionDiscovery;
+import dev.corrosion.discovery.DiscoveryOptions;
+import dev.corrosion.discovery.catalog.CatalogTables;
 import dev.corrosion.discovery.registration.TrafficRuleWriter;
-import dev.corrosion.http.AccessToken;
-import dev.corrosion.http.AccessToken.Scope;
 import dev.corrosion.http.HttpApiLimits;
 import dev.corrosion.http.HttpApiOptions;
+import dev.corrosion.internal.access.AccessToken;
+import dev.corrosion.internal.access.Scope;
 import dev.corrosion.spring.LiveStreams;
 import java.nio.file.Path;
 import java.util.List;
@@ -169,7 +170,8 @@ class TrafficTests {
     void applicationOfAnAgentFollowsTheRules() {
         ClientOptions options = ClientOptions.of(List.of(agent.address())).withToken(READER);
         try (CorrosionClient client = CorrosionClient.connect(options);
-                CorrosionDiscovery discovery = new CorrosionDiscovery(client, new LiveStreams())) {
+                CorrosionDiscovery discovery =
+                        new CorrosionDiscovery(client, new LiveStreams(), DiscoveryOptions.DEFAULT)) {
             run("services drain orders --instance o1");
             run("services weight orders --version 2 20%");
 

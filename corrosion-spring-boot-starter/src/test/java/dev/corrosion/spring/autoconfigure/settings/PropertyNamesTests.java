@@ -4,9 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.InstanceOfAssertFactories.STRING;
 
 import java.io.IOException;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
 import org.springframework.core.env.MapPropertySource;
 import org.springframework.core.env.StandardEnvironment;
@@ -38,6 +43,24 @@ class PropertyNamesTests {
         assertThat(unknown(Map.of(), Map.of("CORROSION_CLUSTER_BOOTSTRAPS", "a")))
                 .singleElement(STRING)
                 .contains("did you mean corrosion.cluster.bootstrap?");
+    }
+
+    @Test
+    void tokensServeThePostgresPortWithoutTheHttpModule(@TempDir Path module) throws IOException {
+        Map<String, Object> token = Map.of("corrosion.http.tokens[0].name", "dashboard");
+        assertThat(unknown(token, Map.of())).singleElement(STRING).contains("corrosion-http is not on the class path");
+
+        Files.writeString(
+                Files.createDirectory(module.resolve("META-INF")).resolve("spring-configuration-metadata.json"),
+                "{\"properties\": [{\"name\": \"corrosion.postgres.port\"}]}");
+        StandardEnvironment environment = new StandardEnvironment();
+        environment.getPropertySources().addLast(new MapPropertySource("application.yaml", token));
+        ConfigurationPropertySources.attach(environment);
+        try (URLClassLoader loader = new URLClassLoader(
+                new URL[] {module.toUri().toURL()}, getClass().getClassLoader())) {
+            assertThat(PropertyNames.unknown(environment, KnownProperties.read(loader)))
+                    .isEmpty();
+        }
     }
 
     @Test

@@ -2,12 +2,12 @@ package dev.corrosion.http.autoconfigure;
 
 import dev.corrosion.CorrosionException;
 import dev.corrosion.DurationRange;
-import dev.corrosion.Internal;
 import dev.corrosion.Secrets;
-import dev.corrosion.http.AccessToken;
 import dev.corrosion.http.HttpApiLimits;
 import dev.corrosion.http.HttpApiOptions;
 import dev.corrosion.http.server.HttpServerOptions;
+import dev.corrosion.internal.access.AccessToken;
+import dev.corrosion.internal.access.Scope;
 import io.netty.handler.ssl.SslContext;
 import java.time.Duration;
 import java.util.List;
@@ -38,7 +38,6 @@ import org.springframework.util.unit.DataSize;
  * @param limits Limits of requests, results and connections.
  */
 @ConfigurationProperties("corrosion.http")
-@Internal
 public record CorrosionHttpProperties(
         @Nullable Integer port,
         @DefaultValue("127.0.0.1") String host,
@@ -79,7 +78,7 @@ public record CorrosionHttpProperties(
     public record Token(
             String name,
             String token,
-            @DefaultValue("read") Set<AccessToken.Scope> scopes,
+            @DefaultValue("read") Set<Scope> scopes,
             @DefaultValue Set<String> tables) {
 
         /** Omits the secret. */

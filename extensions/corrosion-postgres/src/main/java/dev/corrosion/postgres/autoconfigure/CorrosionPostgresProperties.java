@@ -2,8 +2,7 @@ package dev.corrosion.postgres.autoconfigure;
 
 import dev.corrosion.CorrosionException;
 import dev.corrosion.DurationRange;
-import dev.corrosion.Internal;
-import dev.corrosion.internal.access.Token;
+import dev.corrosion.internal.access.AccessToken;
 import dev.corrosion.postgres.server.PostgresLimits;
 import dev.corrosion.postgres.server.PostgresOptions;
 import dev.corrosion.postgres.server.TlsUpgrade;
@@ -25,7 +24,6 @@ import org.springframework.util.unit.DataSize;
  * @param limits Limits of connections and statements.
  */
 @ConfigurationProperties("corrosion.postgres")
-@Internal
 public record CorrosionPostgresProperties(
         @Nullable Integer port,
         @DefaultValue("127.0.0.1") String host,
@@ -68,7 +66,7 @@ public record CorrosionPostgresProperties(
             @DefaultValue("60s") Duration statementTimeout,
             @DefaultValue("30s") Duration idleTimeout) {}
 
-    PostgresOptions options(@Nullable TlsUpgrade tls, List<Token> tokens) {
+    PostgresOptions options(@Nullable TlsUpgrade tls, List<AccessToken> tokens) {
         try {
             require("startup-timeout", limits.startupTimeout());
             require("statement-timeout", limits.statementTimeout());

@@ -10,9 +10,10 @@ import dev.corrosion.WriteResult;
 import dev.corrosion.cli.TestAgent;
 import dev.corrosion.cli.TestAgent.Result;
 import dev.corrosion.crdt.PackedKey;
-import dev.corrosion.http.AccessToken;
 import dev.corrosion.http.HttpApiLimits;
 import dev.corrosion.http.HttpApiOptions;
+import dev.corrosion.internal.access.AccessToken;
+import dev.corrosion.internal.access.Scope;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -139,7 +140,7 @@ class ExactRestoreTests {
     void tokenForOneTableRestoresItUnlessItHasTriggers() {
         Path backup = backupOf(OUTBOX, "INSERT INTO orders VALUES (1, 2)");
         String secret = "bXkgdG9rZW4gZm9yIHRoZSByZXN0b3JlIHRlc3Rz";
-        Set<AccessToken.Scope> scopes = Set.of(AccessToken.Scope.READ, AccessToken.Scope.WRITE);
+        Set<Scope> scopes = Set.of(Scope.READ, Scope.WRITE);
         TestAgent agent = start(
                 OUTBOX,
                 new AccessToken("some", secret, scopes, Set.of("orders", "outbox")),

@@ -1,7 +1,7 @@
-package dev.corrosion.discovery;
+package dev.corrosion.discovery.catalog;
 
-import dev.corrosion.Internal;
 import dev.corrosion.client.catalog.CatalogViews;
+import dev.corrosion.discovery.Standing;
 import dev.corrosion.internal.BuiltInSchemas;
 import dev.corrosion.spring.CorrosionSchema;
 import java.util.Locale;
@@ -21,10 +21,9 @@ import java.util.Locale;
  *
  * <p>{@code service_instances} adds two columns to each instance: {@code standing}, its {@link Standing} as seen by
  * this node, and {@code callable}, whether it has a valid host and port. {@code healthy_instances} contains the
- * instances that callers should choose from. {@link CorrosionDiscovery} applies the same rules in memory and gives the
+ * instances that callers should choose from. {@code CorrosionDiscovery} applies the same rules in memory and gives the
  * same answers. The views compare service names without regard to case.
  */
-@Internal
 public final class CatalogTables {
 
     /** Value of the column {@code source} for instances of applications that use a node as their agent. */
@@ -52,7 +51,7 @@ public final class CatalogTables {
     public static final long LOST_TOGETHER_MILLIS = 60_000;
 
     /** SQL condition for rows whose status allows calls, at least as a last resort. */
-    static final String SERVING = "(status = 'UP' OR status = 'DOWN' AND status_detail GLOB '" + UNHEALTHY + "*')";
+    public static final String SERVING = "(status = 'UP' OR status = 'DOWN' AND status_detail GLOB '" + UNHEALTHY + "*')";
 
     private static final String TABLES = """
             -- corrosion:priority machines services checks traffic_rules

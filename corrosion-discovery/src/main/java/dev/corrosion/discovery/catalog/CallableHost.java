@@ -1,12 +1,10 @@
-package dev.corrosion.discovery;
+package dev.corrosion.discovery.catalog;
 
-import dev.corrosion.Internal;
 import dev.corrosion.internal.AddressText;
 import java.net.URI;
 import java.net.URISyntaxException;
 
 /** Validates hosts under which instances are registered. */
-@Internal
 public final class CallableHost {
 
     private CallableHost() {}

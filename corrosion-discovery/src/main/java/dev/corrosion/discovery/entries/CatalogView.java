@@ -1,13 +1,13 @@
-package dev.corrosion.discovery.consul;
+package dev.corrosion.discovery.entries;
 
-import dev.corrosion.discovery.ServiceName;
 import dev.corrosion.discovery.Standing;
 import dev.corrosion.discovery.catalog.Catalog;
 import dev.corrosion.discovery.catalog.CatalogRow;
 import dev.corrosion.discovery.catalog.Columns;
+import dev.corrosion.discovery.catalog.ServiceName;
 import dev.corrosion.discovery.catalog.Shares;
-import dev.corrosion.discovery.consul.CatalogEntities.Instance;
-import dev.corrosion.discovery.consul.CatalogEntities.Node;
+import dev.corrosion.discovery.entries.CatalogEntities.Instance;
+import dev.corrosion.discovery.entries.CatalogEntities.Node;
 import java.util.AbstractList;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * for one lookup. Gives the answers of the SQL views. Its lists create each instance when it is read, so that a lookup need not
  * hold all of them. Not thread-safe.
  */
-public final class CatalogView implements CatalogSource {
+public final class CatalogView {
 
     /** @param best whether it is callable and has the best standing */
     private record Choice(CatalogRow row, boolean best, Shares.@Nullable Weight weight) {}
@@ -40,13 +40,13 @@ public final class CatalogView implements CatalogSource {
         this.catalog = catalog;
     }
 
-    @Override
+    /** Returns the instances of all services in a namespace, sorted by ID. */
     public List<Instance> instances(String namespace) {
         return instancesWhere(namespace, row -> true);
     }
 
     /** Returns those instances of all services in a namespace whose rows meet a condition, sorted by ID. */
-    List<Instance> instancesWhere(String namespace, Predicate<CatalogRow> condition) {
+    public List<Instance> instancesWhere(String namespace, Predicate<CatalogRow> condition) {
         return sorted(catalog.namespace(namespace).services().values(), condition);
     }
 
@@ -62,7 +62,7 @@ public final class CatalogView implements CatalogSource {
         return instances(all);
     }
 
-    @Override
+    /** Returns the instances of a service, sorted by ID. */
     public List<Instance> instances(String namespace, String service) {
         List<Choice> all = new ArrayList<>();
         choose(
@@ -106,12 +106,7 @@ public final class CatalogView implements CatalogSource {
                 Choice choice = choices.get(index);
                 CatalogRow row = choice.row();
                 return EntityMapper.instance(
-                        row.row(),
-                        node(row.nodeId()),
-                        standing(row.nodeId()),
-                        row.standing(),
-                        choice.best(),
-                        choice.weight());
+                        row.row(), node(row.nodeId()), row.standing(), choice.best(), choice.weight());
             }
 
             @Override
@@ -122,7 +117,7 @@ public final class CatalogView implements CatalogSource {
     }
 
     /** Returns the names of all services in a namespace, each with the tags of its instances. */
-    SortedMap<String, SortedSet<String>> tagsByService(String namespace) {
+    public SortedMap<String, SortedSet<String>> tagsByService(String namespace) {
         SortedMap<String, SortedSet<String>> tags = new TreeMap<>();
         for (Catalog.Service service : catalog.namespace(namespace).services().values()) {
             Set<List<String>> seen = new HashSet<>();
@@ -135,7 +130,7 @@ public final class CatalogView implements CatalogSource {
         return tags;
     }
 
-    @Override
+    /** Returns all nodes of the cluster, sorted by name. */
     public List<Node> nodes() {
         return catalog.nodes().keySet().stream()
                 .map(this::node)
@@ -143,13 +138,8 @@ public final class CatalogView implements CatalogSource {
                 .toList();
     }
 
-    Standing standing(String nodeId) {
-        Catalog.Node node = catalog.nodes().get(nodeId);
-        return node == null ? Standing.OUT : node.standing();
-    }
-
     /** Returns a node by its ID, also if membership does not know it. */
-    Node node(String id) {
+    public Node node(String id) {
         return nodes.computeIfAbsent(id, same -> {
             Catalog.Node node = catalog.nodes().get(id);
             return node == null ? EntityMapper.unknownNode(id) : EntityMapper.node(node.row(), node.standing());

@@ -1,4 +1,4 @@
-package dev.corrosion.discovery;
+package dev.corrosion.discovery.registration;
 
 import dev.corrosion.Corrosion;
 import dev.corrosion.Internal;
@@ -6,6 +6,9 @@ import dev.corrosion.NodeStatus;
 import dev.corrosion.Row;
 import dev.corrosion.Statement;
 import dev.corrosion.SyncState;
+import dev.corrosion.discovery.ServiceStatus;
+import dev.corrosion.discovery.Standing;
+import dev.corrosion.discovery.catalog.CatalogTables;
 import dev.corrosion.discovery.catalog.NodeAvailability;
 import dev.corrosion.discovery.catalog.RepeatedTask;
 import dev.corrosion.discovery.writer.CatalogWrite;
@@ -120,7 +123,7 @@ public final class AbsentNodeReaper implements AutoCloseable {
     }
 
     /** Runs one check; called by the timer. */
-    synchronized void check() {
+    public synchronized void check() {
         if (corrosion.unavailable().isPresent() || !corrosion.syncState().may(SyncState.Permission.WRITE)) {
             availableSince = null;
             absentSince.clear();

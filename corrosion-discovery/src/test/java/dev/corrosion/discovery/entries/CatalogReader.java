@@ -1,4 +1,4 @@
-package dev.corrosion.discovery.consul;
+package dev.corrosion.discovery.entries;
 
 import dev.corrosion.Corrosion;
 import dev.corrosion.Row;
@@ -6,15 +6,15 @@ import dev.corrosion.Statement;
 import dev.corrosion.discovery.Standing;
 import dev.corrosion.discovery.catalog.Columns;
 import dev.corrosion.discovery.catalog.Shares;
-import dev.corrosion.discovery.consul.CatalogEntities.Instance;
-import dev.corrosion.discovery.consul.CatalogEntities.Node;
+import dev.corrosion.discovery.entries.CatalogEntities.Instance;
+import dev.corrosion.discovery.entries.CatalogEntities.Node;
 import dev.corrosion.sql.Untraced;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Reads the catalogue from the views of the database, with SQL queries for each call. */
-public final class CatalogReader implements CatalogSource {
+/** Reads the catalogue from the views of the database, with SQL queries for each call. The oracle of {@link CatalogView}. */
+public final class CatalogReader {
 
     private static final String NODES = "SELECT " + Columns.NODE + """
             , CASE n.standing WHEN 0 THEN 'UP' WHEN 1 THEN 'SUSPECT' WHEN 2 THEN 'KEPT' ELSE 'OUT' END AS standing
@@ -40,19 +40,16 @@ public final class CatalogReader implements CatalogSource {
         this.corrosion = corrosion;
     }
 
-    @Override
     public List<Node> nodes() {
         return Untraced.query(corrosion, Statement.of(NODES)).stream()
                 .map(row -> EntityMapper.node(row, standing(row)))
                 .toList();
     }
 
-    @Override
     public List<Instance> instances(String namespace) {
         return read("", Map.of("namespace", namespace));
     }
 
-    @Override
     public List<Instance> instances(String namespace, String service) {
         return read(SERVICE_CONDITION, Map.of("namespace", namespace, "service", service));
     }
@@ -63,18 +60,12 @@ public final class CatalogReader implements CatalogSource {
             return List.of();
         }
         Map<String, Node> nodes = new HashMap<>();
-        Map<String, Standing> standings = new HashMap<>();
-        for (Row row : Untraced.query(corrosion, Statement.of(NODES))) {
-            Node node = EntityMapper.node(row, standing(row));
-            nodes.put(node.id(), node);
-            standings.put(node.id(), standing(row));
-        }
+        nodes().forEach(node -> nodes.put(node.id(), node));
         Map<String, Shares.Weight> weights = Shares.byKey(rows.stream().filter(row -> row.getBoolean("best")));
         return rows.stream()
                 .map(row -> EntityMapper.instance(
                         row,
                         nodes.computeIfAbsent(Columns.text(row, "node_id"), EntityMapper::unknownNode),
-                        standings.getOrDefault(Columns.text(row, "node_id"), Standing.OUT),
                         standing(row),
                         row.getBoolean("best"),
                         weights.get(Columns.text(row, "instance_id"))))
