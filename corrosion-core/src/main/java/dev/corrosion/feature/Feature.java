@@ -1,23 +1,28 @@
 package dev.corrosion.feature;
 
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /**
- * An extension of the protocol: messages or fields that earlier versions do not know. During a rolling update, nodes of
- * different versions communicate. Each announces its features when a link is opened ({@link Software}), and receives
+ * An extension of the protocol: messages or fields that an older release does not know. During a rolling update, nodes of
+ * different releases communicate. Each announces its features when a link is opened ({@link Software}), and receives
  * only messages and fields that it understands.
+ *
+ * <p>Every peer has the features of {@link Software#OLDEST}, so no code checks for these. They have a constant only if their
+ * number marks a field on the wire.
  *
  * <h2>How to add a feature</h2>
  *
  * <ol>
- *   <li>Add a constant to this class, with the next free number, and add it to {@link #SUPPORTED}:
+ *   <li>Add a constant to this class, with the next free number, and let {@link #SUPPORTED} end with it:
  *       <pre>{@code
- * public static final Feature ROW_COUNTS = new Feature(3);
+ * public static final Feature ROW_COUNTS = new Feature(22);
  * }</pre>
  *   <li>For a new message, add its type with this feature to {@code protocol.MessageType}, and its encoding to the
  *       codec:
  *       <pre>{@code
- * ROW_COUNTS(50, Feature.ROW_COUNTS),
+ * ROW_COUNTS(52, Feature.ROW_COUNTS),
  * }</pre>
  *   <li>For a new field of an existing message, write and read it after the other fields. A field may contain several
  *       values:
@@ -32,16 +37,12 @@ import java.util.Set;
  *       a frame or datagram is not sent, and an exchange fails.
  * </ol>
  *
- * <p>Code that behaves differently depending on the peer checks the feature first:
+ * <p>Code that behaves differently depending on the peer checks {@code peer.understands(Feature.ROW_COUNTS)} first. Delete such a
+ * check when {@link Software#OLDEST} gets the feature. Keep announcing the number, since the previous release looks for it.
  *
- * <pre>{@code
- * if (peer.understands(Feature.ROW_COUNTS)) ...               // the sender of a message
- * if (transport.understands(address, Feature.ROW_COUNTS)) ... // a node to which something is sent
- * }</pre>
+ * <p>The previous release must be able to open the files after a rollback, whichever features the peers had.
  *
- * <p>Files must not depend on a feature, since the previous version must be able to read them after a downgrade.
- *
- * @param number number on the wire, from 1 to 65535. Numbers of removed features are not reused
+ * @param number number on the wire, from 1 to 65535. A number is never reused
  */
 public record Feature(int number) {
 
@@ -51,17 +52,11 @@ public record Feature(int number) {
     /** Adds the epoch of tombstone collection to ledgers for new nodes, and forgets actors that are gone. */
     public static final Feature FORGETTING = new Feature(2);
 
-    /** Adds the exchange of table declarations, by which nodes keep the tables of other applications. */
-    public static final Feature KEPT_TABLES = new Feature(3);
-
     /** Adds what a node needs to tell whole rows from those of which values are missing. */
     public static final Feature WHOLE_ROWS = new Feature(4);
 
     /** Adds whether a node is new, so that others do not take its empty database for the data of the cluster. */
     public static final Feature SYNC_PHASE = new Feature(5);
-
-    /** Adds the request for the time of a peer, by which nodes measure clock skew. */
-    public static final Feature CLOCKS = new Feature(6);
 
     /** Adds whether a node has a majority, and which absent members count for it. */
     public static final Feature QUORUM = new Feature(7);
@@ -69,28 +64,13 @@ public record Feature(int number) {
     /** Adds what members without a link must learn of each other: their software, and when they were last heard. */
     public static final Feature NEIGHBOURS = new Feature(8);
 
-    /** Adds the request by which a node that stops has a peer fetch its versions, and learns whether that peer stays. */
-    public static final Feature HAND_OVER = new Feature(9);
-
-    /** Adds the compressed form of changes. */
-    public static final Feature COMPRESSION = new Feature(10);
-
-    /** Adds the notice by which the members of a region fetch large versions from another region only once. */
-    public static final Feature FETCH_NOTICES = new Feature(11);
-
     /** Adds the sender's ledger to the answer to a fetch, as it was when the versions were read. */
     public static final Feature FETCH_LEDGER = new Feature(12);
-
-    /** Adds the CRC of a snapshot in place of its SHA-256. */
-    public static final Feature SNAPSHOT_CRC = new Feature(13);
 
     /** Adds to the records of members whether they can write. */
     public static final Feature UNWRITABLE_MEMBERS = new Feature(14);
 
-    /** Adds the requests by which a node that is behind follows the tables with priority of a peer. */
-    public static final Feature PEER_LOOKUPS = new Feature(15);
-
-    /** Adds to the answer of such a peer which versions have not changed those tables. */
+    /** Adds to the answer to a lookup which versions have not changed the tables with priority. */
     public static final Feature UNRELATED_VERSIONS = new Feature(16);
 
     /** Adds to the hand-over whether a node may still have versions for its peer, and that a stopping node fetches them. */
@@ -108,29 +88,8 @@ public record Feature(int number) {
     /** Says that a node finds times in their sortable forms, so that the others may write these. */
     public static final Feature SORTABLE_TIMES = new Feature(21);
 
-    /** Features that this version supports. */
-    public static final Set<Feature> SUPPORTED = Set.of(
-            MEMBER_SOFTWARE,
-            FORGETTING,
-            KEPT_TABLES,
-            WHOLE_ROWS,
-            SYNC_PHASE,
-            CLOCKS,
-            QUORUM,
-            NEIGHBOURS,
-            HAND_OVER,
-            COMPRESSION,
-            FETCH_NOTICES,
-            FETCH_LEDGER,
-            SNAPSHOT_CRC,
-            UNWRITABLE_MEMBERS,
-            PEER_LOOKUPS,
-            UNRELATED_VERSIONS,
-            STAYING,
-            CONFIRMED_PHASE,
-            ADMISSION,
-            SUSPENDED_ADMISSION,
-            SORTABLE_TIMES);
+    /** Features that this release supports. */
+    public static final Set<Feature> SUPPORTED = upTo(SORTABLE_TIMES);
 
     /** Highest feature number. */
     public static final int MAX_NUMBER = 0xFFFF;
@@ -139,5 +98,9 @@ public record Feature(int number) {
         if (number < 1 || number > MAX_NUMBER) {
             throw new IllegalArgumentException("feature number " + number + " is not between 1 and " + MAX_NUMBER);
         }
+    }
+
+    static Set<Feature> upTo(Feature last) {
+        return IntStream.rangeClosed(1, last.number).mapToObj(Feature::new).collect(Collectors.toUnmodifiableSet());
     }
 }

@@ -20,8 +20,8 @@ public record Software(@Nullable String version, Set<Feature> features) {
     /** Maximum length of a version in UTF-8. Longer ones are cut. */
     public static final int MAX_VERSION_BYTES = 64;
 
-    /** Software of the first release, which does not announce anything. */
-    public static final Software UNANNOUNCED = new Software(null, Set.of());
+    /** The oldest release that a peer may run. A node refuses a peer that lacks one of its features. */
+    public static final Software OLDEST = new Software("3269f15c", Feature.upTo(Feature.UNRELATED_VERSIONS));
 
     private static final int MAX_FEATURES = 0xFF;
 
@@ -45,14 +45,15 @@ public record Software(@Nullable String version, Set<Feature> features) {
         return features.contains(feature);
     }
 
+    public boolean isTooOld() {
+        return !features.containsAll(OLDEST.features);
+    }
+
     /**
      * Encodes the software for the greeting: length of the version (u8), the version in UTF-8, number of features (u8),
-     * and each feature (u16). Software that announces nothing takes no bytes.
+     * and each feature (u16).
      */
     public byte[] encode() {
-        if (equals(UNANNOUNCED)) {
-            return new byte[0];
-        }
         byte[] text = version == null ? new byte[0] : version.getBytes(StandardCharsets.UTF_8);
         ByteBuffer bytes = ByteBuffer.allocate(1 + text.length + 1 + features.size() * Short.BYTES)
                 .put((byte) text.length)
@@ -63,13 +64,13 @@ public record Software(@Nullable String version, Set<Feature> features) {
     }
 
     /**
-     * Decodes what {@link #encode} has written. Ignores further bytes, so that later versions can append fields.
+     * Decodes what {@link #encode} has written. Ignores further bytes, so that later releases can append fields.
      *
      * @throws BufferUnderflowException if the bytes are truncated
      */
     public static Software decode(ByteBuffer bytes) {
         if (!bytes.hasRemaining()) {
-            return UNANNOUNCED;
+            return new Software(null, Set.of()); // too old, but not malformed: the refusal must name the right cause
         }
         byte[] version = new byte[bytes.get() & 0xFF];
         bytes.get(version);

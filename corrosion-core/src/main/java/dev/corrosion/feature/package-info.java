@@ -1,5 +1,5 @@
 /**
- * Extensions of the protocol, which allow nodes of different versions to run in one cluster. {@link
+ * Extensions of the protocol, which allow nodes of different releases to run in one cluster. {@link
  * dev.corrosion.feature.Feature} describes how to add a message or a field.
  */
 @Internal

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Generations of a {@link Horizon}, by which a cluster forgets actors that are gone (rule G4). They are stored among its
- * versions and floors, so that nodes of the first release keep and forward them: the generation is the version of an
+ * versions and floors, on disk and on the wire: the generation is the version of an
  * actor that does not exist, which a node that was away cannot have.
  */
 final class Generations {

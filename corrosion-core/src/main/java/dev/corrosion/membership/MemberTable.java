@@ -129,7 +129,7 @@ final class MemberTable {
     static long digest(MemberRecord member) {
         long hash = member.id().value().getMostSignificantBits();
         hash = StableHash.mix(hash ^ member.id().value().getLeastSignificantBits() * 0x9E3779B97F4A7C15L);
-        hash = member.canWrite() ? hash : ~hash; // so a comparison finds what an earlier version has not passed on
+        hash = member.canWrite() ? hash : ~hash; // peers compute the same
         return StableHash.mix(hash + 2 * member.incarnation() + (member.state() == Member.State.ALIVE ? 1 : 0));
     }
 

@@ -94,16 +94,7 @@ final class MembershipUpdates {
             return;
         }
         MemberRecord known = members.get(said.id());
-        if (known != null
-                && known.isPresent()
-                && known.incarnation() == said.incarnation()
-                && known.canWrite() != said.canWrite()) {
-            // One of the two records has come through an earlier version.
-            if (known.canWrite()) {
-                markUnwritable(known, passOn, now);
-            }
-            hear(new Rumor(said.writable(false), rumor.accuser()), places, passOn, now);
-        } else if (known == null && !said.isPresent()) {
+        if (known == null && !said.isPresent()) {
             // An unknown member that is gone: stored, so that older updates about it are not believed, but not passed
             // on.
             if (members.size() < places) {
@@ -122,16 +113,6 @@ final class MembershipUpdates {
             if (addAccuser(rumor, now) && passOn) {
                 outbox.tell(rumor, urgent);
             }
-        }
-    }
-
-    /** Leaves a suspicion of the member as it is. */
-    private void markUnwritable(MemberRecord known, boolean passOn, long now) {
-        MemberRecord marked = known.writable(false);
-        members.put(marked, now);
-        report(suspicions.shown(known), suspicions.shown(marked));
-        if (passOn && marked.state() == Member.State.ALIVE) {
-            outbox.tell(new Rumor(marked));
         }
     }
 
@@ -247,7 +228,7 @@ final class MembershipUpdates {
         return banned.contains(member.id());
     }
 
-    /** Returns whether the accuser of a rumor is news. More than two are passed on because earlier versions wait for them. */
+    /** Returns whether the accuser of a rumor is news. */
     private boolean addAccuser(Rumor rumor, long now) {
         ActorId accuser = rumor.accuser();
         Suspicions.Case open = suspicions.of(rumor.member().id());

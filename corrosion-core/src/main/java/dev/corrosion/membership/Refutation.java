@@ -30,7 +30,6 @@ final class Refutation {
         }
         if (said.address().equals(self.address())) {
             if (said.state() != Member.State.ALIVE
-                    || (!said.canWrite() && self.record().canWrite())
                     || said.incarnation() > self.record().incarnation()) {
 
                 refute(said.incarnation());

@@ -59,9 +59,6 @@ final class HandOver {
 
     private static final int MAX_PROBED = 64;
 
-    /** An earlier version fetches by itself, and does not say when. */
-    private static final HandOverReply OF_EARLIER_VERSION = new HandOverReply(false, true);
-
     /**
      * Result of a hand-over that no member has confirmed.
      *
@@ -158,8 +155,7 @@ final class HandOver {
                     run.schedule.finished(id);
                 }
             }
-            // An earlier version gives up on a member that stops, so it learns of the stop once this node has its
-            // versions.
+            // A peer without STAYING gives up on a member that stops, so it is told once this node has its versions.
             boolean keepsItAsking = run != null && run.stays() && request.fetch() && !from.understands(Feature.STAYING);
             HandOverReply reply = new HandOverReply(
                     run != null && !keepsItAsking,
@@ -424,19 +420,17 @@ final class HandOver {
         }
 
         private CompletableFuture<HandOverReply> request(MemberRecord member, PeerVersions theirs) {
-            return theirs.peer().understands(Feature.HAND_OVER)
-                    ? exchange(member, new HandOverRequest(!hasAll(theirs), !isLast))
-                            .thenApply(HandOverReply.class::cast)
-                    : CompletableFuture.completedFuture(OF_EARLIER_VERSION);
+            return exchange(member, new HandOverRequest(!hasAll(theirs), !isLast))
+                    .thenApply(HandOverReply.class::cast);
         }
 
         /** Completes with whether the member has not begun its own hand-over, and all versions are safe. */
         private CompletableFuture<Boolean> confirm(MemberRecord member, PeerVersions theirs, HandOverReply reply) {
             ActorId id = member.id();
-            boolean isEarlier = !theirs.peer().understands(Feature.STAYING);
-            // An earlier version that stops either asks this node to fetch, or leaves.
+            boolean cannotStay = !theirs.peer().understands(Feature.STAYING);
+            // A peer without STAYING that stops either asks this node to fetch, or leaves.
             boolean unfinished =
-                    (reply.unfinished() || (isEarlier && reply.stopping())) && !finishedMembers.contains(id);
+                    (reply.unfinished() || (cannotStay && reply.stopping())) && !finishedMembers.contains(id);
             schedule.answered(
                     id,
                     missing(theirs),
@@ -445,7 +439,7 @@ final class HandOver {
                 stoppingMembers.add(id);
             }
             if (reply.stopping()) {
-                if (hasAll(theirs) || isEarlier || !member.canWrite()) {
+                if (hasAll(theirs) || cannotStay || !member.canWrite()) {
                     schedule.served(id);
                 }
                 return CompletableFuture.completedFuture(false);

@@ -1,11 +1,8 @@
 package dev.corrosion.node;
 
-import dev.corrosion.feature.Feature;
 import dev.corrosion.internal.DiskWait;
 import dev.corrosion.internal.QueuedLog;
-import dev.corrosion.protocol.membership.MemberRecord;
 import dev.corrosion.store.Database;
-import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
@@ -18,16 +15,6 @@ final class NodeStop {
     private static final int LEAVE_TIMEOUT_SECONDS = 2;
 
     private NodeStop() {}
-
-    /** Earlier versions fetch nothing from a node that has left. Among them, a short pause of the disk must not cost the hand-over. */
-    static DiskWait beforeLeave(NodeParts parts) {
-        List<MemberRecord> takers = parts.membership().neighbours();
-        boolean fetchesAfterLeave = takers.isEmpty()
-                || takers.stream()
-                        .anyMatch(member ->
-                                parts.context().transport().understands(member.address(), Feature.UNWRITABLE_MEMBERS));
-        return fetchesAfterLeave || parts.context().database().isStalled() ? DiskWait.LAST_WRITE : DiskWait.CLOSE;
-    }
 
     /** Returns whether the other members were told. */
     static boolean awaitLeave(Future<Void> left) {

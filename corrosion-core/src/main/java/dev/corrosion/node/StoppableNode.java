@@ -38,9 +38,7 @@ interface StoppableNode extends NodeInternals {
 
     @Override
     default Optional<CorrosionException> unlessDiskStalls(DiskWait wait, Runnable work) {
-        return parts().context()
-                .database()
-                .unlessStalled(wait == DiskWait.LAST_WRITE ? NodeStop.beforeLeave(parts()) : wait, work);
+        return parts().context().database().unlessStalled(wait, work);
     }
 
     @Override

@@ -42,7 +42,7 @@ final class ByteWriter {
     }
 
     /**
-     * Adds a field that earlier versions do not know. A message has at most one field for each feature; the field may
+     * Adds a field that only peers with this feature get. A message has at most one field for each feature; the field may
      * hold several values.
      *
      * @param value writes the value

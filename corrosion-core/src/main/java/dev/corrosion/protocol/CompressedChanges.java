@@ -1,13 +1,12 @@
 package dev.corrosion.protocol;
 
-import dev.corrosion.feature.Feature;
 import dev.corrosion.feature.Payload;
 import dev.corrosion.feature.Software;
 import dev.corrosion.protocol.broadcast.Changes;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** Changes that are compressed for the peers that understand it. Each form is encoded when the first peer needs it. Thread-safe. */
+/** Changes that are compressed when the first peer needs them. Thread-safe. */
 final class CompressedChanges implements Payload {
 
     /** Estimated size below which changes fit about one packet, so that compression would only cost time. */
@@ -18,7 +17,6 @@ final class CompressedChanges implements Payload {
 
     private final Changes changes;
     private byte @Nullable [] compressed;
-    private @Nullable Payload plain;
 
     CompressedChanges(Changes changes) {
         this.changes = changes;
@@ -38,15 +36,8 @@ final class CompressedChanges implements Payload {
     }
 
     @Override
-    public byte @Nullable [] encodedFor(Software peer) {
-        return peer.understands(Feature.COMPRESSION) ? complete() : plain().encodedFor(peer);
-    }
-
-    private synchronized Payload plain() {
-        if (plain == null) {
-            plain = Wire.uncompressed(changes);
-        }
-        return plain;
+    public byte[] encodedFor(Software peer) {
+        return complete();
     }
 
     private byte[] compress() {
@@ -54,7 +45,7 @@ final class CompressedChanges implements Payload {
         int size = Arrays.stream(sections).mapToInt(section -> section.length).sum();
         byte[] deflated = Zlib.deflate(sections);
         if (size > MAX_INFLATED_BYTES || deflated.length > size - size / 8) {
-            return plain().complete();
+            return Wire.uncompressed(changes).complete();
         }
         ByteWriter out = new ByteWriter(deflated.length + 16);
         out.u8(Wire.VERSION);

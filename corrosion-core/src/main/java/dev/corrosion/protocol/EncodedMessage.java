@@ -25,7 +25,7 @@ final class EncodedMessage implements Payload {
     private final byte[] complete;
 
     /**
-     * @param required feature that a peer must understand to receive the message; null if every version understands it
+     * @param required feature that a peer must understand to receive the message; null if every peer understands it
      * @param plain the message without added fields
      * @param fields added fields by feature
      */

@@ -14,14 +14,14 @@ enum MessageType {
     HORIZON_MISMATCH(7),
     ANNOUNCEMENT(8),
     WANT(9),
-    COMPRESSED_CHANGES(10, Feature.COMPRESSION),
-    FETCH_NOTICE(11, Feature.FETCH_NOTICES),
+    COMPRESSED_CHANGES(10),
+    FETCH_NOTICE(11),
     AWAIT_VERSION(20),
     VERSION_HELD(21),
-    ROWS_INCOMPLETE(22, Feature.WHOLE_ROWS),
-    ROWS_CONFIRMED(23, Feature.WHOLE_ROWS),
-    HAND_OVER_REQUEST(24, Feature.HAND_OVER),
-    HAND_OVER_REPLY(25, Feature.HAND_OVER),
+    ROWS_INCOMPLETE(22),
+    ROWS_CONFIRMED(23),
+    HAND_OVER_REQUEST(24),
+    HAND_OVER_REPLY(25),
     SYNC_DIGEST(30),
     SYNC_EQUAL(31),
     SYNC_BUCKETS(32),
@@ -36,11 +36,11 @@ enum MessageType {
     VERIFY_ROWS(42),
     VERIFY_STATES(43),
     VERIFY_REPAIR(44),
-    KNOWN_TABLES(50, Feature.KEPT_TABLES),
-    CLOCK_READING(51, Feature.CLOCKS),
-    LOOKUP_REQUEST(70, Feature.PEER_LOOKUPS),
-    LOOKUP_ROWS(71, Feature.PEER_LOOKUPS),
-    LOOKUP_END(72, Feature.PEER_LOOKUPS);
+    KNOWN_TABLES(50),
+    CLOCK_READING(51),
+    LOOKUP_REQUEST(70),
+    LOOKUP_ROWS(71),
+    LOOKUP_END(72);
 
     /** Highest number; the next bit marks a message with added fields. */
     static final int MAX_NUMBER = 0x7f;
@@ -55,7 +55,7 @@ enum MessageType {
 
     final int number;
 
-    /** Feature that a peer must understand to receive such a message; null if every version understands it. */
+    /** Feature that a peer must understand to receive such a message; null if every peer understands it. */
     @SuppressWarnings("ImmutableEnumChecker") // a record of one number
     final @Nullable Feature feature;
 
@@ -68,7 +68,7 @@ enum MessageType {
         this.feature = feature;
     }
 
-    /** Returns the type with this number, or null if this version does not know it. */
+    /** Returns the type with this number, or null if this release does not know it. */
     static @Nullable MessageType of(int number) {
         return BY_NUMBER[number & MAX_NUMBER];
     }

@@ -89,10 +89,7 @@ final class SyncCodec {
                 Wire.writeRanges(out, wanted.versions().ranges());
             });
             writeFingerprint(out, fetch.horizon());
-            SyncBuckets buckets = fetch.buckets();
-            if (buckets != null) {
-                out.field(Feature.FETCH_LEDGER, field -> field.list(buckets.sums(), field::fixed64));
-            }
+            out.field(Feature.FETCH_LEDGER, field -> field.list(fetch.buckets().sums(), field::fixed64));
         } else if (message instanceof VerifyMessage verify) {
             VerifyCodec.write(out, verify);
         } else {
@@ -103,13 +100,13 @@ final class SyncCodec {
     private static void writeSnapshot(ByteWriter out, SyncMessage message) {
         if (message instanceof SnapshotRequest request) {
             out.type(MessageType.SNAPSHOT_REQUEST);
-            out.text(request.sha256());
+            out.text(request.checksum());
             out.varint(request.offset());
         } else if (message instanceof SnapshotPending) {
             out.type(MessageType.SNAPSHOT_PENDING);
         } else if (message instanceof SnapshotHeader header) {
             out.type(MessageType.SNAPSHOT_HEADER);
-            out.text(header.sha256());
+            out.text(header.checksum());
             out.varint(header.bytes());
             out.varint(header.offset());
         } else if (message instanceof SnapshotChunk chunk) {
@@ -253,8 +250,10 @@ final class SyncCodec {
                 in.list(ActorId.BYTES + 1, () -> new SyncFetch.Wanted(in.actor(), RangeSet.of(Wire.readRanges(in))));
         Fingerprint horizon = readFingerprint(in);
         ByteReader sums = in.field(Feature.FETCH_LEDGER);
-        return new SyncFetch(
-                wanted, horizon, sums == null ? null : new SyncBuckets(sums.list(Long.BYTES, sums::fixed64), horizon));
+        if (sums == null) {
+            throw new ProtocolException("a fetch without the sums of the sender's ledger");
+        }
+        return new SyncFetch(wanted, horizon, new SyncBuckets(sums.list(Long.BYTES, sums::fixed64), horizon));
     }
 
     static void writeFingerprint(ByteWriter out, Fingerprint fingerprint) {

@@ -36,13 +36,9 @@ public final class Wire {
 
     private Wire() {}
 
-    /**
-     * Encodes a message without added fields, so that every version understands it.
-     *
-     * @throws IllegalArgumentException if the message itself requires a feature
-     */
+    /** Encodes a message without added fields and without compression. For messages that have neither, and for storage. */
     public static byte[] encode(Message message) {
-        return encode(message, Software.UNANNOUNCED);
+        return write(message).toBytes();
     }
 
     /**
@@ -59,7 +55,7 @@ public final class Wire {
         return bytes;
     }
 
-    /** Encodes a message for peers of any version. */
+    /** Encodes a message for peers of any release. */
     public static Payload payload(Message message) {
         return message instanceof Changes changes && CompressedChanges.suits(changes)
                 ? new CompressedChanges(changes)
@@ -67,6 +63,10 @@ public final class Wire {
     }
 
     static Payload uncompressed(Message message) {
+        return write(message).toPayload();
+    }
+
+    private static ByteWriter write(Message message) {
         ByteWriter out = new ByteWriter(256);
         out.u8(VERSION);
         if (message instanceof SwimPacket packet) {
@@ -127,7 +127,7 @@ public final class Wire {
             throw new IllegalArgumentException(
                     "no encoding for " + message.getClass().getName());
         }
-        return out.toPayload();
+        return out;
     }
 
     private static void writeFlag(ByteWriter out, Feature feature, boolean isSet) {
@@ -144,7 +144,7 @@ public final class Wire {
     /**
      * Decodes one message.
      *
-     * @throws ProtocolException if the bytes are not exactly one message of this version
+     * @throws ProtocolException if the bytes are not exactly one message of this format version
      */
     public static Message decode(byte[] bytes) {
         ByteReader in = new ByteReader(bytes);
@@ -193,14 +193,14 @@ public final class Wire {
     }
 
     /**
-     * Returns whether a message has a type that this version does not know. Reads only the type, so the bytes need not
+     * Returns whether a message has a type that this release does not know. Reads only the type, so the bytes need not
      * be a valid message.
      */
     public static boolean isUnknown(byte[] message) {
         return message.length > 1 && message[0] == VERSION && MessageType.of(message[1]) == null;
     }
 
-    /** Returns the number of added fields whose features this version does not know. */
+    /** Returns the number of added fields whose features this release does not know. */
     public static int unknownFields(byte[] message) {
         if (message.length < 2 || message[0] != VERSION || (message[1] & EncodedMessage.WITH_FIELDS) == 0) {
             return 0;

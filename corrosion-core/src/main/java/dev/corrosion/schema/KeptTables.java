@@ -9,7 +9,6 @@ import dev.corrosion.schema.PresentSchema.Item;
 import dev.corrosion.sql.InsertStatement;
 import dev.corrosion.sql.PlainSql;
 import dev.corrosion.sql.SqlNames;
-import dev.corrosion.sql.TableColumn;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -63,22 +62,6 @@ public final class KeptTables {
         return changed;
     }
 
-    /** Replaces the tables that the first release cannot merge into by parked changes, and returns their names. */
-    public Set<String> park() throws SQLException {
-        replication.begin(connection);
-        for (String table : replicated) {
-            if (present.table(table).filter(Item::isKept).isPresent()
-                    || TableColumns.read(connection, table).columns().stream().anyMatch(TableColumn::isRequired)) {
-                replication.parked().parkAll(table);
-                replication.drop(connection, table);
-                PlainSql.execute(connection, "DROP TABLE " + quote(table));
-                changed.add(table);
-            }
-        }
-        replication.end(connection);
-        return changed;
-    }
-
     /** Adds the schema that has just been applied. */
     void declare(ProposedSchema schema) throws SQLException {
         ClusterTables.createTable(connection);
@@ -94,7 +77,7 @@ public final class KeptTables {
         }
     }
 
-    /** Returns the tables that are here although nobody has announced them, as earlier versions do not. */
+    /** Returns the tables that are here although nobody has announced them, as in the database of an earlier release. */
     private List<TableDeclaration> unannounced(ClusterTables known, long since) throws SQLException {
         Set<String> announced = known.byName().keySet();
         List<TableDeclaration> found = new ArrayList<>();

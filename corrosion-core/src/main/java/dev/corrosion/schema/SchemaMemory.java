@@ -20,7 +20,7 @@ record SchemaMemory(Set<Entry> entries) {
 
     private static final String NAME = "__corrosion_schema";
 
-    /** Type of a second entry for each table of the present schema. Earlier versions delete it. */
+    /** Type of a second entry for each table of the present schema. Earlier releases delete it. */
     private static final String DECLARED_NOW = "declared";
 
     /**

@@ -80,7 +80,7 @@ public final class StoredSchema {
     private static String statements(Connection connection) throws SQLException {
         SchemaMemory memory = SchemaMemory.read(connection);
         PresentSchema present = PresentSchema.read(connection);
-        // Earlier versions do not record which of their tables are still declared.
+        // Earlier releases do not record which of their tables are still declared.
         boolean marked = memory.entries().stream().anyMatch(entry -> memory.isDeclaredNow(entry.name()));
         List<String> statements = new ArrayList<>();
         for (String type : ORDER) {

@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
 
 /**
  * Reads the options of a table from comments such as {@code -- @corrosion latest-write-wins}. They are comments so that SQLite
- * and earlier versions read the same schema, and so that changing them needs no migration.
+ * and earlier releases read the same schema, and so that changing them needs no migration.
  */
 final class TableAnnotations {
 

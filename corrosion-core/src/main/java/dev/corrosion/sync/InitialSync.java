@@ -43,10 +43,7 @@ public final class InitialSync {
      */
     private static final Duration TIME_TO_BE_FOUND = Duration.ofSeconds(10);
 
-    /**
-     * Number of sources to compare with. A single source may lag, or may be an empty node whose software does not
-     * report its phase.
-     */
+    /** Number of sources to compare with, since a single one may lag. */
     private static final int SOURCES = 2;
 
     /** State of the database at the start. */

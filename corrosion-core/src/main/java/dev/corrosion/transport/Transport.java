@@ -2,7 +2,6 @@ package dev.corrosion.transport;
 
 import dev.corrosion.ActorId;
 import dev.corrosion.NodeStatus;
-import dev.corrosion.feature.Feature;
 import dev.corrosion.feature.Payload;
 import dev.corrosion.transport.identity.NodeIdentity;
 import dev.corrosion.transport.identity.Revocations;
@@ -64,8 +63,8 @@ public interface Transport extends AutoCloseable {
      */
     void exchange(InetSocketAddress to, Payload request, ExchangeHandler handler);
 
-    /** Returns whether the peer at an address has announced a feature; false if there is no link to it. */
-    default boolean understands(InetSocketAddress to, Feature feature) {
+    /** Returns whether a link to this address is open, so that a message needs no handshake. */
+    default boolean hasLink(InetSocketAddress to) {
         return false;
     }
 

@@ -8,6 +8,7 @@ import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -19,15 +20,25 @@ class SoftwareTest {
     @Test
     void decodesEncodedSoftware() {
         for (Software software :
-                List.of(NEWER, Software.current(), Software.UNANNOUNCED, new Software(null, Set.of(new Feature(7))))) {
+                List.of(NEWER, Software.current(), Software.OLDEST, new Software(null, Set.of(new Feature(7))))) {
             assertThat(Software.decode(ByteBuffer.wrap(software.encode()))).isEqualTo(software);
         }
     }
 
     @Test
-    void encodesFirstReleaseAsNoBytes() {
-        assertThat(Software.UNANNOUNCED.encode()).isEmpty();
-        assertThat(Feature.SUPPORTED).noneMatch(Software.UNANNOUNCED::understands);
+    void needsEachFeatureOfTheOldestRelease() {
+        assertThat(Software.OLDEST.features()).hasSize(16);
+        assertThat(List.of(Software.OLDEST, Software.current())).noneMatch(Software::isTooOld);
+        for (Feature lacked : Software.OLDEST.features()) {
+            Set<Feature> features = new HashSet<>(Feature.SUPPORTED);
+            features.remove(lacked);
+            assertThat(new Software("1", features).isTooOld()).isTrue();
+        }
+    }
+
+    @Test
+    void greetingWithoutSoftwareIsTooOld() {
+        assertThat(Software.decode(ByteBuffer.allocate(0)).isTooOld()).isTrue();
     }
 
     @Test
@@ -66,6 +77,6 @@ class SoftwareTest {
                 declared.add((Feature) field.get(null));
             }
         }
-        assertThat(declared).doesNotHaveDuplicates().containsExactlyInAnyOrderElementsOf(Feature.SUPPORTED);
+        assertThat(declared).doesNotHaveDuplicates().isSubsetOf(Feature.SUPPORTED);
     }
 }

@@ -57,7 +57,6 @@ final class SwimWorld {
         InetSocketAddress address;
         final List<InetSocketAddress> seeds;
         final List<SwimEffect.IdentityConflict> conflicts = new ArrayList<>();
-        Software software = Software.current();
         private boolean dead;
 
         private Node(ActorId id, InetSocketAddress address, List<InetSocketAddress> seeds) {
@@ -105,9 +104,9 @@ final class SwimWorld {
             on(new SwimEvent.Writable(canWrite));
         }
 
-        /** Returns a message as this node understands it. */
+        /** Returns a message as it arrives. */
         private Message read(Message message) {
-            return Wire.decode(Wire.encode(message, software));
+            return Wire.decode(Wire.encode(message, Software.current()));
         }
 
         void leave() {

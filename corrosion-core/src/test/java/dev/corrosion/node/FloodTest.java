@@ -25,6 +25,7 @@ import dev.corrosion.protocol.Wire;
 import dev.corrosion.protocol.broadcast.AwaitVersion;
 import dev.corrosion.protocol.membership.PushPull;
 import dev.corrosion.protocol.membership.SwimPacket;
+import dev.corrosion.protocol.sync.SyncBuckets;
 import dev.corrosion.protocol.sync.SyncFetch;
 import dev.corrosion.protocol.sync.TableScope;
 import dev.corrosion.protocol.sync.VerifyRanges;
@@ -164,7 +165,8 @@ class FloodTest {
         HostileMember flooder = member();
         SyncFetch all = new SyncFetch(
                 List.of(new SyncFetch.Wanted(node.actorId(), RangeSet.EMPTY.plus(1, 1000))),
-                Horizon.NONE.fingerprint());
+                Horizon.NONE.fingerprint(),
+                new SyncBuckets(List.of(0L), Horizon.NONE.fingerprint()));
         flooder.ask(node, all, REQUESTS_PER_LINK, false);
 
         int refused = REQUESTS_PER_LINK - SyncServer.MAX_FETCHES_OF_A_PEER;

@@ -68,7 +68,7 @@ final class HostileMember implements TransportListener, AutoCloseable {
 
     /** Sends a request several times. Requests beyond the limit of its own transport count as failed. */
     void ask(Corrosion whom, Message question, int times, boolean reads) {
-        byte[] frame = Wire.encode(question);
+        byte[] frame = Wire.payload(question).complete();
         InetSocketAddress address = whom.status().address();
         for (int i = 0; i < times; i++) {
             transport.exchange(address, Payloads.raw(frame), new CountingHandler(reads));

@@ -13,11 +13,8 @@ import dev.corrosion.CorrosionOptions;
 import dev.corrosion.Member;
 import dev.corrosion.Row;
 import dev.corrosion.Statement;
-import dev.corrosion.build.FailingDisk;
 import dev.corrosion.feature.Feature;
 import dev.corrosion.feature.Software;
-import dev.corrosion.internal.DiskWait;
-import dev.corrosion.internal.NodeInternals;
 import dev.corrosion.node.snapshot.SnapshotPolicy;
 import dev.corrosion.protocol.NewerMessages;
 import dev.corrosion.protocol.broadcast.VersionHead;
@@ -29,27 +26,24 @@ import dev.corrosion.transport.quic.TestOptions;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.UUID;
-import java.util.concurrent.Callable;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.Future;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Nodes that announce different software versions over real transports. */
+/** Nodes that announce different releases over real transports. */
 class MixedVersionsTest {
 
-    private static final Software NEWER = new Software("9.0.0", Feature.SUPPORTED);
+    private static final Software NEWER = new Software("9.0.0", NewerMessages.FEATURES);
+    private static final String OLDEST = Objects.requireNonNull(Software.OLDEST.version());
     private static final String CURRENT =
             Objects.requireNonNull(Software.current().version());
 
@@ -93,33 +87,21 @@ class MixedVersionsTest {
                 .toList();
     }
 
-    /** An earlier version fetches nothing from a node that has left, so leaving early would lose the last writes. */
     @Test
-    @Tag("long")
-    void lastWriteOutlastsPauseOfDiskAmongEarlierVersions() {
-        Corrosion a = start("a", Software.current()); // with TestHost, a pause of 2 s would count as a stall
-        Corrosion b = start("b", Software.UNANNOUNCED);
-        awaitMembers(a, 1);
-        CompletableFuture<Boolean> written = new CompletableFuture<>();
-        Supplier<Boolean> lastWrite = () -> NodeInternals.of(a)
-                .unlessDiskStalls(DiskWait.LAST_WRITE, () -> add(a, "last"))
-                .isEmpty();
+    void refusesSeedNodeThatIsTooOldAndSaysWhatToDo() {
+        Corrosion old = start("old", new Software("0.0.1", Set.of(Feature.MEMBER_SOFTWARE)));
+        Corrosion node = cluster.start("node", SECRET);
 
-        FailingDisk.whileStalled(a, () -> {
-            Future<Boolean> waiting = written.completeAsync(lastWrite, task -> new Thread(task).start());
-            await().during(Duration.ofSeconds(5))
-                    .failFast("the node has given up", (Callable<Boolean>) waiting::isDone)
-                    .until(() -> !waiting.isDone());
-        });
-
-        assertThat(written.join()).isTrue();
-        awaitSame(a, b);
+        String advice = "Upgrade that node to " + OLDEST + " first";
+        await().untilAsserted(() -> assertThat(node.status().warnings()).anyMatch(line -> line.contains(advice)));
+        await().untilAsserted(() -> assertThat(log.warnings()).anyMatch(line -> line.contains(advice)));
+        assertThat(node.status().members()).noneMatch(member -> member.id().equals(old.actorId()));
     }
 
     @Test
     void showsSoftwareVersionOfEachMember() {
         Corrosion a = cluster.start("a", SECRET);
-        Corrosion b = start("b", Software.UNANNOUNCED);
+        Corrosion b = start("b", Software.OLDEST);
         Corrosion c = start("c", NEWER);
         for (Corrosion node : List.of(a, b, c)) {
             awaitMembers(node, 2);
@@ -129,19 +111,17 @@ class MixedVersionsTest {
         awaitSame(b, c);
 
         await().until(() -> "9.0.0".equals(software(a, c)) && CURRENT.equals(software(c, a)));
-        assertThat(software(a, b)).isNull();
-        await().untilAsserted(() -> assertThat(view(a)).containsExactly(CURRENT, null, "9.0.0"));
+        await().until(() -> OLDEST.equals(software(a, b)));
+        await().untilAsserted(() -> assertThat(view(a)).containsExactly(CURRENT, OLDEST, "9.0.0"));
         assertThat(a.status().software()).isEqualTo(CURRENT);
-        assertThat(a.status().membersBySoftware())
-                .containsEntry("9.0.0", 1L)
-                .containsEntry("unknown", CURRENT.equals("unknown") ? 2L : 1L);
+        assertThat(a.status().membersBySoftware()).containsEntry("9.0.0", 1L).containsEntry(OLDEST, 1L);
         assertThat(log.all()).noneMatch(line -> line.contains("not understood"));
     }
 
     @Test
     void updatesSoftwareVersionAfterUpgradeAndDowngrade() {
         Corrosion a = cluster.start("a", SECRET);
-        Corrosion b = start("b", Software.UNANNOUNCED);
+        Corrosion b = start("b", Software.OLDEST);
         awaitMembers(a, 1);
         cluster.stop(b);
 
@@ -150,10 +130,10 @@ class MixedVersionsTest {
         await().untilAsserted(() -> assertThat(view(a)).containsExactly(CURRENT, "9.0.0"));
         cluster.stop(updated);
 
-        Corrosion back = start("b", Software.UNANNOUNCED);
+        Corrosion back = start("b", Software.OLDEST);
         awaitMembers(a, 1);
         awaitMembers(back, 1);
-        await().untilAsserted(() -> assertThat(view(a)).containsExactly(CURRENT, null));
+        await().untilAsserted(() -> assertThat(view(a)).containsExactly(CURRENT, OLDEST));
         add(back, "still one cluster");
         awaitSame(a, back);
     }

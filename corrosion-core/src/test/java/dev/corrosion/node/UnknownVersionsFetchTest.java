@@ -7,7 +7,7 @@ import dev.corrosion.ActorId;
 import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionOptions;
 import dev.corrosion.Statement;
-import dev.corrosion.feature.Payloads;
+import dev.corrosion.ledger.Fingerprint;
 import dev.corrosion.ledger.Horizon;
 import dev.corrosion.ledger.RangeSet;
 import dev.corrosion.node.runtime.ClusterBinding;
@@ -15,7 +15,9 @@ import dev.corrosion.protocol.Wire;
 import dev.corrosion.protocol.broadcast.Changes;
 import dev.corrosion.protocol.broadcast.EmptyVersions;
 import dev.corrosion.protocol.message.Message;
+import dev.corrosion.protocol.sync.SyncBuckets;
 import dev.corrosion.protocol.sync.SyncFetch;
+import dev.corrosion.protocol.sync.SyncHolds;
 import dev.corrosion.transport.ExchangeHandler;
 import dev.corrosion.transport.ExchangeResponder;
 import dev.corrosion.transport.Peer;
@@ -73,8 +75,9 @@ class UnknownVersionsFetchTest {
         try (Transport asker = new ProcessHost()
                 .openTransport(options, ClusterBinding.of(options, List::of), new ActorId(UUID.randomUUID()))) {
             asker.start(new IgnoringListener());
-            byte[] question = Wire.encode(new SyncFetch(List.of(wanted), Horizon.NONE.fingerprint()));
-            asker.exchange(node.status().address(), Payloads.raw(question), new ExchangeHandler() {
+            Fingerprint horizon = Horizon.NONE.fingerprint();
+            SyncFetch question = new SyncFetch(List.of(wanted), horizon, new SyncBuckets(List.of(0L), horizon));
+            asker.exchange(node.status().address(), Wire.payload(question), new ExchangeHandler() {
                 @Override
                 public CompletionStage<?> onFrame(byte[] frame) {
                     answers.add(Wire.decode(frame));
@@ -93,7 +96,7 @@ class UnknownVersionsFetchTest {
             });
             done.join();
         }
-        return answers;
+        return answers.stream().filter(answer -> !(answer instanceof SyncHolds)).toList();
     }
 
     private static final class IgnoringListener implements TransportListener {

@@ -83,7 +83,7 @@ class AddedFieldsTest {
         assertThat(fields.features()).containsExactly(two);
         assertThat(fields.field(one)).isNull();
         assertThat(payload.encodedFor(new Software("9", Set.of(one, two)))).isSameAs(payload.complete());
-        assertThat(payload.encodedFor(Software.UNANNOUNCED)).isEqualTo(Wire.encode(PLAIN));
+        assertThat(payload.encodedFor(Software.OLDEST)).isEqualTo(Wire.encode(PLAIN));
     }
 
     @Test
@@ -112,10 +112,9 @@ class AddedFieldsTest {
     }
 
     @Test
-    void marksUnwritableMembersOnlyForPeersWithFeature() {
+    void marksUnwritableMembers() {
         PushPull view = new PushPull(A.writable(false), 7, List.of(A, B.writable(false)));
         assertThat(Wire.decode(Wire.encode(view, Software.current()))).isEqualTo(view);
-        assertThat(Wire.encode(view, Software.UNANNOUNCED)).isEqualTo(Wire.encode(PLAIN));
     }
 
     @Test

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.corrosion.ActorId;
 import dev.corrosion.crdt.Change;
-import dev.corrosion.feature.Feature;
 import dev.corrosion.feature.Software;
 import dev.corrosion.protocol.broadcast.Changes;
 import dev.corrosion.protocol.broadcast.VersionPart;
@@ -13,7 +12,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
-import java.util.Set;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -23,7 +21,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 class CompressedChangesTest {
 
     private static final ActorId ACTOR = new ActorId(new UUID(1, 2));
-    private static final Software OLDER = new Software("1", Set.of(Feature.WHOLE_ROWS));
 
     private final Random random = new Random(1);
 
@@ -33,7 +30,7 @@ class CompressedChangesTest {
             Changes changes =
                     new Changes(List.of(part(1, 100), part(2, random.nextInt(3)), part(3, random.nextInt(900))));
             byte[] compressed = Wire.encode(changes, Software.current());
-            byte[] plain = Wire.encode(changes, OLDER);
+            byte[] plain = Wire.uncompressed(changes).complete();
 
             assertThat(MessageType.of(plain[1])).isEqualTo(MessageType.CHANGES);
             assertThat(compressed.length).isLessThan(plain.length * 2 / 3);
@@ -48,7 +45,8 @@ class CompressedChangesTest {
         for (Object value : List.of("x".repeat(1000), noise, new byte[CompressedChanges.MAX_INFLATED_BYTES])) {
             Changes changes = new Changes(List.of(new VersionPart(ACTOR, 1, 0, 0, true, List.of(change(1, 0, value)))));
 
-            assertThat(Wire.encode(changes, Software.current())).isEqualTo(Wire.encode(changes, OLDER));
+            assertThat(Wire.encode(changes, Software.current()))
+                    .isEqualTo(Wire.uncompressed(changes).complete());
         }
     }
 

@@ -64,7 +64,7 @@ class WholeRowsWireTest {
     }
 
     @Test
-    void addNoBytesForEarlierReleasesOrInTheUsualCase() {
+    void addNoBytesInTheUsualCase() {
         assertThat(Wire.encode(changes(true))).isEqualTo(Wire.encode(changes(false), Software.current()));
         assertThat(Wire.encode(new SyncEqual(false, SyncPhase.COPYING, SyncPhase.COPYING, QuorumView.UNKNOWN)))
                 .isEqualTo(Wire.encode(new SyncEqual(), Software.current()));

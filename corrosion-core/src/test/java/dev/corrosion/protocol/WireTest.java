@@ -12,7 +12,6 @@ import dev.corrosion.crdt.SiteStamp;
 import dev.corrosion.crdt.compare.KeyRange;
 import dev.corrosion.crdt.compare.RowDigest;
 import dev.corrosion.crdt.replica.IncompleteRow;
-import dev.corrosion.feature.Feature;
 import dev.corrosion.feature.Software;
 import dev.corrosion.ledger.ActorVersions;
 import dev.corrosion.ledger.Fingerprint;
@@ -138,7 +137,8 @@ class WireTest {
                 new SyncFetch(
                         List.of(new SyncFetch.Wanted(
                                 B, RangeSet.EMPTY.plus(3, 4).plus(80, 90))),
-                        Fingerprint.NONE),
+                        Fingerprint.NONE,
+                        new SyncBuckets(List.of(0L), Fingerprint.NONE)),
                 new SnapshotRequest("", 0),
                 new SnapshotRequest("ab12", 1L << 40),
                 new SnapshotPending(),
@@ -207,12 +207,10 @@ class WireTest {
     }
 
     @Test
-    void sendsUnrelatedVersionsOnlyToPeersThatUnderstandThem() {
+    void decodesUnrelatedVersions() {
         Message end = new LookupMessage.End(true, Map.of(), Map.of(A, RangeSet.EMPTY.plus(5, 6)));
 
         assertThat(Wire.decode(Wire.payload(end).complete())).isEqualTo(end);
-        assertThat(Wire.decode(Wire.encode(end, new Software("1", Set.of(Feature.PEER_LOOKUPS)))))
-                .isEqualTo(new LookupMessage.End(true, Map.of(), Map.of()));
     }
 
     @Test
@@ -270,13 +268,11 @@ class WireTest {
     }
 
     @Test
-    void sendsSoftwareInRumorsOnlyToPeersThatUnderstandIt() {
+    void decodesSoftwareInRumors() {
         List<Rumor> rumors = List.of(new Rumor(MEMBER), new Rumor(OTHER));
         SwimPacket packet = new SwimPacket(MEMBER, new SwimPacket.Gossip(), rumors, Map.of(OTHER.id(), "1.2.3"));
 
         assertThat(Wire.decode(Wire.encode(packet, Software.current()))).isEqualTo(packet);
-        assertThat(Wire.encode(packet, Software.UNANNOUNCED))
-                .isEqualTo(Wire.encode(new SwimPacket(MEMBER, new SwimPacket.Gossip(), rumors)));
     }
 
     @Test

@@ -134,9 +134,9 @@ class ClusteredSchemaTest extends SchemaTestBase {
         assertSameOrders();
     }
 
-    /** Earlier versions took a peer's memory of its schema over with the snapshot, and stored no declarations. */
+    /** Earlier releases took a peer's memory of its schema over with the snapshot, and stored no declarations. */
     @Test
-    void keepsTableThatAnEarlierVersionRemembersAsDeclared() {
+    void keepsTableThatAnEarlierReleaseRemembersAsDeclared() {
         migrate(OWN + ORDERS + "CREATE INDEX i ON orders (item)");
         fetch();
         executeInShell("DROP TABLE __corrosion_declaration", "DELETE FROM __corrosion_schema WHERE type = 'declared'");

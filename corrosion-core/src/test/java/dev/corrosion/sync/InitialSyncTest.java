@@ -12,7 +12,7 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** Cases that the simulation does not have: nodes that refuse each other, and earlier versions. */
+/** Cases that the simulation does not have: nodes that refuse each other, and sources that lag. */
 class InitialSyncTest {
 
     private static final long HOUR = Duration.ofHours(1).toNanos();
@@ -111,7 +111,7 @@ class InitialSyncTest {
     }
 
     @Test
-    void emptyNodeOfAnEarlierVersionIsNotTheOnlySource() {
+    void emptyNodeIsNotTheOnlySource() {
         ActorId empty = new ActorId(new UUID(1, 1));
         ActorId full = new ActorId(new UUID(2, 2));
         RangeSet versions = RangeSet.EMPTY.plus(1, 9);

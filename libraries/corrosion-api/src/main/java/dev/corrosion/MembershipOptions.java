@@ -18,7 +18,7 @@ import java.time.Duration;
  * @param minSuspicion minimum time for a suspect to refute the suspicion
  * @param suspicionMultiplier this time in probe intervals, multiplied by log10 of the size
  * @param suspicionStretch maximum factor by which the time to refute a suspicion is extended for a member that has refuted earlier ones
- * @param confirmations number of further accusers of a suspect that are passed on. Nodes of earlier versions wait for them
+ * @param confirmations number of further accusers of a suspect that are passed on
  * @param retransmitMultiplier has no effect, since each update is sent once to each neighbour
  * @param gossipInterval interval of gossip while there are updates to send
  * @param gossipFanout has no effect, since updates go to the neighbours

@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
  * prevents that a version is used twice after a power failure, and detects an older copy of the database that was put
  * in its place (rules V7 and V8).
  *
- * <p>Text, updated in place: one line, a second with the {@link RunHistory}, and a third that says whether there are members. Earlier
- * versions ignore and drop the later lines. Thread-safe.
+ * <p>Text, updated in place: one line, a second with the {@link RunHistory}, and a third that says whether there are members. Files of
+ * earlier releases may lack the later lines. Thread-safe.
  */
 final class ActorFile implements AutoCloseable {
 
@@ -42,7 +42,7 @@ final class ActorFile implements AutoCloseable {
      * @param reserved no version above this has been used
      * @param announced no version above this has been announced to others; all up to it are on disk
      * @param closed whether the database was closed in order, with the announced version as its last
-     * @param members whether the database knows other nodes; null if an earlier version has written the file
+     * @param members whether the database knows other nodes; null if an earlier release has written the file
      */
     record Content(
             ActorId actor,
@@ -53,7 +53,7 @@ final class ActorFile implements AutoCloseable {
             RunHistory runs,
             @Nullable Boolean members) {
 
-        /** Returns whether the database is the file that was written. Earlier versions have recorded nothing on Windows. */
+        /** Returns whether the database is the file that was written. Earlier releases have recorded nothing on Windows. */
         boolean isOf(Path database) throws IOException {
             return inode.equals(UNKNOWN) || inode.equals(ActorFile.inode(database));
         }

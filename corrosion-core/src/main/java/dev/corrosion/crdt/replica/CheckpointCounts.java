@@ -11,7 +11,7 @@ import java.util.Objects;
 /**
  * Counts the checkpoints of a database, by which a file and a WAL of different times are told apart. SQLite would combine their pages,
  * often without noticing. A checkpoint is counted before it begins, so the file receives that count, and again in the WAL when it is
- * complete. The entries name the actor, since earlier versions leave them in snapshots.
+ * complete. The entries name the actor, since earlier releases leave them in snapshots.
  */
 public final class CheckpointCounts {
 

@@ -206,7 +206,7 @@ public final class ClockTables {
     /** Condition for tombstones in the row table. */
     static final String IS_TOMBSTONE = "n = 0 AND cl % 2 = 0 AND actor IS NOT NULL";
 
-    /** Drops an index of tombstones that earlier versions maintained, at the cost of a write per deletion. */
+    /** Drops an index of tombstones that earlier releases maintained, at the cost of a write per deletion. */
     static void dropTombstoneIndex(Connection connection, long table) throws SQLException {
         PlainSql.execute(connection, "DROP INDEX IF EXISTS " + rows(table) + "_tombstone");
     }

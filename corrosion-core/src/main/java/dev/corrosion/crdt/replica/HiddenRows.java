@@ -35,7 +35,7 @@ public final class HiddenRows {
 
     static final String OTHER_KEY = "their writer has another primary key";
 
-    /** Earlier versions create this table whenever they open the file, and do not maintain {@link #TABLE}. */
+    /** Earlier releases create this table whenever they open the file, and do not maintain {@link #TABLE}. */
     private static final String EARLIER = InternalTables.PREFIX + "unfit";
 
     /** Rows of a table whose reasons are reported. */

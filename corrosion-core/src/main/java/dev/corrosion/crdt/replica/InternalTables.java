@@ -52,7 +52,7 @@ final class InternalTables {
             throw new CorrosionException("the database has format " + format + " of the replication state, this is"
                     + " format " + FORMAT + ": "
                     + (format != null && format > FORMAT
-                            ? "a newer version of Corrosion has opened it; use that version or a later one, or "
+                            ? "a newer release of Corrosion has opened it; use that release or a later one, or "
                             : "it was created by a preview of Corrosion; ")
                     + SqlErrors.START_ANEW);
         }

@@ -222,7 +222,7 @@ public final class OwnActor {
 
     /** Returns the last version that a peer can have got before the first comparison of this run. Any thread. */
     public long lastShared() {
-        return Math.max(fork(), uncompared.after()); // runs of earlier versions only move the fork
+        return Math.max(fork(), uncompared.after()); // runs of earlier releases only move the fork
     }
 
     /** Returns the last version of this actor that a snapshot shows. Any thread. */

@@ -14,7 +14,7 @@ record RunHistory(List<Long> starts, long fork) {
     static final long CHECKED = -1;
     static final RunHistory NONE = new RunHistory(List.of(), CHECKED);
 
-    /** Earlier versions of Corrosion read an {@link ActorFile} only up to 512 bytes. */
+    /** Keeps the {@link ActorFile} within its size limit, which the previous release checks too. */
     private static final int MAX_RUNS = 16;
 
     static RunHistory parse(String text) {

@@ -97,7 +97,7 @@ public final class SchemaChanges {
     }
 
     /**
-     * Tries the hidden rows of all tables again. An index or trigger that refused them may be gone, or an earlier version of
+     * Tries the hidden rows of all tables again. An index or trigger that refused them may be gone, or an earlier release of
      * Corrosion may have written the file.
      */
     public void retryHidden() throws SQLException {

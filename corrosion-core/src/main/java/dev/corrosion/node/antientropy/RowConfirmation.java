@@ -2,7 +2,6 @@ package dev.corrosion.node.antientropy;
 
 import dev.corrosion.crdt.replica.IncompleteRow;
 import dev.corrosion.crdt.replica.IncompleteRows;
-import dev.corrosion.feature.Feature;
 import dev.corrosion.node.replication.ApplyEvent;
 import dev.corrosion.node.replication.ApplyQueue;
 import dev.corrosion.node.replication.HoldBackStatus;
@@ -116,7 +115,7 @@ final class RowConfirmation {
     }
 
     private CompletableFuture<List<Boolean>> confirmed(InetSocketAddress peer, List<IncompleteRow> rows) {
-        if (!context.transport().understands(peer, Feature.WHOLE_ROWS)) {
+        if (!context.transport().hasLink(peer)) {
             return CompletableFuture.completedFuture(Collections.nCopies(rows.size(), false));
         }
         CompletableFuture<List<Boolean>> answered = SingleReplyExchange.ask(

@@ -3,7 +3,6 @@ package dev.corrosion.node.antientropy;
 import dev.corrosion.ActorId;
 import dev.corrosion.Member;
 import dev.corrosion.Timing;
-import dev.corrosion.feature.Feature;
 import dev.corrosion.feature.Payload;
 import dev.corrosion.ledger.ActorVersions;
 import dev.corrosion.ledger.Ledger;
@@ -25,7 +24,6 @@ import dev.corrosion.node.tombstones.HorizonAlignment;
 import dev.corrosion.protocol.Wire;
 import dev.corrosion.protocol.membership.MemberRecord;
 import dev.corrosion.protocol.sync.FetchNotice;
-import dev.corrosion.protocol.sync.QuorumView;
 import dev.corrosion.protocol.sync.SyncPhase;
 import dev.corrosion.sync.SyncEffect;
 import dev.corrosion.sync.SyncEvent;
@@ -359,17 +357,11 @@ public final class SyncClient {
             queue.submit(difference.shown(compare.task(), compare.peer(), found.holds(), found.consistent()));
         }
         rows.ask(compare.address());
-        boolean tellsQuorum = transport.understands(compare.address(), Feature.QUORUM);
         Long askedAt = running.get(compare.task());
         if (askedAt != null) {
             progress.heard(found.quorum().heard(), askedAt);
         }
-        progress.compared(
-                compare.peer(),
-                found.phase(),
-                found.confirmed(),
-                tellsQuorum ? found.quorum() : QuorumView.UNKNOWN,
-                lacking);
+        progress.compared(compare.peer(), found.phase(), found.confirmed(), found.quorum(), lacking);
         horizons.compared();
         if (found.epoch() != null) {
             horizons.offered(found.epoch());
@@ -408,7 +400,7 @@ public final class SyncClient {
     }
 
     /** Ends a fetch and forgets what its peer has offered, without holding that against the peer. */
-    void abandon(SyncEffect.Fetch fetch) {
+    private void abandon(SyncEffect.Fetch fetch) {
         queue.submit(new ApplyEvent.FetchFailed(fetch.task()));
         end(fetch.task(), new SyncEvent.Compared(fetch.task(), fetch.peer(), Map.of()));
     }

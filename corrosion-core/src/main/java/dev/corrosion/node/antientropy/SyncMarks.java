@@ -59,7 +59,7 @@ public final class SyncMarks {
     }
 
     /**
-     * Reads what the last run knew. Without entries, as in a database of an earlier version, all members count that have not left.
+     * Reads what the last run knew. Without entries, as in a database of an earlier release, all members count that have not left.
      *
      * @param others the remembered members without this node
      * @param restored whether the database is a copy, which knows nothing of the members that came after it was made

@@ -149,8 +149,7 @@ public final class SyncServer implements AutoCloseable {
             snapshots.require(horizons.snapshotBasis());
             admit(
                     peer.actorId(),
-                    () -> new SnapshotSource(
-                            snapshots, request, bandwidth.frameBytes(SnapshotSource.CHUNK_BYTES), peer.software()),
+                    () -> new SnapshotSource(snapshots, request, bandwidth.frameBytes(SnapshotSource.CHUNK_BYTES)),
                     responder);
         } else {
             throw new ProtocolException("not a request: " + question.getClass().getSimpleName());

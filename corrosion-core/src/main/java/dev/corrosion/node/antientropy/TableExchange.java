@@ -3,7 +3,6 @@ package dev.corrosion.node.antientropy;
 import dev.corrosion.ActorId;
 import dev.corrosion.SchemaException;
 import dev.corrosion.SyncState;
-import dev.corrosion.feature.Feature;
 import dev.corrosion.internal.QueuedLog;
 import dev.corrosion.node.replication.PriorityTables;
 import dev.corrosion.node.runtime.MemberView;
@@ -51,7 +50,7 @@ import org.jspecify.annotations.Nullable;
  * restarted or this node knows something new. Finds the conflicts among present members. Thread-safe.
  *
  * <p>A node asks for the declarations of the peer, and then offers its own if the two still differ. A peer has at most one offer of
- * this node to store, since earlier versions take more as an abuse.
+ * this node to store, since it turns further ones away.
  */
 public final class TableExchange {
 
@@ -60,7 +59,7 @@ public final class TableExchange {
     /** Peers whose offers wait for the writer. */
     private static final int MAX_WAITING = 8;
 
-    /** Time between two offers if the answer does not show that the first is stored. Earlier versions answer before they store it. */
+    /** Time between two offers if the first has failed: the peer may still be storing it. */
     private static final Duration STORING = Duration.ofMinutes(1);
 
     private static final int MAX_CONFLICTS = 10;
@@ -225,7 +224,7 @@ public final class TableExchange {
                 return CompletableFuture.completedFuture(null);
             }
         }
-        if (!context.transport().understands(address, Feature.KEPT_TABLES)) {
+        if (!context.transport().hasLink(address)) {
             return CompletableFuture.completedFuture(null);
         }
         return ask(address, false)
@@ -250,13 +249,11 @@ public final class TableExchange {
     @SuppressWarnings("FutureReturnValueIgnored") // both outcomes are handled
     private void offer(ActorId peer, InetSocketAddress address) {
         long before;
-        long sent;
         synchronized (this) {
             if (!offered.add(peer)) {
                 return;
             }
             before = state;
-            sent = shared.digest();
         }
         ask(address, true).whenComplete((theirs, failure) -> {
             if (failure == null) {
@@ -264,10 +261,7 @@ public final class TableExchange {
             } else {
                 failed(peer, failure);
             }
-            // An earlier version never answers an offer with declarations.
-            boolean isStored = failure == null
-                    && (theirs.digest() == sent || !theirs.declarations().isEmpty());
-            context.loop().schedule(isStored ? Duration.ZERO : STORING, () -> {
+            context.loop().schedule(failure == null ? Duration.ZERO : STORING, () -> {
                 if (endOffer(peer, before)) {
                     meet(peer, address);
                 }
@@ -323,7 +317,7 @@ public final class TableExchange {
     @SuppressWarnings("FutureReturnValueIgnored") // both outcomes are handled
     public void serve(Peer from, KnownTables theirs, ExchangeResponder responder) {
         boolean isOffer = !theirs.declarations().isEmpty();
-        if (!from.understands(Feature.KEPT_TABLES) || (isOffer && !admit(from.actorId()))) {
+        if (isOffer && !admit(from.actorId())) {
             context.counters().messagesTurnedAway.increment();
             responder.fail();
             return;
@@ -338,7 +332,7 @@ public final class TableExchange {
         });
     }
 
-    /** Earlier versions send several offers at a time, and repeat one that is turned away. */
+    /** Bounds the offers that wait for the writer. A peer repeats one that is turned away. */
     private synchronized boolean admit(ActorId peer) {
         return waiting.size() < MAX_WAITING && waiting.add(peer);
     }

@@ -2,7 +2,6 @@ package dev.corrosion.node.antientropy;
 
 import dev.corrosion.ActorId;
 import dev.corrosion.Timing;
-import dev.corrosion.feature.Feature;
 import dev.corrosion.ledger.ActorVersions;
 import dev.corrosion.ledger.Ledger;
 import dev.corrosion.ledger.RangeSet;
@@ -107,7 +106,7 @@ final class VersionFetcher {
         private final VersionAssembly assembly = new VersionAssembly();
         private @Nullable Peer answering;
 
-        /** The last ledger in the answer. A peer of an earlier release sends none. */
+        /** The last ledger in the answer. */
         private @Nullable SyncHolds shown;
 
         /** On the event loop. */
@@ -180,9 +179,8 @@ final class VersionFetcher {
         }
 
         private CompletableFuture<Void> submit(Message message) {
-            boolean confirmable = Objects.requireNonNull(answering).understands(Feature.WHOLE_ROWS);
-            ApplyQueue.Receipt receipt = queue.submit(
-                    new ReceivedVersions(fetch.peer(), message, horizon.horizon(), fetch.task(), confirmable));
+            ApplyQueue.Receipt receipt =
+                    queue.submit(new ReceivedVersions(fetch.peer(), message, horizon.horizon(), fetch.task()));
             settled = CompletableFuture.allOf(settled, receipt.settled());
             return receipt.room();
         }
@@ -202,12 +200,12 @@ final class VersionFetcher {
         @SuppressWarnings("FutureReturnValueIgnored") // both outcomes are handled
         public void onEnd() {
             SyncHolds holds = shown;
-            CompletableFuture<Map<ActorId, RangeSet>> offered = holds != null
-                    ? settle(holds.holds(), holds.consistent())
-                    : client.ledgers()
-                            .compare(fetch.peer(), fetch.address(), true)
-                            .thenCompose(found -> settle(found.holds(), found.consistent()));
-            offered.whenComplete((versions, failure) -> loop.execute(() -> ended(versions, failure)));
+            if (holds == null) {
+                onFailure(new ProtocolException("the answer to a fetch has no ledger"));
+                return;
+            }
+            settle(holds.holds(), holds.consistent())
+                    .whenComplete((versions, failure) -> loop.execute(() -> ended(versions, failure)));
         }
 
         /** Completes with the versions that the peer has, once those that it sent are applied or held back. */
@@ -232,9 +230,6 @@ final class VersionFetcher {
                             fetch.wanted().keySet()));
                 }
                 client.fetched(fetch, left, bytes >= LARGE_BYTES);
-            } else if (failure.getCause() instanceof LedgerComparison.OtherHorizon) {
-                client.abandon(fetch);
-                client.lacking(fetch.peer());
             } else {
                 onFailure(failure);
             }

@@ -45,7 +45,6 @@ final class VersionReader {
     private final List<ReplicatedTable> tables;
     private final Replica replica;
     private final int frameBytes;
-    private final boolean namesInserts;
     private final Deque<Wanted> ranges = new ArrayDeque<>();
 
     /** Requested versions that this node has not had so far. */
@@ -70,10 +69,8 @@ final class VersionReader {
      * Creates a reader.
      *
      * @param frameBytes bytes of changes in one frame
-     * @param namesInserts see {@link ChangeReader#nameInserts}
      */
-    VersionReader(Replica replica, List<SyncFetch.Wanted> wanted, int frameBytes, boolean namesInserts) {
-        this.namesInserts = namesInserts;
+    VersionReader(Replica replica, List<SyncFetch.Wanted> wanted, int frameBytes) {
         this.frameBytes = frameBytes;
         this.replica = replica;
         this.tables = replica.tables();
@@ -126,9 +123,7 @@ final class VersionReader {
         List<List<Message>> frames = new ArrayList<>();
         long before = allBytes;
         try (ChangeReader reader = ChangeReader.of(connection, tables)) {
-            if (namesInserts) {
-                reader.nameInserts();
-            }
+            reader.nameInserts();
             do {
                 frames.add(read(reader));
             } while (!isDone()

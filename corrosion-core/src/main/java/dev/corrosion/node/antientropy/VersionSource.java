@@ -2,7 +2,6 @@ package dev.corrosion.node.antientropy;
 
 import dev.corrosion.ActorId;
 import dev.corrosion.crdt.replica.OwnActor;
-import dev.corrosion.feature.Feature;
 import dev.corrosion.feature.Software;
 import dev.corrosion.ledger.ActorVersions;
 import dev.corrosion.ledger.Ledger;
@@ -69,8 +68,7 @@ final class VersionSource implements StreamedResponse.Source {
         this.holdBack = holdBack;
         this.receiver = receiver;
         this.request = request;
-        this.reader = new VersionReader(
-                context.replica(), request.wanted(), frameBytes, receiver.understands(Feature.FETCH_LEDGER));
+        this.reader = new VersionReader(context.replica(), request.wanted(), frameBytes);
         this.requireUnchanged = requireUnchanged;
     }
 
@@ -96,10 +94,10 @@ final class VersionSource implements StreamedResponse.Source {
         }));
         requireUnchanged.run();
         ended = reader.isDone() || (reader.bytes() >= MAX_CHANGES_BYTES && reader.isBetweenVersions());
-        SyncBuckets theirs = request.buckets();
-        if (theirs != null && (first || ended)) {
+        if (first || ended) {
             // The peer must know the head of an actor before it applies versions below that (rule V8).
-            List<Message> messages = new ArrayList<>(List.of(holds(theirs, first && maxBytes > 0 && !ended)));
+            List<Message> messages =
+                    new ArrayList<>(List.of(holds(request.buckets(), first && maxBytes > 0 && !ended)));
             messages.addAll(frames.removeFirst());
             frames.addFirst(messages);
         }

@@ -2,7 +2,6 @@ package dev.corrosion.node.lookups;
 
 import dev.corrosion.ActorId;
 import dev.corrosion.Member;
-import dev.corrosion.feature.Feature;
 import dev.corrosion.ledger.RangeSet;
 import dev.corrosion.node.antientropy.AntiEntropy;
 import dev.corrosion.node.runtime.MemberView;
@@ -27,7 +26,7 @@ record Sources(NodeContext context, MemberView members, AntiEntropy antiEntropy)
             if (member.state() == Member.State.ALIVE
                     && member.canWrite()
                     && !untrusted.contains(member.id())
-                    && context.transport().understands(member.address(), Feature.PEER_LOOKUPS)) {
+                    && context.transport().hasLink(member.address())) {
                 (member.region().equals(members.region()) ? near : far).add(member.id());
             }
         }

@@ -52,7 +52,7 @@ public final class MemberRuns {
         for (MemberRecord member : remembered) {
             if (!member.id().equals(self.id())) {
                 saw(member);
-            } else if (starts.size() == 1) { // earlier versions record no runs
+            } else if (starts.size() == 1) { // earlier releases record no runs
                 own.add(member.startedAt());
             }
         }

@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
  * Table of all members including this node. A restarted node finds its cluster in it without seed nodes, and queries
  * read it through the view {@code corrosion_members}. Used on the writer thread.
  *
- * <p>The table has no column for the software version, because the first release inserts nine values without naming
- * columns, and a node may be downgraded to it. The version follows the time in {@code since}, after the start time of
+ * <p>The table has no column for the software version, because the previous release inserts nine values without naming
+ * columns, and a node may be rolled back to it. The version follows the time in {@code since}, after the start time of
  * the run that it belongs to, as in {@code 1700000000000 1699999999999 1.2.0}. A version of an earlier run is ignored.
  * Likewise, {@code !} directly after the time marks a member that cannot write.
  */

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 /** Computes the {@link Neighbourhood} from the members, and keeps its links open. Event loop only, except for {@link #current}. */
 final class NeighbourLinks {
 
-    /** A link closes after 30 s without a packet, and earlier versions do not accept a longer time. */
+    /** A link closes after 30 s without a packet. */
     private static final Duration KEEP_ALIVE = Duration.ofSeconds(20);
 
     private final EventLoop loop;

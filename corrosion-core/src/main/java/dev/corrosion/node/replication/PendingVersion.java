@@ -79,9 +79,7 @@ final class PendingVersion {
 
     /** Returns what this version alone says about its rows. */
     IncompleteRows.Evidence evidence() {
-        if (!isIntact()) {
-            return received.confirmable() ? IncompleteRows.Evidence.NONE : IncompleteRows.Evidence.WHOLE;
-        }
-        return part != null && part.fillsCells() ? IncompleteRows.Evidence.NONE : IncompleteRows.Evidence.ORIGINAL;
+        boolean isOriginal = isIntact() && (part == null || !part.fillsCells());
+        return isOriginal ? IncompleteRows.Evidence.ORIGINAL : IncompleteRows.Evidence.NONE;
     }
 }

@@ -12,20 +12,18 @@ import org.jspecify.annotations.Nullable;
  * @param message changes, empty versions or a head
  * @param horizon horizon of this node when it requested them; null if they arrived without a request
  * @param task number of the fetch that requested them
- * @param confirmable whether the peer can be asked about incomplete rows, which earlier releases cannot
  */
 public record ReceivedVersions(
-        ActorId from, Message message, @Nullable Horizon horizon, long task, boolean confirmable)
-        implements ApplyEvent {
+        ActorId from, Message message, @Nullable Horizon horizon, long task) implements ApplyEvent {
 
     /** Creates a message that does not belong to a fetch. */
     public ReceivedVersions(ActorId from, Message message, @Nullable Horizon horizon) {
-        this(from, message, horizon, 0, true);
+        this(from, message, horizon, 0);
     }
 
     /** Returns a piece of this message with the same origin. */
     ReceivedVersions with(Message piece) {
-        return new ReceivedVersions(from, piece, horizon, task, confirmable);
+        return new ReceivedVersions(from, piece, horizon, task);
     }
 
     boolean fetched() {

@@ -2,7 +2,6 @@ package dev.corrosion.node.runtime;
 
 import dev.corrosion.ActorId;
 import dev.corrosion.NodeStatus;
-import dev.corrosion.feature.Feature;
 import dev.corrosion.feature.Payload;
 import dev.corrosion.protocol.Purpose;
 import dev.corrosion.protocol.Wire;
@@ -112,8 +111,8 @@ public final class MeteredTransport implements Transport {
     }
 
     @Override
-    public boolean understands(InetSocketAddress to, Feature feature) {
-        return transport.understands(to, feature);
+    public boolean hasLink(InetSocketAddress to) {
+        return transport.hasLink(to);
     }
 
     @Override

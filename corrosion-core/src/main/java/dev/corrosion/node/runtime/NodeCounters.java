@@ -100,7 +100,7 @@ public final class NodeCounters {
                 "corrosion.messages.unknown",
                 Map.of("part", part),
                 "",
-                "Ignored messages and fields that only newer versions know");
+                "Ignored messages and fields that only newer releases know");
     }
 
     private LongAdder swim(String event) {

@@ -124,7 +124,7 @@ public final class CarryOver implements WriteTask<CarryOver.Result> {
                     new TransferSide(damaged, rows.tables(), holds == null ? there.holds() : holds, rows.horizon());
             this.behind = holds == null || !there.horizon().isPassedBy(holds, here.horizon());
             this.rule = new RowTransferRule(
-                    context.self(), here, there, context.options().tombstoneRetention(), false);
+                    context.self(), here, there, context.options().tombstoneRetention());
         }
 
         void carry(String table, byte[] pk) throws SQLException {

@@ -6,13 +6,20 @@ import dev.corrosion.crdt.ReplicatedTable;
 import dev.corrosion.crdt.replica.ReplacedRow;
 import dev.corrosion.internal.BackupChecksum;
 import dev.corrosion.internal.Directories;
+import dev.corrosion.internal.Sha256;
+import dev.corrosion.internal.SlicedIo;
 import dev.corrosion.schema.TableOrigin;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.DigestInputStream;
+import java.security.MessageDigest;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -85,8 +92,7 @@ public final class LeftOutFiles {
         try {
             Path partial = rows.finish();
             BackupChecksum.add(partial);
-            Path file = directory.resolve(
-                    prefix + SnapshotChecksum.SHA_256.of(partial).substring(0, HASH_DIGITS) + SUFFIX);
+            Path file = directory.resolve(prefix + hash(partial) + SUFFIX);
             forgetDeleted();
             if (files.size() >= MAX_FILES && !files.containsKey(file)) {
                 throw new IOException("it has " + files.size() + " files " + prefix + "*" + SUFFIX
@@ -98,6 +104,14 @@ public final class LeftOutFiles {
         } catch (SQLException | IOException e) {
             throw notSaved(directory, e);
         }
+    }
+
+    private static String hash(Path file) throws IOException {
+        MessageDigest digest = Sha256.newDigest();
+        try (InputStream in = new DigestInputStream(SlicedIo.input(file), digest)) {
+            in.transferTo(OutputStream.nullOutputStream());
+        }
+        return HexFormat.of().formatHex(digest.digest()).substring(0, HASH_DIGITS);
     }
 
     /** Saves rows in a file of their own, and returns how many. On the writer thread. */

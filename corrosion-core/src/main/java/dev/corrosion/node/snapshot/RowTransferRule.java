@@ -20,7 +20,6 @@ import org.jspecify.annotations.Nullable;
  * merged by the conflict rules. Free of SQLite; docs/internals/anti-entropy.md explains the reasons.
  *
  * <p>No row gets another causal length, so the result does not depend on the order in which nodes bring their copies of it.
- * Earlier releases raise new rows instead, and a node that returns with one of them must do the same.
  */
 final class RowTransferRule {
 
@@ -35,11 +34,8 @@ final class RowTransferRule {
     private final TransferSide there;
     private final Duration retention;
     private final boolean strangers;
-    private final boolean raises;
 
-    /** @param raises whether to raise new rows, because a node of an earlier release may raise its copies of them */
-    RowTransferRule(ActorId self, TransferSide here, TransferSide there, Duration retention, boolean raises) {
-        this.raises = raises;
+    RowTransferRule(ActorId self, TransferSide here, TransferSide there, Duration retention) {
         this.self = self;
         this.here = here;
         this.there = there;
@@ -49,7 +45,7 @@ final class RowTransferRule {
 
     /** Returns the same rule for the rows of the other side. */
     RowTransferRule reversed() {
-        return new RowTransferRule(self, there, here, retention, false);
+        return new RowTransferRule(self, there, here, retention);
     }
 
     /**
@@ -65,12 +61,6 @@ final class RowTransferRule {
         long continued = continuedLength(table, mine, theirs);
         if (continued != UNCHANGED || !mine.lives()) {
             return continued;
-        }
-        if (raises && !stored.lives() && isNew(mine)) {
-            // The causal length that the other node chooses, or its copy would replace what is written here meanwhile.
-            long shifted = mine.cl() + Math.max(0, there.floor(table) - here.floor(table));
-            long raised = Math.max(shifted, Math.max(there.floor(table), stored.cl())) | 1;
-            return raised == mine.cl() ? UNCHANGED : raised;
         }
         // Where the insert was seen before the row was raised, a deletion has followed the first causal length.
         long length = hasSeenInsert(mine) && !there.holds(mine.creation())

@@ -2,7 +2,6 @@ package dev.corrosion.node.snapshot;
 
 import dev.corrosion.ActorId;
 import dev.corrosion.CorrosionException;
-import dev.corrosion.feature.Feature;
 import dev.corrosion.internal.QueuedLog;
 import dev.corrosion.node.runtime.EventLoop;
 import dev.corrosion.node.runtime.NodeCounters;
@@ -18,7 +17,6 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -54,9 +52,6 @@ public final class SnapshotClient {
 
     /** A peer that has sent nothing for so long does not get a second attempt if another one can be asked. */
     private static final Duration SILENCE = Duration.ofSeconds(20);
-
-    /** The least speed at which a healthy peer is expected to create a snapshot. */
-    private static final long SLOWEST_BYTES_PER_SECOND = 4 << 20;
 
     private final EventLoop loop;
     private final Executor executor;
@@ -192,7 +187,7 @@ public final class SnapshotClient {
     }
 
     private void ended(Attempt attempt, boolean pending, @Nullable Throwable failure) {
-        if (failure == null && pending && canWrite(attempt.peer()) && !hasLasted(attempt, patience(attempt))) {
+        if (failure == null && pending && canWrite(attempt.peer()) && !hasLasted(attempt, LONGEST_PENDING)) {
             loop.schedule(PAUSE, () -> attempt(attempt));
         } else if (failure == null && incoming.isComplete()) {
             install(attempt);
@@ -203,16 +198,6 @@ public final class SnapshotClient {
 
     private boolean hasLasted(Attempt attempt, Duration time) {
         return Duration.ofNanos(loop.now() - attempt.pendingSince()).compareTo(time) >= 0;
-    }
-
-    /** An earlier version does not say that its disk has stalled. Only the first peer is suspected of that, since all may just be slow. */
-    private Duration patience(Attempt attempt) {
-        return attempt.fruitless() == 0
-                        && !transport.understands(attempt.address(), Feature.UNWRITABLE_MEMBERS)
-                        && !others(attempt).isEmpty()
-                ? Collections.min(
-                        List.of(LONGEST_PENDING, SILENCE.plusSeconds(attempt.peerBytes() / SLOWEST_BYTES_PER_SECOND)))
-                : LONGEST_PENDING;
     }
 
     private boolean canWrite(ActorId peer) {

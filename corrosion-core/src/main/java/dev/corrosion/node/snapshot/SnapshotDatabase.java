@@ -11,7 +11,6 @@ import dev.corrosion.ledger.Horizon;
 import dev.corrosion.ledger.Ledger;
 import dev.corrosion.ledger.PartialVersions;
 import dev.corrosion.node.runtime.NodeContext;
-import dev.corrosion.schema.KeptTables;
 import dev.corrosion.schema.SchemaMigration;
 import dev.corrosion.sql.PlainSql;
 import dev.corrosion.sql.SqlNames;
@@ -20,7 +19,6 @@ import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
-import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -120,18 +118,6 @@ final class SnapshotDatabase implements AutoCloseable {
         String sparse = "SELECT freelist_count > 64 + page_count / 10 FROM pragma_freelist_count, pragma_page_count";
         if (PlainSql.number(connection, sparse) != 0) {
             PlainSql.execute(connection, "VACUUM");
-        }
-    }
-
-    /**
-     * Prepares a snapshot for a peer with an earlier release of Corrosion. That peer cannot migrate kept tables, which
-     * this node stores but no longer declares, so their rows become parked changes, which it can merge.
-     */
-    static void parkKeptTables(Path file) throws SQLException {
-        try (Connection connection = DatabaseBackup.openExclusive(file)) {
-            Replica replica = Replica.offline(new ActorId(new UUID(0, 0))); // the file has its identity
-            replica.configure(connection);
-            transaction(connection, replica, c -> new KeptTables(c, replica.schema(), "").park());
         }
     }
 

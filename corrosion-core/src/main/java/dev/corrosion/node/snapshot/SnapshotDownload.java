@@ -80,14 +80,14 @@ final class SnapshotDownload {
     }
 
     private void begin(SnapshotHeader header) throws IOException {
-        boolean goesOn = header.sha256().equals(checksum) && header.offset() == received;
+        boolean goesOn = header.checksum().equals(checksum) && header.offset() == received;
         if (!goesOn) {
             if (header.offset() != 0) {
                 throw new ProtocolException("a snapshot that begins at " + header.offset());
             }
             discard();
         }
-        checksum = header.sha256();
+        checksum = header.checksum();
         bytes = header.bytes();
     }
 
@@ -105,7 +105,7 @@ final class SnapshotDownload {
 
     /** Checks the hash. Deletes the file and throws if it does not match. */
     void verify() throws IOException {
-        String found = SnapshotChecksum.kindOf(checksum).of(file);
+        String found = SnapshotChecksum.of(file);
         String announced = checksum;
         if (!found.equals(announced)) {
             discard();

@@ -1,8 +1,6 @@
 package dev.corrosion.node.snapshot;
 
 import dev.corrosion.CorrosionException;
-import dev.corrosion.feature.Feature;
-import dev.corrosion.feature.Software;
 import dev.corrosion.internal.QueuedLog;
 import dev.corrosion.node.runtime.EventLoop;
 import dev.corrosion.store.Database;
@@ -44,26 +42,19 @@ public final class SnapshotFiles implements AutoCloseable {
         final Path file;
         final String checksum;
         final long bytes;
-        private final boolean keptTables;
         private final Object basis;
         private final long madeAt;
         private long usedAt;
         private int users;
         private boolean taken;
 
-        private Copy(Path file, String checksum, long bytes, boolean keptTables, Object basis, long now) {
+        private Copy(Path file, String checksum, long bytes, Object basis, long now) {
             this.basis = basis;
-            this.keptTables = keptTables;
             this.file = file;
             this.checksum = checksum;
             this.bytes = bytes;
             this.madeAt = now;
             this.usedAt = now;
-        }
-
-        private boolean suits(Software receiver) {
-            return (!keptTables || receiver.understands(Feature.KEPT_TABLES))
-                    && SnapshotChecksum.kindOf(checksum).isKnownTo(receiver);
         }
     }
 
@@ -116,10 +107,10 @@ public final class SnapshotFiles implements AutoCloseable {
      *
      * @param checksum that of the snapshot that the peer has in part; empty for any
      */
-    synchronized @Nullable Copy take(String checksum, Software receiver) {
+    synchronized @Nullable Copy take(String checksum) {
         for (Copy copy : new Copy[] {current, former}) {
             boolean fits = copy != null && (copy.checksum.equals(checksum) || (copy == current && isFresh(copy)));
-            if (copy != null && fits && copy.suits(receiver)) {
+            if (copy != null && fits) {
                 copy.taken = true;
                 copy.users++;
                 return copy;
@@ -132,7 +123,7 @@ public final class SnapshotFiles implements AutoCloseable {
         if (!making && now != null) {
             making = true;
             try {
-                executor.execute(() -> make(receiver, now));
+                executor.execute(() -> make(now));
             } catch (RejectedExecutionException e) {
                 making = false; // the peer asks again
             }
@@ -181,16 +172,13 @@ public final class SnapshotFiles implements AutoCloseable {
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // both outcomes are handled
-    private void make(Software receiver, Object madeUnder) {
+    private void make(Object madeUnder) {
         Path file = database.file().resolveSibling(database.file().getFileName() + SUFFIX + ++made);
         try {
             database.copy(file, CopyProgress.NONE);
-            if (!receiver.understands(Feature.KEPT_TABLES)) {
-                SnapshotDatabase.parkKeptTables(file);
-            }
             // Everything in the snapshot must be on this disk before another node has it.
             database.durable()
-                    .thenRunAsync(() -> publish(file, receiver, madeUnder), executor)
+                    .thenRunAsync(() -> publish(file, madeUnder), executor)
                     .whenComplete((done, failure) -> {
                         if (failure != null) {
                             notMade(file, failure);
@@ -201,11 +189,9 @@ public final class SnapshotFiles implements AutoCloseable {
         }
     }
 
-    private void publish(Path file, Software receiver, Object madeUnder) {
+    private void publish(Path file, Object madeUnder) {
         try {
-            String checksum = SnapshotChecksum.fastestFor(receiver).of(file);
-            boolean keptTables = receiver.understands(Feature.KEPT_TABLES);
-            Copy copy = new Copy(file, checksum, Files.size(file), keptTables, madeUnder, loop.now());
+            Copy copy = new Copy(file, SnapshotChecksum.of(file), Files.size(file), madeUnder, loop.now());
             log.info("Snapshot for peers created: {} bytes", copy.bytes);
             publish(copy);
         } catch (IOException e) {

@@ -188,7 +188,7 @@ public final class SnapshotInstall implements WriteTask<LocalChangesTransfer.Res
         Tombstones collected = copy.replica().tombstones(offline);
         collected.extend(horizon);
         RowTransferRule rule = new RowTransferRule(
-                context.self(), here, there, context.options().tombstoneRetention(), horizons.isBesideEarlierRelease());
+                context.self(), here, there, context.options().tombstoneRetention());
         LocalChangesTransfer.Result result;
         try (LocalChangesTransfer transfer =
                 new LocalChangesTransfer(copy.replica(), copy.ledger(), here, there, rule, rows)) {

@@ -1,7 +1,6 @@
 package dev.corrosion.node.snapshot;
 
 import dev.corrosion.CorrosionException;
-import dev.corrosion.feature.Software;
 import dev.corrosion.internal.SlicedIo;
 import dev.corrosion.node.runtime.StreamedResponse;
 import dev.corrosion.protocol.Zlib;
@@ -24,14 +23,12 @@ public final class SnapshotSource implements StreamedResponse.Source {
     private final SnapshotFiles files;
     private final SnapshotRequest request;
     private final int chunkBytes;
-    private final Software receiver;
     private SnapshotFiles.@Nullable Copy copy;
     private long offset;
     private boolean begun;
     private @Nullable Message ahead;
 
-    public SnapshotSource(SnapshotFiles files, SnapshotRequest request, int chunkBytes, Software receiver) {
-        this.receiver = receiver;
+    public SnapshotSource(SnapshotFiles files, SnapshotRequest request, int chunkBytes) {
         this.files = files;
         this.request = request;
         this.chunkBytes = chunkBytes;
@@ -58,12 +55,12 @@ public final class SnapshotSource implements StreamedResponse.Source {
     }
 
     private Message begin() {
-        SnapshotFiles.Copy taken = files.take(request.sha256(), receiver);
+        SnapshotFiles.Copy taken = files.take(request.checksum());
         if (taken == null) {
             return new SnapshotPending();
         }
         copy = taken;
-        boolean goesOn = taken.checksum.equals(request.sha256()) && request.offset() <= taken.bytes;
+        boolean goesOn = taken.checksum.equals(request.checksum()) && request.offset() <= taken.bytes;
         offset = goesOn ? request.offset() : 0;
         return new SnapshotHeader(taken.checksum, taken.bytes, offset);
     }

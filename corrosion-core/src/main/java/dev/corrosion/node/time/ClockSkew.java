@@ -3,7 +3,6 @@ package dev.corrosion.node.time;
 import dev.corrosion.ActorId;
 import dev.corrosion.Member;
 import dev.corrosion.crdt.TableOptions;
-import dev.corrosion.feature.Feature;
 import dev.corrosion.internal.QueuedLog;
 import dev.corrosion.node.runtime.ActiveWarnings;
 import dev.corrosion.node.runtime.MemberView;
@@ -137,7 +136,7 @@ public final class ClockSkew {
                 .toList();
     }
 
-    /** Completes on the event loop. Is empty if the member does not answer, which earlier versions do not. */
+    /** Completes on the event loop. Is empty if the member does not answer. */
     CompletableFuture<Optional<Offset>> measure(MemberRecord member) {
         long begun = context.loop().now();
         return SingleReplyExchange.ask(
@@ -215,10 +214,7 @@ public final class ClockSkew {
 
     /** Tells a peer the time. Any thread. */
     public void answer(Peer peer, ExchangeResponder responder) {
-        if (peer.understands(Feature.CLOCKS)) {
-            responder.send(Wire.encode(new ClockReading(context.clock().millis()), peer.software()));
-        }
-        responder.end();
+        responder.sendLast(Wire.encode(new ClockReading(context.clock().millis()), peer.software()));
     }
 
     /** Returns the largest difference to the members that were asked last, in seconds; NaN if there is none. Any thread. */

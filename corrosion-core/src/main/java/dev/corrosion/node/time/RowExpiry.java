@@ -245,8 +245,7 @@ public final class RowExpiry {
                             .flatMap(offset -> offset.join().stream())
                             .toList();
                     if (told.isEmpty()) {
-                        throw new Obstacle(
-                                "no member tells its time, which earlier versions do not. Update the other nodes");
+                        throw new Obstacle("members do not answer");
                     }
                     requireRightClock(told);
                 },

@@ -337,16 +337,9 @@ public final class HorizonAlignment {
         return new HorizonExtension(context, members, rule, other, listener()::recorded);
     }
 
-    /** Records that a peer has asked, and whether it forgets actors that are gone. */
+    /** Records that a peer has asked. */
     public void met(Peer peer) {
-        rule.met(peer.actorId(), peer.understands(Feature.FORGETTING));
         rule.metSuspending(peer.actorId(), peer.understands(Feature.SUSPENDED_ADMISSION));
-        rule.metRaising(peer.actorId(), !peer.understands(Feature.FETCH_LEDGER));
-    }
-
-    /** Returns whether a member of an earlier release may bring the same rows to a snapshot as this node. Any thread. */
-    public boolean isBesideEarlierRelease() {
-        return rule.isAlignedWithRaising(members());
     }
 
     /** Returns the epoch that a new node continues; null if there is none. */

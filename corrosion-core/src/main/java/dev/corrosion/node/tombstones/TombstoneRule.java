@@ -42,8 +42,6 @@ final class TombstoneRule {
     private final long retentionMillis;
     private final Set<ActorId> admitted = new HashSet<>();
     private final Set<ActorId> behind = new HashSet<>();
-    private final Set<ActorId> forgetting = new HashSet<>();
-    private final Set<ActorId> raising = new HashSet<>();
 
     /** Peers that have asked under the present horizon. */
     private final Set<ActorId> aligned = new HashSet<>();
@@ -215,7 +213,7 @@ final class TombstoneRule {
         return new MemberPresence(counted, known.present(), known.current());
     }
 
-    /** Records whether a peer that has asked suspends the admission of a member that is down. Earlier releases would merge its pushes. */
+    /** Records whether a peer that has asked suspends the admission of a member that is down. Otherwise it would merge its pushes. */
     synchronized void metSuspending(ActorId peer, boolean suspends) {
         met.put(peer, suspends);
     }
@@ -225,7 +223,6 @@ final class TombstoneRule {
             MemberPresence known, Map<ActorId, ActorVersions> here, long nowMillis) {
         admitted.retainAll(known.present());
         behind.retainAll(known.counted());
-        raising.retainAll(known.counted());
         aligned.retainAll(known.present()); // an absent member may move its horizon
         boolean over = known.current()
                 && epoch.isPassed(known, behind, here)
@@ -247,42 +244,14 @@ final class TombstoneRule {
         return point;
     }
 
-    /** Records whether a peer forgets actors, which the first release does not. */
-    synchronized void met(ActorId peer, boolean forgets) {
-        if (forgets) {
-            forgetting.add(peer);
-        } else {
-            forgetting.remove(peer);
-        }
-    }
-
-    /** Records whether a peer raises the new rows that it brings to a snapshot, as earlier releases do. */
-    synchronized void metRaising(ActorId peer, boolean raises) {
-        if (raises) {
-            raising.add(peer);
-        } else {
-            raising.remove(peer);
-        }
-    }
-
-    /** Returns whether such a member has had the horizon of this node, and so may bring the same rows. */
-    synchronized boolean isAlignedWithRaising(MemberPresence known) {
-        return raising.stream()
-                .anyMatch(peer -> aligned.contains(peer) && known.counted().contains(peer));
-    }
-
     /**
      * Returns whether the next generation may begin (G4): all present members have the horizon of this node, so that
      * nothing is dropped that one of them does not know.
      */
     synchronized boolean mayBeginGeneration(MemberPresence known, long nowMillis) {
-        forgetting.retainAll(known.counted());
         aligned.retainAll(known.counted());
         long age = nowMillis - horizon.generationStart();
-        return known.current()
-                && aligned.containsAll(known.present())
-                && forgetting.containsAll(known.present())
-                && (age >= retentionMillis || age < 0);
+        return known.current() && aligned.containsAll(known.present()) && (age >= retentionMillis || age < 0);
     }
 
     /** Removes actors that have been forgotten. */
@@ -324,7 +293,7 @@ final class TombstoneRule {
         return epoch;
     }
 
-    /** What members have shown so far counted for an epoch that is dropped. Earlier releases stay known. */
+    /** What members have shown so far counted for an epoch that is dropped. Members that do not suspend stay known. */
     private void forgetQuestions() {
         met.values().removeIf(suspends -> suspends);
     }

@@ -18,8 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param startedAt time at which its process opened the database, in milliseconds since 1970
  * @param incarnation starts at {@code startedAt}, or above that of the last run; only the member itself increases it
  * @param state state that the sender of the record attributes to it
- * @param canWrite false if it has announced that it cannot write its database. Each change begins an incarnation. Earlier versions
- *     drop the announcement from the records that they pass on, so within an incarnation false wins
+ * @param canWrite false if it has announced that it cannot write its database. Each change begins an incarnation
  */
 public record MemberRecord(
         ActorId id,

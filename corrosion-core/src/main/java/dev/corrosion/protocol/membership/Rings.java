@@ -22,7 +22,7 @@ public final class Rings {
 
     private final int[][] positions = new int[COUNT][];
 
-    /** @param sorted the members in ascending order, which is ring 0. Earlier versions announce their changes along that ring, too */
+    /** @param sorted the members in ascending order, which is ring 0 */
     public Rings(List<ActorId> sorted) {
         this.ids = List.copyOf(sorted);
         for (int ring = 0; ring < COUNT; ring++) {

@@ -18,7 +18,7 @@ public record QuorumView(boolean current, List<ActorId> absent, Map<ActorId, Lon
     /** The usual view, which takes no bytes. */
     public static final QuorumView COMPLETE = new QuorumView(true, List.of());
 
-    /** The view of a node that does not tell it. */
+    /** The view of a node that has none yet. */
     public static final QuorumView UNKNOWN = new QuorumView(false, List.of());
 
     public QuorumView(boolean current, List<ActorId> absent) {

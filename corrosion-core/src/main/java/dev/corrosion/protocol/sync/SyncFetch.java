@@ -6,7 +6,6 @@ import dev.corrosion.ledger.RangeSet;
 import dev.corrosion.protocol.broadcast.Changes;
 import dev.corrosion.protocol.broadcast.EmptyVersions;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Request for versions. Answered by {@link Changes} and {@link EmptyVersions} for those that the peer has. The answer may
@@ -14,12 +13,11 @@ import org.jspecify.annotations.Nullable;
  *
  * @param wanted versions that the sender is missing
  * @param horizon fingerprint of the sender's horizon
- * @param buckets the sums of the sender's ledger, or null. With them, the answer begins with {@link SyncHolds} for the
+ * @param buckets the sums of the sender's ledger. The answer begins with {@link SyncHolds} for the
  *     buckets that differ, and ends with another if it was not read at once. The last one has every version that may
  *     have overwritten a part of the answer
  */
-public record SyncFetch(
-        List<Wanted> wanted, Fingerprint horizon, @Nullable SyncBuckets buckets) implements SyncMessage {
+public record SyncFetch(List<Wanted> wanted, Fingerprint horizon, SyncBuckets buckets) implements SyncMessage {
 
     /** End of a range that asks for all versions that the peer has from its start. */
     public static final long LATEST = 1L << 59;
@@ -29,10 +27,6 @@ public record SyncFetch(
 
     public SyncFetch {
         wanted = List.copyOf(wanted);
-    }
-
-    public SyncFetch(List<Wanted> wanted, Fingerprint horizon) {
-        this(wanted, horizon, null);
     }
 
     public boolean asksForLatest() {

@@ -61,7 +61,7 @@ final class LinkMonitor {
     }
 
     /**
-     * Sends an exchange without a request, which the peer answers with the end of the stream, or with a reset in older versions. The
+     * Sends an exchange without a request, which the peer answers with the end of the stream. The
      * packet counters would not show a link that is dead in one direction, and Netty cannot send a PING frame.
      *
      * @return tells whether the link is open and the answer is missing

@@ -1,7 +1,6 @@
 package dev.corrosion.transport.quic;
 
 import dev.corrosion.ActorId;
-import dev.corrosion.feature.Software;
 import dev.corrosion.internal.NettyLoops;
 import dev.corrosion.internal.QueuedLog;
 import dev.corrosion.transport.Contact;
@@ -72,8 +71,8 @@ final class LinkTable implements QuicLink.Owner {
     private final Map<InetSocketAddress, Route> routes = new HashMap<>();
     private final Set<QuicLink> links = new HashSet<>();
 
-    /** Software of connected peers by address. Read by any thread. */
-    private final Map<InetSocketAddress, Software> software = new ConcurrentHashMap<>();
+    /** Addresses whose route has a link. Read by any thread. */
+    private final Set<InetSocketAddress> linked = ConcurrentHashMap.newKeySet();
 
     private int handshakes;
 
@@ -125,9 +124,9 @@ final class LinkTable implements QuicLink.Owner {
         return route == null ? Contact.ANSWERED : route.answerer();
     }
 
-    /** Returns the announced software of the peer at an address. Thread-safe. */
-    Software softwareAt(InetSocketAddress address) {
-        return software.getOrDefault(address, Software.UNANNOUNCED);
+    /** Thread-safe. */
+    boolean hasLink(InetSocketAddress address) {
+        return linked.contains(address);
     }
 
     void send(OutgoingMessage message) {
@@ -458,7 +457,7 @@ final class LinkTable implements QuicLink.Owner {
     private void assign(Route route, QuicLink link) {
         route.use(link);
         node.seen().put(link.peer().actorId(), link.leaf());
-        software.put(route.address(), link.peer().software());
+        linked.add(route.address());
         route.takeWaiting().forEach(message -> message.sendOn(link, node));
     }
 
@@ -474,7 +473,7 @@ final class LinkTable implements QuicLink.Owner {
         for (Route route : new ArrayList<>(routes.values())) {
             if (route.link() == link) {
                 route.use(null);
-                software.remove(route.address());
+                linked.remove(route.address());
             }
         }
         if (link.hasTimedOut() && linksOf(link.peer().actorId()) > 0) {

@@ -1,6 +1,7 @@
 package dev.corrosion.transport.quic;
 
 import dev.corrosion.ActorId;
+import dev.corrosion.feature.Software;
 import dev.corrosion.transport.ExchangeHandler;
 import dev.corrosion.transport.Peer;
 import dev.corrosion.transport.Transport;
@@ -330,6 +331,13 @@ final class QuicLink implements FrameSink {
             }
             throw new RefusedException("the nodes belong to different clusters, '" + cluster + "' and '"
                     + hello.cluster() + "'. If that is wrong, set the same corrosion.cluster.id on all nodes");
+        }
+        if (hello.software().isTooOld()) {
+            String oldest = Software.OLDEST.version();
+            throw new RefusedException("the node at " + NetUtil.toSocketAddressString(hello.address())
+                    + " runs a release of Corrosion before " + oldest + ", which is too old for its peer. Upgrade that"
+                    + " node to " + oldest + " first, or stop the whole cluster and upgrade all nodes; see"
+                    + " 'From an older release' in the manual (docs/operating/upgrading.md)");
         }
         if (node.options().loopbackOnly() && !hello.address().getAddress().isLoopbackAddress()) {
             throw new RefusedException("the advertised address " + hello.address()

@@ -3,7 +3,6 @@ package dev.corrosion.transport.quic;
 import dev.corrosion.ActorId;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.NodeStatus;
-import dev.corrosion.feature.Feature;
 import dev.corrosion.feature.Payload;
 import dev.corrosion.internal.NettyLoops;
 import dev.corrosion.internal.Threads;
@@ -262,9 +261,9 @@ public final class QuicTransport implements Transport {
     }
 
     @Override
-    public boolean understands(InetSocketAddress to, Feature feature) {
+    public boolean hasLink(InetSocketAddress to) {
         LinkTable links = table;
-        return links != null && links.softwareAt(to).understands(feature);
+        return links != null && links.hasLink(to);
     }
 
     @Override

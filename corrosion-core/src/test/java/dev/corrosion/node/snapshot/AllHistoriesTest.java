@@ -126,12 +126,11 @@ class AllHistoriesTest {
     }
 
     @Test
-    void aNewRowIsRaisedOnlyBesideAnEarlierRelease() throws SQLException {
+    void aNewRowKeepsItsCausalLength() throws SQLException {
         State returning = databases.insert(0, State.EMPTY, 1);
         State snapshot = OneKeyDatabases.collectAnother(1, State.EMPTY);
 
-        assertThat(databases.install(0, returning, snapshot, false).cl()).isEqualTo(1);
-        assertThat(databases.install(0, returning, snapshot, true).cl()).isEqualTo(3);
+        assertThat(databases.install(0, returning, snapshot).cl()).isEqualTo(1);
     }
 
     private static Cluster empty(int nodes) {
@@ -245,9 +244,7 @@ class AllHistoriesTest {
             return cluster.withSnapshot(node, null);
         }
         return cluster.withSnapshot(node, null)
-                .with(
-                        node,
-                        once("install", node, mine, snapshot, () -> databases.install(node, mine, snapshot, false)));
+                .with(node, once("install", node, mine, snapshot, () -> databases.install(node, mine, snapshot)));
     }
 
     private Cluster settle(Cluster cluster) throws SQLException {

@@ -178,14 +178,14 @@ final class OneKeyDatabases implements AutoCloseable {
     }
 
     /** Replaces the database of a node that is behind with a snapshot. */
-    State install(int node, State state, State snapshot, boolean raises) throws SQLException {
+    State install(int node, State state, State snapshot) throws SQLException {
         State result = snapshot.withVersionsOf(state).withHorizon(state.horizon());
         try (Open own = load(0, state, true);
                 Open copy = load(node, result, false)) {
             TransferSide here = new TransferSide(own.connection, own.replica.tables(), state.holds(), state.horizon());
             TransferSide there =
                     new TransferSide(copy.connection, copy.replica.tables(), snapshot.holds(), snapshot.horizon());
-            RowTransferRule rule = new RowTransferRule(actor(node), here, there, Duration.ofDays(1), raises);
+            RowTransferRule rule = new RowTransferRule(actor(node), here, there, Duration.ofDays(1));
             Ledger ledger = Ledger.load(copy.connection, actor(node), 0);
             try (LocalChangesTransfer transfer =
                     new LocalChangesTransfer(copy.replica, ledger, here, there, rule, new Unsaved())) {

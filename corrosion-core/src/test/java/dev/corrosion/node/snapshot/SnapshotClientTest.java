@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.corrosion.ActorId;
-import dev.corrosion.feature.Feature;
 import dev.corrosion.feature.Payload;
 import dev.corrosion.feature.Software;
 import dev.corrosion.internal.FileMode;
@@ -36,9 +35,7 @@ import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.List;
-import java.util.Objects;
 import java.util.Random;
-import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -50,8 +47,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Fetches of a snapshot over links that break. */
 @Tag("medium")
@@ -73,7 +68,6 @@ class SnapshotClientTest {
     /** Number of chunks after which a link breaks. */
     private volatile int chunksPerLink = Integer.MAX_VALUE;
 
-    private volatile Software software = Software.current();
     private volatile Runnable atEvent = () -> {};
     private volatile boolean damaged;
     private volatile boolean trusted = true;
@@ -144,7 +138,7 @@ class SnapshotClientTest {
                             assertThat(Files.getPosixFilePermissions(file))
                                     .isEqualTo(PosixFilePermissions.fromString("rw-------"));
                         }
-                        installed.complete(SnapshotChecksum.fastestFor(software).of(file));
+                        installed.complete(SnapshotChecksum.of(file));
                     } catch (IOException | AssertionError e) {
                         installed.completeExceptionally(e);
                     }
@@ -173,7 +167,7 @@ class SnapshotClientTest {
     void resumesAfterBrokenLinkWithoutRepeatingChunks() {
         chunksPerLink = 3;
         assertThat(fetch()).isTrue();
-        SnapshotFiles.Copy copy = files.take("", software);
+        SnapshotFiles.Copy copy = files.take("");
         assertThat(copy).isNotNull();
         assertThat(installed.join()).isEqualTo(copy.checksum);
         assertThat(sent.get()).isEqualTo(copy.bytes);
@@ -219,10 +213,8 @@ class SnapshotClientTest {
         assertThat(installed).isNotDone();
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    void rejectsSnapshotWithAChangedBit(boolean crc) throws IOException {
-        software = crc ? Software.current() : withoutCrc();
+    @Test
+    void rejectsSnapshotWithAChangedBit() throws IOException {
         assertThat(fetch()).isTrue();
         Path served = directory.resolve("a.db.snapshot-1");
         byte[] bytes = Files.readAllBytes(served);
@@ -233,36 +225,18 @@ class SnapshotClientTest {
     }
 
     @Test
-    void onlyNodesThatUnderstandItGetACrc() {
-        assertThat(checksumFor(Software.current())).matches("crc:[0-9a-f]{16}");
-        assertThat(checksumFor(withoutCrc())).matches("[0-9a-f]{64}").isEqualTo(checksumFor(Software.current()));
-    }
-
-    @Test
     void checksumsAreThoseOfTheirStandards() throws IOException {
         Path file = Files.writeString(directory.resolve("digits"), "123456789");
-        assertThat(SnapshotChecksum.CRC.of(file)).isEqualTo("crc:e3069283cbf43926");
-        assertThat(SnapshotChecksum.SHA_256.of(file))
-                .isEqualTo("15e2b0d3c33891ebb0f1ef609ec419420c20e320ce94c65fbc8c3312448eb225");
-    }
-
-    private String checksumFor(Software receiver) {
-        software = receiver;
-        assertThat(fetch()).isTrue();
-        return Objects.requireNonNull(files.take("", receiver)).checksum;
-    }
-
-    private static Software withoutCrc() {
-        return new Software("earlier", Set.of(Feature.KEPT_TABLES));
+        assertThat(SnapshotChecksum.of(file)).isEqualTo("crc:e3069283cbf43926");
     }
 
     @Test
     void peerThatCannotCreateASnapshotFailsRequestsInsteadOfLettingThemWait() throws IOException {
         Files.createDirectories(directory.resolve("a.db.snapshot-1/in the way"));
 
-        assertThat(files.take("", software)).isNull();
+        assertThat(files.take("")).isNull();
         CompletableFuture.runAsync(() -> {}, executor).join();
-        assertThatThrownBy(() -> files.take("", software)).hasMessageContaining("failed to create a snapshot");
+        assertThatThrownBy(() -> files.take("")).hasMessageContaining("failed to create a snapshot");
     }
 
     @Test
@@ -283,7 +257,7 @@ class SnapshotClientTest {
         private void answer(SnapshotRequest request, ExchangeHandler handler) {
             int chunks = 0;
             handler.onPeer(new Peer(PEER, ADDRESS, Credentials.of(PEER), Software.current()));
-            try (SnapshotSource source = new SnapshotSource(files, request, SnapshotSource.CHUNK_BYTES, software)) {
+            try (SnapshotSource source = new SnapshotSource(files, request, SnapshotSource.CHUNK_BYTES)) {
                 for (List<Message> next = source.next(); next != null; next = source.next()) {
                     for (Message message : next) {
                         if (message instanceof SnapshotHeader header) {
@@ -310,7 +284,7 @@ class SnapshotClientTest {
 
         private Message withWrongHashIfDamaged(Message message) {
             return damaged && message instanceof SnapshotHeader header
-                    ? new SnapshotHeader(withAnotherLastDigit(header.sha256()), header.bytes(), header.offset())
+                    ? new SnapshotHeader(withAnotherLastDigit(header.checksum()), header.bytes(), header.offset())
                     : message;
         }
 

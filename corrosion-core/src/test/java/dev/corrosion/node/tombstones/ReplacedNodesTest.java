@@ -235,7 +235,6 @@ class ReplacedNodesTest {
     }
 
     private void ask(TombstoneNode client, TombstoneNode server) throws SQLException {
-        server.rule().met(client.id, true);
         Horizon horizon = client.horizon();
         Horizon theirs = server.horizon();
         TombstoneRule.Relation relation =

@@ -265,7 +265,6 @@ final class TombstoneWorld implements AutoCloseable {
         Map<ActorId, ActorVersions> holds = client.holds();
         Horizon horizon = client.horizon();
         Horizon theirs = server.horizon();
-        server.rule().met(client.id, true);
         TombstoneRule.Relation relation = server.rule().asked(client.id, holds, horizon, server.holds(), known(server));
         if (relation == TombstoneRule.Relation.EQUAL || fault == Fault.STALE_SERVED) {
             sessions.add(session(client, server, holds));

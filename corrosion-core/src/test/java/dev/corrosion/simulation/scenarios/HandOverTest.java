@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.corrosion.Statement;
 import dev.corrosion.WriteResult;
-import dev.corrosion.feature.Feature;
 import dev.corrosion.feature.Software;
 import dev.corrosion.internal.NodeInternals;
 import dev.corrosion.simulation.simulator.LogsDisabled;
@@ -16,7 +15,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
@@ -152,8 +150,8 @@ class HandOverTest {
     }
 
     @Test
-    void handsOverToAnEarlierVersion() {
-        a.software = Software.UNANNOUNCED;
+    void handsOverToTheOldestRelease() {
+        a.software = Software.OLDEST;
         cluster.start(SCHEMA, a, job);
         world.write(job, LARGE, SMALL);
 
@@ -227,9 +225,9 @@ class HandOverTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void staysWhileAMemberHandsOver(boolean ofLastRelease) {
-        if (ofLastRelease) {
-            job.software = withoutStaying();
+    void staysWhileAMemberHandsOver(boolean ofOldestRelease) {
+        if (ofOldestRelease) {
+            job.software = Software.OLDEST;
         }
         cluster.start(SCHEMA, a, job);
         a.process().occupyWriter(Duration.ofSeconds(8));
@@ -240,14 +238,6 @@ class HandOverTest {
         assertThat(took).isLessThan(Duration.ofSeconds(9));
         a.start();
         cluster.assertEverywhere(COUNT, "[500]");
-    }
-
-    private static Software withoutStaying() {
-        return new Software(
-                "earlier",
-                Feature.SUPPORTED.stream()
-                        .filter(feature -> feature.number() <= Feature.UNRELATED_VERSIONS.number())
-                        .collect(Collectors.toSet()));
     }
 
     @Test

@@ -2,7 +2,6 @@ package dev.corrosion.simulation.scenarios;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.corrosion.feature.Software;
 import dev.corrosion.simulation.simulator.LogsDisabled;
 import dev.corrosion.simulation.simulator.Machine;
 import dev.corrosion.simulation.simulator.World;
@@ -239,7 +238,6 @@ class LatestWriteWinsTest {
     @Test
     void clockSkewIsReportedUntilItIsCorrected() {
         a.skew = Duration.ofSeconds(3);
-        c.software = Software.UNANNOUNCED;
         cluster.start(SCHEMA, a, b, c);
         world.run(Duration.ofSeconds(30));
 

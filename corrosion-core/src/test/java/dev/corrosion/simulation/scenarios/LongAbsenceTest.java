@@ -2,8 +2,6 @@ package dev.corrosion.simulation.scenarios;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.corrosion.feature.Feature;
-import dev.corrosion.feature.Software;
 import dev.corrosion.simulation.invariants.SameClocks;
 import dev.corrosion.simulation.simulator.LogsDisabled;
 import dev.corrosion.simulation.simulator.Machine;
@@ -12,9 +10,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -318,17 +314,10 @@ class LongAbsenceTest {
         new SameClocks().check(world);
     }
 
-    /** An earlier release would raise its copy of the row, which must not replace this one. */
-    @ParameterizedTest
-    @CsvSource({"false, 1", "true, 3"})
-    void newRowIsRaisedOnlyIfAnEarlierReleaseWasAwayToo(boolean earlierRelease, long causalLength) {
+    @Test
+    void newRowKeepsItsCausalLength() {
         World world = cluster.world;
         Machine mate = cluster.b;
-        if (earlierRelease) {
-            Set<Feature> features = new HashSet<>(Feature.SUPPORTED);
-            features.remove(Feature.FETCH_LEDGER);
-            mate.software = new Software("0.1.0", features);
-        }
         cluster.start(ONE, cluster.a, mate, away, world.add(), world.add());
         cluster.write(cluster.a, "INSERT INTO t (k) VALUES ('gone')");
         cluster.world.separate(List.of(mate, away));
@@ -338,8 +327,7 @@ class LongAbsenceTest {
 
         cluster.healAndAgree();
 
-        cluster.assertEverywhere(
-                "SELECT DISTINCT cl FROM corrosion_changes WHERE cl % 2 = 1", "[" + causalLength + "]");
+        cluster.assertEverywhere("SELECT DISTINCT cl FROM corrosion_changes WHERE cl % 2 = 1", "[1]");
     }
 
     private void collect(Machine machine, int deletions) {

@@ -3,7 +3,6 @@ package dev.corrosion.simulation.scenarios;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.corrosion.WriteRule;
-import dev.corrosion.feature.Software;
 import dev.corrosion.simulation.simulator.Crowd;
 import dev.corrosion.simulation.simulator.LogsDisabled;
 import dev.corrosion.simulation.simulator.Machine;
@@ -273,17 +272,6 @@ class PeerLookupsTest {
             assertThat(lookups.followsPeer(caller)).isFalse();
         }
         assertThat(lookups.copies).isEqualTo(1);
-    }
-
-    @Test
-    void asksNoEarlierRelease() {
-        world.machines.subList(0, 3).forEach(machine -> machine.software = Software.UNANNOUNCED);
-        start();
-        caller.diskFull = true;
-        lookups.put(author, 2);
-        world.run(Duration.ofSeconds(10));
-        awaitShown(0, 1L);
-        assertThat(lookups.messages).isZero();
     }
 
     @Test

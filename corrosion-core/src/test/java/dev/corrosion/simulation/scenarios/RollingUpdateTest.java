@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.corrosion.CorrosionOptions;
 import dev.corrosion.Member;
 import dev.corrosion.Statement;
-import dev.corrosion.feature.Feature;
 import dev.corrosion.feature.Software;
+import dev.corrosion.protocol.NewerMessages;
 import dev.corrosion.simulation.invariants.CompatibilityInvariant;
 import dev.corrosion.simulation.invariants.SameRows;
 import dev.corrosion.simulation.simulator.LogsDisabled;
@@ -25,13 +25,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Upgrade of a cluster of the first release, node by node, and downgrade, while each node writes. */
+/** Upgrade of a cluster of the oldest supported release, node by node, and downgrade, while each node writes. */
 @Tag("medium")
 @ExtendWith(LogsDisabled.class)
 class RollingUpdateTest {
 
     private static final int MACHINES = 5;
-    private static final Software NEXT = new Software("2.0.0", Feature.SUPPORTED);
+    private static final Software NEXT = new Software("2.0.0", NewerMessages.FEATURES);
 
     private static final Settings SETTINGS = new Settings(
             MACHINES,
@@ -53,7 +53,7 @@ class RollingUpdateTest {
     RollingUpdateTest(@TempDir Path directory) {
         this.world = new World(7, SETTINGS, directory, PlantedBug.NONE, null);
         world.watch(new CompatibilityInvariant(world));
-        world.machines.forEach(machine -> machine.software = Software.UNANNOUNCED);
+        world.machines.forEach(machine -> machine.software = Software.OLDEST);
     }
 
     @AfterEach
@@ -71,7 +71,7 @@ class RollingUpdateTest {
             awaitSoftwareVersions(machine.number + 1);
         }
         for (Machine machine : world.machines) {
-            restart(machine, Software.UNANNOUNCED);
+            restart(machine, Software.OLDEST);
             writeAndAwait();
             awaitSoftwareVersions(MACHINES - 1 - machine.number);
         }
@@ -101,7 +101,7 @@ class RollingUpdateTest {
     }
 
     private void awaitSoftwareVersions(int updated) {
-        await(updated + " nodes run the next version", () -> world.running().stream()
+        await(updated + " nodes run the next release", () -> world.running().stream()
                 .allMatch(process -> process.node().members().size() == MACHINES - 1
                         && process.node().members().stream()
                                         .map(Member::software)

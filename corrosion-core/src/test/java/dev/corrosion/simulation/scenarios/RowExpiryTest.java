@@ -2,7 +2,6 @@ package dev.corrosion.simulation.scenarios;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.corrosion.feature.Software;
 import dev.corrosion.simulation.simulator.LogsDisabled;
 import dev.corrosion.simulation.simulator.Machine;
 import dev.corrosion.simulation.simulator.World;
@@ -195,20 +194,6 @@ class RowExpiryTest {
 
         cluster.assertEverywhere("SELECT k FROM t", "[long]");
         assertThat(warnings(c)).anyMatch(line -> line.contains("are not deleted: the clock of this node differs"));
-    }
-
-    @Test
-    void nodeAmongEarlierVersionsCannotCheckItsClock() {
-        a.software = Software.UNANNOUNCED;
-        b.software = Software.UNANNOUNCED;
-        cluster.start(SCHEMA.replace("@Corrosion", "not"), a, b);
-        cluster.start(SCHEMA, c);
-        put(a, "x", 1);
-
-        world.run(LONG_ENOUGH);
-
-        cluster.assertEverywhere("SELECT k FROM t", "[x]");
-        assertThat(warnings(c)).anyMatch(line -> line.contains("no member tells its time"));
     }
 
     @Test

@@ -173,7 +173,7 @@ final class Scenario {
         if (seed % 2 == 1) { // a rolling update that has stopped halfway
             world.machines.stream()
                     .filter(machine -> machine.number % 2 == 1)
-                    .forEach(machine -> machine.software = Software.UNANNOUNCED);
+                    .forEach(machine -> machine.software = Software.OLDEST);
         }
         Faults faults = new Faults(world, mix);
         Workload workload = new Workload(world);

@@ -3,8 +3,6 @@ package dev.corrosion.simulation.scenarios;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.corrosion.CorrosionOptions;
-import dev.corrosion.feature.Feature;
-import dev.corrosion.feature.Software;
 import dev.corrosion.simulation.simulator.LogsDisabled;
 import dev.corrosion.simulation.simulator.Machine;
 import dev.corrosion.simulation.simulator.PlantedBug;
@@ -13,8 +11,6 @@ import dev.corrosion.simulation.simulator.World;
 import dev.corrosion.sql.MemberQueries;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.HashSet;
-import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -70,20 +66,13 @@ class UnwritablePeerTest {
         }
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    void joinsAlthoughItsSourceStalls(boolean earlierRelease) {
+    @Test
+    void joinsAlthoughItsSourceStalls() {
         World world = newWorld(1);
         try {
             Machine source = world.machines.get(0);
             Machine healthy = world.machines.get(1);
             Machine joining = world.machines.get(2);
-            if (earlierRelease) {
-                Set<Feature> features = new HashSet<>(Feature.SUPPORTED);
-                features.remove(Feature.UNWRITABLE_MEMBERS);
-                source.software = new Software("0.1.0", features);
-                joining.software = source.software; // so that it is not told
-            }
             healthy.start();
             fill(world, source);
             source.stallDisk();

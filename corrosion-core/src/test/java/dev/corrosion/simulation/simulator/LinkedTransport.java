@@ -1,6 +1,5 @@
 package dev.corrosion.simulation.simulator;
 
-import dev.corrosion.feature.Feature;
 import dev.corrosion.feature.Payload;
 import dev.corrosion.transport.Contact;
 import dev.corrosion.transport.ExchangeHandler;
@@ -233,9 +232,8 @@ public final class LinkedTransport implements Transport {
     }
 
     @Override
-    public boolean understands(InetSocketAddress to, Feature feature) {
-        End link = route(to).link;
-        return link != null && link.peer().self.understands(feature);
+    public boolean hasLink(InetSocketAddress to) {
+        return route(to).link != null;
     }
 
     @Override

@@ -1,7 +1,6 @@
 package dev.corrosion.simulation.simulator;
 
 import dev.corrosion.ActorId;
-import dev.corrosion.feature.Feature;
 import dev.corrosion.node.SimulatedNode;
 import dev.corrosion.node.runtime.NameLookup;
 import dev.corrosion.store.ConnectionSetup;
@@ -125,12 +124,9 @@ public final class NodeRun implements SimulatedNode.Machine, SimulatedDatabase.H
         return dead;
     }
 
-    /** Earlier versions leave without a hand-over. */
     CompletableFuture<Void> leave() {
         // A real database completes its queued writes when it is closed.
-        return machine.software.understands(Feature.HAND_OVER)
-                ? node().handOverAndLeave().thenRunAsync(() -> {}, this::later)
-                : node().leave();
+        return node().handOverAndLeave().thenRunAsync(() -> {}, this::later);
     }
 
     /** Stops the process normally. */

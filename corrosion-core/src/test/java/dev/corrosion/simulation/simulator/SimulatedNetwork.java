@@ -1,7 +1,6 @@
 package dev.corrosion.simulation.simulator;
 
 import dev.corrosion.ActorId;
-import dev.corrosion.feature.Feature;
 import dev.corrosion.feature.Payload;
 import dev.corrosion.feature.Software;
 import dev.corrosion.simulation.VirtualTime;
@@ -83,12 +82,12 @@ final class SimulatedNetwork {
     }
 
     /**
-     * Returns the software that the node at an address announces. A node that is not running counts as one that
-     * announces nothing.
+     * Returns the software that the node at an address announces. A node that is not running counts as one of the
+     * oldest release.
      */
     private Software softwareAt(InetSocketAddress address) {
         Port port = ports.get(address);
-        return port == null ? Software.UNANNOUNCED : port.software;
+        return port == null ? Software.OLDEST : port.software;
     }
 
     /** Disconnects a host without a notification. */
@@ -188,8 +187,8 @@ final class SimulatedNetwork {
         }
 
         @Override
-        public boolean understands(InetSocketAddress to, Feature feature) {
-            return softwareAt(to).understands(feature);
+        public boolean hasLink(InetSocketAddress to) {
+            return ports.containsKey(to);
         }
 
         @Override

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
 
 import dev.corrosion.ActorId;
-import dev.corrosion.feature.Feature;
 import dev.corrosion.feature.Payload;
 import dev.corrosion.feature.Software;
 import dev.corrosion.protocol.NewerMessages;
@@ -15,7 +14,6 @@ import dev.corrosion.protocol.broadcast.VersionHead;
 import dev.corrosion.transport.ExchangeHandler;
 import java.io.IOException;
 import java.util.List;
-import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -24,24 +22,24 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Messages between a later version with a new feature, another node of that version, and the first release. */
+/** Messages between a later release with a new feature, another node of that release, and the oldest supported one. */
 class FeatureNegotiationTest {
 
-    private static final Software NEWER = new Software("2.0.0", Set.of(NEW_FEATURE, Feature.MEMBER_SOFTWARE));
+    private static final Software NEWER = new Software("2.0.0", NewerMessages.FEATURES);
     private static final VersionHead HEAD = new VersionHead(new ActorId(new UUID(1, 1)), 7);
 
     private final TestNode newer = TestNode.open(options -> options.withSoftware(NEWER));
-    private final TestNode sameVersion = TestNode.open(options -> options.withSoftware(NEWER));
-    private final TestNode firstRelease = TestNode.open(options -> options.withSoftware(Software.UNANNOUNCED));
+    private final TestNode sameRelease = TestNode.open(options -> options.withSoftware(NEWER));
+    private final TestNode oldest = TestNode.open(options -> options.withSoftware(Software.OLDEST));
 
     @AfterEach
     void close() {
-        List.of(newer, sameVersion, firstRelease).forEach(TestNode::close);
+        List.of(newer, sameRelease, oldest).forEach(TestNode::close);
     }
 
     private void sendFrame(Payload frame) {
-        newer.transport().sendFrame(sameVersion.address(), frame);
-        newer.transport().sendFrame(firstRelease.address(), frame);
+        newer.transport().sendFrame(sameRelease.address(), frame);
+        newer.transport().sendFrame(oldest.address(), frame);
     }
 
     private static List<byte[]> frames(TestNode node, int count) {
@@ -57,8 +55,8 @@ class FeatureNegotiationTest {
         sendFrame(message);
         sendFrame(Wire.payload(HEAD));
 
-        assertThat(frames(sameVersion, 2)).containsExactly(message.complete(), Wire.encode(HEAD));
-        assertThat(frames(firstRelease, 1)).containsExactly(Wire.encode(HEAD));
+        assertThat(frames(sameRelease, 2)).containsExactly(message.complete(), Wire.encode(HEAD));
+        assertThat(frames(oldest, 1)).containsExactly(Wire.encode(HEAD));
         assertThat(newer.listener().shed).isEmpty();
     }
 
@@ -66,34 +64,34 @@ class FeatureNegotiationTest {
     void omitsFieldForPeersWithoutFeature() {
         sendFrame(NewerMessages.withField(HEAD, "hello"));
 
-        byte[] complete = frames(sameVersion, 1).get(0);
+        byte[] complete = frames(sameRelease, 1).get(0);
         assertThat(NewerMessages.field(complete)).isEqualTo("hello");
         assertThat(Wire.decode(complete)).isEqualTo(HEAD);
-        assertThat(frames(firstRelease, 1)).containsExactly(Wire.encode(HEAD));
+        assertThat(frames(oldest, 1)).containsExactly(Wire.encode(HEAD));
     }
 
     @Test
     void filtersDatagrams() {
         await().until(() -> {
-            newer.transport().sendDatagram(firstRelease.address(), NewerMessages.message("hello"));
-            newer.transport().sendDatagram(firstRelease.address(), NewerMessages.withField(HEAD, "hello"));
-            return !firstRelease.listener().datagrams.isEmpty();
+            newer.transport().sendDatagram(oldest.address(), NewerMessages.message("hello"));
+            newer.transport().sendDatagram(oldest.address(), NewerMessages.withField(HEAD, "hello"));
+            return !oldest.listener().datagrams.isEmpty();
         });
-        assertThat(firstRelease.listener().datagrams)
+        assertThat(oldest.listener().datagrams)
                 .allSatisfy(datagram -> assertThat(datagram.payload()).isEqualTo(Wire.encode(HEAD)));
     }
 
     @Test
     void failsRequestThatPeerDoesNotUnderstand() throws Exception {
-        sameVersion.listener().answer = (request, responder) -> {
+        sameRelease.listener().answer = (request, responder) -> {
             responder.send(request);
             responder.end();
         };
         Payload request = NewerMessages.message("hello");
 
-        assertThat(request(sameVersion, request).get(2, TimeUnit.MINUTES)).isEqualTo(request.complete());
+        assertThat(request(sameRelease, request).get(2, TimeUnit.MINUTES)).isEqualTo(request.complete());
         assertThatExceptionOfType(ExecutionException.class)
-                .isThrownBy(() -> request(firstRelease, request).get(2, TimeUnit.MINUTES))
+                .isThrownBy(() -> request(oldest, request).get(2, TimeUnit.MINUTES))
                 .withCauseInstanceOf(IOException.class)
                 .withMessageContaining("does not understand");
     }
@@ -119,38 +117,34 @@ class FeatureNegotiationTest {
     }
 
     @Test
-    void reportsWhetherPeerUnderstandsFeature() {
-        assertThat(newer.transport().understands(sameVersion.address(), NEW_FEATURE))
+    void reportsLinksAndFeaturesOfPeers() {
+        assertThat(newer.transport().hasLink(sameRelease.address()))
                 .as("no link yet")
                 .isFalse();
         sendFrame(Wire.payload(HEAD));
-        frames(sameVersion, 1);
-        frames(firstRelease, 1);
+        frames(sameRelease, 1);
+        frames(oldest, 1);
 
-        assertThat(newer.transport().understands(sameVersion.address(), NEW_FEATURE))
+        assertThat(newer.transport().hasLink(sameRelease.address())).isTrue();
+        assertThat(oldest.listener().frames.get(0).from().software()).isEqualTo(NEWER);
+        assertThat(sameRelease.listener().frames.get(0).from().understands(NEW_FEATURE))
                 .isTrue();
-        assertThat(newer.transport().understands(firstRelease.address(), NEW_FEATURE))
-                .isFalse();
-        assertThat(sameVersion.listener().frames.get(0).from().understands(NEW_FEATURE))
-                .isTrue();
-        assertThat(sameVersion.listener().frames.get(0).from().software()).isEqualTo(NEWER);
+        assertThat(sameRelease.listener().frames.get(0).from().software()).isEqualTo(NEWER);
     }
 
     @Test
     void omitsFieldAfterPeerWasDowngraded() {
         sendFrame(NewerMessages.withField(HEAD, "hello"));
-        frames(sameVersion, 1);
-        sameVersion.close();
-        try (TestNode older = TestNode.open(
-                options -> options.withSoftware(Software.UNANNOUNCED).withBind(sameVersion.address()))) {
+        frames(sameRelease, 1);
+        sameRelease.close();
+        try (TestNode older =
+                TestNode.open(options -> options.withSoftware(Software.OLDEST).withBind(sameRelease.address()))) {
             await().until(() -> {
                 newer.transport().sendFrame(older.address(), NewerMessages.withField(HEAD, "hello"));
                 return !older.listener().frames.isEmpty();
             });
             assertThat(older.listener().frames)
                     .allSatisfy(frame -> assertThat(frame.payload()).isEqualTo(Wire.encode(HEAD)));
-            assertThat(newer.transport().understands(older.address(), NEW_FEATURE))
-                    .isFalse();
         }
     }
 }

@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.corrosion.ActorId;
 import dev.corrosion.InsecureClusterException;
+import dev.corrosion.feature.Feature;
 import dev.corrosion.feature.Payloads;
 import dev.corrosion.feature.Software;
 import dev.corrosion.transport.Transport;
@@ -25,12 +26,16 @@ import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class RefusalTest {
 
@@ -134,7 +139,7 @@ class RefusalTest {
                         self,
                         TestNode.DEVELOPMENT,
                         UnaryOperator.identity(),
-                        hello -> new HelloFrame(other, hello.instance(), hello.address(), "", Software.UNANNOUNCED));
+                        hello -> new HelloFrame(other, hello.instance(), hello.address(), "", Software.current()));
                 TestNode b = TestNode.open()) {
             a.transport().sendFrame(b.address(), Payloads.raw(numbered(1, 8)));
             await().until(() ->
@@ -163,6 +168,28 @@ class RefusalTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void refusesNodeThatIsTooOldWhicheverConnects(boolean oldConnects) {
+        Set<Feature> features = new HashSet<>(Software.OLDEST.features());
+        features.remove(Feature.UNRELATED_VERSIONS);
+        try (TestNode old = TestNode.open(options -> options.withSoftware(new Software("0.0.1", features)));
+                TestNode node = TestNode.open()) {
+            (oldConnects ? old : node)
+                    .transport()
+                    .sendFrame((oldConnects ? node : old).address(), Payloads.raw(numbered(1, 8)));
+            await().until(() -> !old.listener().refusals.isEmpty()
+                    && !node.listener().refusals.isEmpty());
+            assertThat(List.of(old, node))
+                    .allSatisfy(side -> assertThat(side.listener().refusals.get(0))
+                            .contains(":" + old.address().getPort() + " runs a release of Corrosion before 3269f15c")
+                            .contains("Upgrade that node to 3269f15c first, or stop the whole cluster")
+                            .endsWith("upgrading.md)"));
+            assertThat(node.listener().frames).isEmpty();
+            assertThat(node.transport().hasLink(old.address())).isFalse();
+        }
+    }
+
     @Test
     void acceptsNodeWithSameActorId() {
         ActorId same = new ActorId(UUID.randomUUID());
@@ -182,7 +209,7 @@ class RefusalTest {
         ActorId actor = new ActorId(UUID.randomUUID());
         NodeIdentity identity = TestNode.DEVELOPMENT.issue(actor, Instant.now(), List.of());
         byte[] hello = new HelloFrame(
-                        actor, 1, new InetSocketAddress(InetAddress.getLoopbackAddress(), 9), "", Software.UNANNOUNCED)
+                        actor, 1, new InetSocketAddress(InetAddress.getLoopbackAddress(), 9), "", Software.current())
                 .encode();
         try (TestNode b = TestNode.open();
                 RawClient client = new RawClient(b.address(), identity, QuicContexts.PROTOCOL)) {

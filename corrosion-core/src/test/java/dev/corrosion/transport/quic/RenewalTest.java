@@ -196,11 +196,7 @@ class RenewalTest {
                         TestNode.DEVELOPMENT,
                         options -> options,
                         hello -> new HelloFrame(
-                                hello.actorId(),
-                                hello.instance(),
-                                closedPort,
-                                hello.cluster(),
-                                Software.UNANNOUNCED))) {
+                                hello.actorId(), hello.instance(), closedPort, hello.cluster(), Software.current()))) {
             b.transport().sendFrame(a.address(), Payloads.raw(numbered(0, 8)));
             await().until(() -> a.listener().frames.size() == 1);
             String before = seenFingerprint(b, a);

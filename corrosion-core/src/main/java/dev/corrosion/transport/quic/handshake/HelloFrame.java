@@ -17,12 +17,9 @@ import java.nio.charset.StandardCharsets;
  *
  * <p>Encoding: version u8, actor ID 16 bytes, instance i64, port u16, length of the address u8 (4 or 16), address,
  * length of the cluster ID u8, cluster ID in UTF-8, then the bytes of {@link Software#encode}. Further bytes are
- * ignored, so that later versions can append fields.
+ * ignored, so that later releases can append fields.
  *
- * <p>The software is announced here since the greeting of the first release ends with the cluster ID and ignores
- * further bytes. That release refuses links with another application protocol (ALPN), closes links with a second frame
- * stream, and logs a warning for unknown message types. Certificates cannot contain the software, since they may come
- * from an authority outside the cluster.
+ * <p>Certificates cannot contain the software, since they may come from an authority outside the cluster.
  *
  * @param actorId actor ID, which must match the certificate
  * @param instance random number of the opened transport, which distinguishes a restarted peer from a second link

@@ -1,7 +1,6 @@
 package dev.corrosion.test.network;
 
 import dev.corrosion.ActorId;
-import dev.corrosion.feature.Feature;
 import dev.corrosion.feature.Payload;
 import dev.corrosion.feature.Software;
 import dev.corrosion.transport.Credentials;
@@ -68,9 +67,8 @@ final class Port implements Transport {
     }
 
     @Override
-    public boolean understands(InetSocketAddress to, Feature feature) {
-        Port port = wires.at(to);
-        return port != null && port.software.understands(feature);
+    public boolean hasLink(InetSocketAddress to) {
+        return wires.at(to) != null;
     }
 
     @Override

@@ -108,22 +108,21 @@ class InMemoryNetworkTest {
         };
         try (InMemoryNetwork network = new InMemoryNetwork(1)) {
             RecordingListener newer = new RecordingListener();
-            RecordingListener firstRelease = new RecordingListener();
+            RecordingListener oldest = new RecordingListener();
             Transport a = open(network, A, new RecordingListener());
             network.open(new ActorId(UUID.randomUUID()), B, new Software("9", Set.of(feature)), () -> {})
                     .start(newer);
-            network.open(new ActorId(UUID.randomUUID()), C, Software.UNANNOUNCED, () -> {})
-                    .start(firstRelease);
+            network.open(new ActorId(UUID.randomUUID()), C, Software.OLDEST, () -> {})
+                    .start(oldest);
             for (InetSocketAddress to : List.of(B, C)) {
                 a.sendDatagram(to, message);
                 a.sendFrame(to, message);
                 a.sendFrame(to, raw(new byte[] {2}));
             }
-            await().until(() -> newer.received.contains((byte) 2) && firstRelease.received.contains((byte) 2));
+            await().until(() -> newer.received.contains((byte) 2) && oldest.received.contains((byte) 2));
             assertThat(newer.received).containsExactly((byte) 1, (byte) 1, (byte) 2);
-            assertThat(firstRelease.received).containsExactly((byte) 2);
-            assertThat(a.understands(B, feature)).isTrue();
-            assertThat(a.understands(C, feature)).isFalse();
+            assertThat(oldest.received).containsExactly((byte) 2);
+            assertThat(a.hasLink(B)).isTrue();
 
             AtomicReference<Throwable> failure = new AtomicReference<>();
             a.exchange(C, message, new ExchangeHandler() {
