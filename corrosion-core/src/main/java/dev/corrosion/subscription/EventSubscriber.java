@@ -33,7 +33,7 @@ final class EventSubscriber implements Subscriber {
     private final FluxSink<SubscriptionEvent> sink;
     private final SubscriptionOptions options;
     /** Runs when the node has closed and all events are delivered; null if the subscriber does not wait for them. */
-    private final @Nullable Runnable handOver;
+    private final @Nullable Runnable afterLastEvent;
 
     private final AtomicInteger work = new AtomicInteger();
 
@@ -56,8 +56,8 @@ final class EventSubscriber implements Subscriber {
     private static final int ROWS = 1;
     private static final int CHANGES = 2;
 
-    EventSubscriber(FluxSink<SubscriptionEvent> sink, SubscriptionOptions options, @Nullable Runnable handOver) {
-        this.handOver = handOver;
+    EventSubscriber(FluxSink<SubscriptionEvent> sink, SubscriptionOptions options, @Nullable Runnable afterLastEvent) {
+        this.afterLastEvent = afterLastEvent;
         this.sink = sink;
         this.options = options;
     }
@@ -141,7 +141,7 @@ final class EventSubscriber implements Subscriber {
 
     @Override
     public boolean goesOn() {
-        return handOver != null;
+        return afterLastEvent != null;
     }
 
     @Override
@@ -182,7 +182,7 @@ final class EventSubscriber implements Subscriber {
                 if (failed == null && wanted) {
                     event = next();
                 }
-                ended = complete && (wanted || handOver == null);
+                ended = complete && (wanted || afterLastEvent == null);
             }
             if (failed != null) {
                 sink.error(failed);
@@ -191,8 +191,8 @@ final class EventSubscriber implements Subscriber {
                 sink.next(event);
             } else {
                 if (ended) {
-                    if (handOver != null) {
-                        handOver.run();
+                    if (afterLastEvent != null) {
+                        afterLastEvent.run();
                     }
                     sink.complete();
                 }

@@ -371,7 +371,7 @@ final class QueryUpdater {
     }
 
     /**
-     * Routes the new commits by the rows that the writer has handed over, and returns whether that was enough. Many writes affect no
+     * Routes the new commits by the rows that the writer has passed on, and returns whether that was enough. Many writes affect no
      * query, or only those that copy columns of one table, and a snapshot costs far more than this.
      */
     private boolean routeWithoutReading(Step step) {

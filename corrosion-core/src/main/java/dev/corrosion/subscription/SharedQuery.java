@@ -400,7 +400,7 @@ final class SharedQuery {
     }
 
     /** Passes on the result, if the log leads up to it. No thread may work on this query any more. */
-    synchronized void handOver(ResultHandover handover) {
+    synchronized void passResultTo(ResultHandover receiver) {
         if (failure != null || subscribers.isEmpty() || state.log().lastId() != lastChangeId) {
             return;
         }
@@ -409,7 +409,7 @@ final class SharedQuery {
                     .map(row -> new RowSnapshot(row.id(), row.row()))
                     .toList();
         }
-        handover.endsWith(lastResult);
+        receiver.endsWith(lastResult);
     }
 
     /** Ends the query with an error for all subscribers. */

@@ -181,15 +181,15 @@ public final class Subscriptions implements AutoCloseable {
      */
     public Flux<SubscriptionEvent> subscribe(Statement statement, SubscriptionOptions options) {
         Flux<SubscriptionEvent> events = open(statement, options, (query, sink) -> {
-            Optional<ResultHandover> handover = sink.contextView().getOrEmpty(ResultHandover.class);
+            Optional<ResultHandover> receiver = sink.contextView().getOrEmpty(ResultHandover.class);
             EventSubscriber subscriber = new EventSubscriber(
                     sink,
                     options,
-                    handover.isEmpty()
+                    receiver.isEmpty()
                             ? null
                             : () -> {
                                 if (finished) {
-                                    query.handOver(handover.get());
+                                    query.passResultTo(receiver.get());
                                 }
                             });
             sink.onRequest(n -> subscriber.wake());

@@ -6,7 +6,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * The threads of a {@link QueryUpdater}. Each repeats a step: it routes the new commits, which one thread does at a time, and then takes turns
- * from the queue. Usually one thread does everything, without a hand-over. Another one starts when a turn is slow, or many wait.
+ * from the queue. Usually one thread does everything, without a change of thread. Another one starts when a turn is slow, or many wait.
  *
  * <p>Thread-safe. Its monitor guards the queue.
  */
