@@ -4,7 +4,6 @@
 #   kubectl create secret generic corrosion --from-literal=secret="random-key:$(openssl rand -base64 32)" \
 #     --from-literal=agent-token="$(openssl rand -base64 32)" \
 #     --from-literal=operator-token="$(openssl rand -base64 32)"
-# If your secret has no operator-token yet, read "Tokens of applications" in docs/operating/upgrading.md.
 # Give a new cluster an ID, but not one that is running without:
 #   kubectl create configmap corrosion --from-literal=cluster-id=shop-production
 # Tables of your own are optional:
