@@ -4,8 +4,8 @@ import dev.corrosion.MembershipOptions;
 import java.time.Duration;
 
 /**
- * Shape of the trees, and limits of what is kept and sent. docs/reference/performance.md has the measurements behind the
- * defaults.
+ * Shape of the trees, and limits of what is kept and sent. docs/internals/measurements.md has the measurements behind
+ * the defaults.
  *
  * @param directMembers cluster size up to which the origin sends to everybody
  * @param bridges most links between two regions

@@ -13,7 +13,7 @@ import java.time.Duration;
  */
 public record RegionOptions(int members, Duration radius, int maxRegions, int maxChangesPerHour, Duration period) {
 
-    /** Defaults. docs/reference/performance.md has the measurements behind them. */
+    /** Defaults. docs/internals/measurements.md has the measurements behind them. */
     public static final RegionOptions DEFAULT =
             new RegionOptions(17, Duration.ofMillis(5), 64, 6, Duration.ofSeconds(5));
 
