@@ -6,7 +6,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.LoggerFactory;
 
-/** Writes log lines in their order on a borrowed thread, since the log file may be on a stalled disk. Drops those that find no room. */
+/**
+ * Writes log lines in their order on a borrowed thread, since the log file may be on a stalled disk. The queue holds
+ * 8192 lines, and drops those that find no room.
+ */
 public final class LogQueue implements Executor {
 
     /** A system property of Corrosion's own tests, which read a line as soon as its cause has ended. */
