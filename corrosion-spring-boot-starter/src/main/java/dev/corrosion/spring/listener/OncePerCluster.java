@@ -12,7 +12,7 @@ import org.springframework.core.annotation.AliasFor;
  * instead of all:
  *
  * <pre>{@code
- * @Scheduled(cron = "0 0 2 * * *")
+ * @Scheduled(cron = "0 0 4 * * *")
  * @OncePerCluster("nightly-report")
  * void report() { ... }
  * }</pre>

@@ -127,7 +127,7 @@ class RunningExamplesTests {
 
     @Test
     void scheduledJobRuns(CapturedOutput output) throws Exception {
-        compile("docs/guides/shared-listeners.md", text -> text.replace("0 0 2 * * *", "* * * * * *"));
+        compile("docs/guides/shared-listeners.md", text -> text.replace("0 0 4 * * *", "* * * * * *"));
         try (URLClassLoader examples = examples();
                 var reports = application("reports", examples.loadClass("Reports"))
                         .sources(Stock.class)
