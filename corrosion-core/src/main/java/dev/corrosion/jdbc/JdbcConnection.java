@@ -6,6 +6,7 @@ import dev.corrosion.internal.access.ApplicationWrites;
 import dev.corrosion.sql.PlainSql;
 import java.lang.reflect.Method;
 import java.sql.Connection;
+import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;
@@ -26,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * Connection as users see it. It uses no driver connection until a statement runs: then the writer for a transaction, a
  * reader for a read-only transaction, or, in autocommit mode, either of them for one statement and its result.
  */
-final class JdbcConnection extends ProxyHandler {
+final class JdbcConnection extends ProxyHandler implements PlainSql.Preparer {
 
     private static final Set<Integer> ISOLATIONS = Set.of(
             Connection.TRANSACTION_READ_UNCOMMITTED,
@@ -166,7 +167,7 @@ final class JdbcConnection extends ProxyHandler {
 
     private Statement createStatement(@Nullable Object[] args) throws SQLException {
         requireForwardOnly(args, 0);
-        return JdbcStatement.create(this, null, List.of());
+        return JdbcStatement.create(this, null, List.of(), true);
     }
 
     private Statement prepareStatement(@Nullable Object[] args) throws SQLException {
@@ -174,7 +175,13 @@ final class JdbcConnection extends ProxyHandler {
         if (args.length > 2) {
             requireForwardOnly(args, 1);
         }
-        return JdbcStatement.create(this, sql, args.length == 2 ? GeneratedKeys.wanted(args[1]) : List.of());
+        return JdbcStatement.create(this, sql, args.length == 2 ? GeneratedKeys.wanted(args[1]) : List.of(), true);
+    }
+
+    @Override
+    public PreparedStatement untracedStatement(String sql) throws SQLException {
+        requireOpen();
+        return (PreparedStatement) JdbcStatement.create(this, JdbcSql.parse(sql), List.of(), false);
     }
 
     private static void requireForwardOnly(@Nullable Object[] args, int from) throws SQLException {

@@ -1,6 +1,5 @@
 package dev.corrosion.jdbc;
 
-import dev.corrosion.sql.Untraced;
 import java.lang.reflect.Method;
 import java.sql.BatchUpdateException;
 import java.sql.ParameterMetaData;
@@ -31,7 +30,8 @@ final class JdbcStatement extends ProxyHandler {
     private final List<StatementExecution.BoundStatement> batch = new ArrayList<>();
     private final Statement proxy;
 
-    private final boolean traced = Untraced.isApplication();
+    /** False for a statement of a module, which does not wait for the data either. */
+    private final boolean traced;
 
     /** The queries behind the results of {@code getGeneratedKeys} since the last execution. */
     private final List<JdbcStatement> keyQueries = new ArrayList<>();
@@ -46,11 +46,13 @@ final class JdbcStatement extends ProxyHandler {
     private volatile boolean closed;
     private volatile @Nullable CancellableCall running;
 
-    private JdbcStatement(JdbcConnection connection, @Nullable JdbcSql prepared, List<String> wantedKeys) {
+    private JdbcStatement(
+            JdbcConnection connection, @Nullable JdbcSql prepared, List<String> wantedKeys, boolean traced) {
         super(connection.lock());
         this.connection = connection;
         this.prepared = prepared;
         this.wantedKeys = wantedKeys;
+        this.traced = traced;
         this.poolable = prepared != null;
         this.proxy = prepared == null ? Proxies.of(Statement.class, this) : Proxies.of(PreparedStatement.class, this);
     }
@@ -60,8 +62,9 @@ final class JdbcStatement extends ProxyHandler {
      *
      * @param prepared SQL of a prepared statement, otherwise null
      */
-    static Statement create(JdbcConnection connection, @Nullable JdbcSql prepared, List<String> wantedKeys) {
-        return new JdbcStatement(connection, prepared, wantedKeys).proxy;
+    static Statement create(
+            JdbcConnection connection, @Nullable JdbcSql prepared, List<String> wantedKeys, boolean traced) {
+        return new JdbcStatement(connection, prepared, wantedKeys, traced).proxy;
     }
 
     Statement proxy() {
@@ -253,8 +256,7 @@ final class JdbcStatement extends ProxyHandler {
     }
 
     private ResultSet generatedKeys() throws SQLException {
-        JdbcStatement query =
-                Untraced.call(() -> new JdbcStatement(connection, JdbcSql.parse(keys.query()), List.of()));
+        JdbcStatement query = new JdbcStatement(connection, JdbcSql.parse(keys.query()), List.of(), false);
         keyQueries.add(query);
         query.closeOnCompletion = true;
         query.parameters.setString(1, keys.json());

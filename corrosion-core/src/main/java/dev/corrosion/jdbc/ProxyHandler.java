@@ -1,5 +1,6 @@
 package dev.corrosion.jdbc;
 
+import dev.corrosion.sql.PlainSql;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Method;
 import java.sql.SQLException;
@@ -46,10 +47,14 @@ abstract class ProxyHandler implements InvocationHandler {
             case "equals" -> proxy == args[0];
             case "hashCode" -> System.identityHashCode(proxy);
             case "toString" -> toString();
-            case "isWrapperFor" -> isInstance(proxy, args[0]);
-            case "unwrap" -> getClass().equals(args[0]) ? this : unwrap(proxy, args[0]);
+            case "isWrapperFor" -> isPreparer(args[0]) || isInstance(proxy, args[0]);
+            case "unwrap" -> getClass().equals(args[0]) || isPreparer(args[0]) ? this : unwrap(proxy, args[0]);
             default -> isConcurrent(method.getName()) ? call(proxy, method, args) : locked(proxy, method, args);
         };
+    }
+
+    private boolean isPreparer(@Nullable Object type) {
+        return PlainSql.Preparer.class.equals(type) && this instanceof PlainSql.Preparer;
     }
 
     private @Nullable Object locked(Object proxy, Method method, @Nullable Object[] args) throws Throwable {

@@ -25,9 +25,9 @@ import dev.corrosion.TableUpdate;
 import dev.corrosion.WriteException;
 import dev.corrosion.WriteResult;
 import dev.corrosion.crdt.ReplicatedTable;
+import dev.corrosion.internal.CallOrigin;
 import dev.corrosion.internal.OpenTransaction;
 import dev.corrosion.internal.PeerRowsReader;
-import dev.corrosion.internal.PositionSupport;
 import dev.corrosion.internal.QueryReport;
 import dev.corrosion.internal.QueuedLog;
 import dev.corrosion.internal.SeedRegistry;
@@ -59,11 +59,8 @@ import dev.corrosion.node.tombstones.HorizonAlignment;
 import dev.corrosion.node.tombstones.TombstoneCollector;
 import dev.corrosion.node.verify.Verifier;
 import dev.corrosion.sql.MemberQueries;
-import dev.corrosion.sql.Untraced;
-import dev.corrosion.store.Database;
 import dev.corrosion.store.DatabaseOptions;
 import dev.corrosion.subscription.Subscriptions;
-import java.net.InetAddress;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -88,7 +85,7 @@ import org.slf4j.LoggerFactory;
 import reactor.core.publisher.Flux;
 
 /** A running node: creates its components in the order of their dependencies, connects them, and closes them in reverse order. */
-final class CorrosionNode implements Corrosion, StoppableNode, SpooledRows.Source, PositionSupport {
+final class CorrosionNode implements Corrosion, SupervisedNode {
 
     private static final Logger log = LoggerFactory.getLogger(CorrosionNode.class);
 
@@ -179,7 +176,7 @@ final class CorrosionNode implements Corrosion, StoppableNode, SpooledRows.Sourc
                 replication.writer()::writeAlone,
                 replication.writer(),
                 replication::beforeRead,
-                antiEntropy.progress().gate()::pass,
+                () -> antiEntropy.progress().gate().pass(CallOrigin.APPLICATION),
                 replication.priorityChanges());
         ClockSkew clocks = new ClockSkew(context, membership);
         this.parts = new NodeParts(
@@ -243,52 +240,27 @@ final class CorrosionNode implements Corrosion, StoppableNode, SpooledRows.Sourc
     }
 
     @Override
-    public void whenRenewalIsDue(Runnable reopen) {
-        parts.identity().whenDue(reopen);
-        if (!parts.identity().isNamed()) { // healing takes a new ID too
-            parts.damage().whenReopeningHelps(reopen);
-        }
-    }
-
-    @Override
-    public CompletableFuture<Boolean> mustReopenFirst() {
-        return parts.identity().mustReopenFirst();
-    }
-
-    @Override
-    public Optional<Throwable> threadFailure() {
-        return context.database().writerError().or(context.host()::error);
-    }
-
-    @Override
-    public boolean hasDiskFailure() {
-        Database database = context.database();
-        return database.writerError().isEmpty()
-                && (database.writerFailure().isPresent() || database.diskError().isPresent());
-    }
-
-    @Override
-    public boolean hasDamagedRows() {
-        return parts.damage().isDamaged();
-    }
-
-    @Override
     public WriteResult write(Statement... statements) {
-        antiEntropy.progress().gate().pass();
-        return Futures.join(queue(List.of(statements)));
+        return write(CallOrigin.APPLICATION, statements);
     }
 
     @Override
-    public @Nullable CompletableFuture<WriteResult> submit(List<Statement> statements) {
-        return antiEntropy.progress().gate().isOpen() ? queue(statements) : null;
+    public WriteResult write(CallOrigin origin, Statement... statements) {
+        antiEntropy.progress().gate().pass(origin);
+        return Futures.join(queue(origin, List.of(statements)));
     }
 
-    CompletableFuture<WriteResult> queue(List<Statement> statements) {
+    @Override
+    public @Nullable CompletableFuture<WriteResult> submit(CallOrigin origin, List<Statement> statements) {
+        return antiEntropy.progress().gate().isOpen(origin) ? queue(origin, statements) : null;
+    }
+
+    CompletableFuture<WriteResult> queue(CallOrigin origin, List<Statement> statements) {
         requireOpen();
         if (statements.isEmpty()) {
             throw new WriteException("a transaction needs at least one statement", -1, null);
         }
-        boolean traced = Untraced.isApplication();
+        boolean traced = origin == CallOrigin.APPLICATION;
         return dataSources.submit(
                 statements, (all, next, rows) -> replication.writer().write(all, next, rows, traced));
     }
@@ -320,7 +292,12 @@ final class CorrosionNode implements Corrosion, StoppableNode, SpooledRows.Sourc
 
     @Override
     public AcknowledgedWrite write(Acknowledgement wanted, Statement... statements) {
-        CompletableFuture<AcknowledgedWrite> answers = acknowledged(write(statements), wanted);
+        return write(CallOrigin.APPLICATION, wanted, statements);
+    }
+
+    @Override
+    public AcknowledgedWrite write(CallOrigin origin, Acknowledgement wanted, Statement... statements) {
+        CompletableFuture<AcknowledgedWrite> answers = acknowledged(write(origin, statements), wanted);
         try {
             dataSources.receiveUntil(answers); // the peers may be waiting for an acknowledgement of this node
         } catch (SQLException e) {
@@ -377,11 +354,16 @@ final class CorrosionNode implements Corrosion, StoppableNode, SpooledRows.Sourc
 
     @Override
     public List<Row> query(Statement statement) {
-        return queries.query(statement);
+        return query(CallOrigin.APPLICATION, statement);
     }
 
     @Override
-    public void query(Statement statement, SpooledRows rows) {
+    public List<Row> query(CallOrigin origin, Statement statement) {
+        return queries.query(origin, statement);
+    }
+
+    @Override
+    public void spool(Statement statement, SpooledRows rows) {
         rows.keepBeside(options.database());
         if (MemberQueries.is(statement)) {
             query(statement).forEach(rows::add);
@@ -392,12 +374,22 @@ final class CorrosionNode implements Corrosion, StoppableNode, SpooledRows.Sourc
 
     @Override
     public void forEachRow(Statement statement, Consumer<Row> action) {
-        queries.forEachRow(statement, action);
+        forEachRow(CallOrigin.APPLICATION, statement, action);
+    }
+
+    @Override
+    public void forEachRow(CallOrigin origin, Statement statement, Consumer<Row> action) {
+        queries.forEachRow(origin, statement, action);
     }
 
     @Override
     public Flux<SubscriptionEvent> subscribe(Statement statement, SubscriptionOptions subscribed) {
-        return queries.subscribe(statement, subscribed);
+        return subscribe(CallOrigin.APPLICATION, statement, subscribed);
+    }
+
+    @Override
+    public Flux<SubscriptionEvent> subscribe(CallOrigin origin, Statement statement, SubscriptionOptions subscribed) {
+        return queries.subscribe(origin, statement, subscribed);
     }
 
     @Override
@@ -419,7 +411,12 @@ final class CorrosionNode implements Corrosion, StoppableNode, SpooledRows.Sourc
 
     @Override
     public Flux<List<Row>> live(Statement statement) {
-        return queries.live(statement);
+        return live(CallOrigin.APPLICATION, statement);
+    }
+
+    @Override
+    public Flux<List<Row>> live(CallOrigin origin, Statement statement) {
+        return queries.live(origin, statement);
     }
 
     @Override
@@ -431,11 +428,6 @@ final class CorrosionNode implements Corrosion, StoppableNode, SpooledRows.Sourc
     public NodeStatus status() {
         requireOpen();
         return StatusReport.of(parts);
-    }
-
-    @Override
-    public void reportIncident(String subject, String text) {
-        parts.context().host().incidents().report(subject, text);
     }
 
     @Override
@@ -505,31 +497,6 @@ final class CorrosionNode implements Corrosion, StoppableNode, SpooledRows.Sourc
         NodeStop.awaitLeave(leave());
         NodeStop.close(context.database(), this::release);
         QueuedLog.LINES.flush(1); // the process may end next
-    }
-
-    @Override
-    public Optional<InetAddress> advertisedHost() {
-        return Optional.of(context.transport().address().getAddress());
-    }
-
-    @Override
-    public void moveTo(InetAddress address) {
-        context.transport().moveTo(address);
-    }
-
-    @Override
-    public boolean requiresData() {
-        return antiEntropy.progress().isStrict();
-    }
-
-    @Override
-    public boolean isOnlySeed() {
-        return parts.membership().isOnlySeed();
-    }
-
-    @Override
-    public CompletableFuture<Boolean> noMemberHasMissingVersions() {
-        return parts.antiEntropy().noMemberHasMissingVersions();
     }
 
     /** Closes all components without telling the other members. */

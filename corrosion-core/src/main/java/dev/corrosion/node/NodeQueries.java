@@ -4,9 +4,9 @@ import dev.corrosion.Row;
 import dev.corrosion.Statement;
 import dev.corrosion.SubscriptionEvent;
 import dev.corrosion.SubscriptionOptions;
+import dev.corrosion.internal.CallOrigin;
 import dev.corrosion.node.antientropy.DataGate;
 import dev.corrosion.sql.MemberQueries;
-import dev.corrosion.sql.Untraced;
 import dev.corrosion.store.ReadTask;
 import dev.corrosion.store.sqlite.Statements;
 import java.util.List;
@@ -26,20 +26,20 @@ final class NodeQueries {
         this.requireOpen = requireOpen;
     }
 
-    List<Row> query(Statement statement) {
+    List<Row> query(CallOrigin origin, Statement statement) {
         requireOpen.run();
         if (MemberQueries.is(statement)) {
             return parts.membership().rows().query(statement);
         }
-        boolean traced = beforeRead();
+        boolean traced = beforeRead(origin);
         ReadTask.Single<List<Row>> read =
                 connection -> Statements.query(connection, statement, Integer.MAX_VALUE, traced);
         return parts.context().database().read(read);
     }
 
-    void forEachRow(Statement statement, Consumer<Row> action) {
+    void forEachRow(CallOrigin origin, Statement statement, Consumer<Row> action) {
         requireOpen.run();
-        boolean traced = beforeRead();
+        boolean traced = beforeRead(origin);
         ReadTask.Single<Boolean> read = connection -> {
             Statements.forEachRow(connection, statement, traced, action);
             return true;
@@ -48,21 +48,23 @@ final class NodeQueries {
     }
 
     /** Returns whether the statement is one of the application. */
-    private boolean beforeRead() {
-        gate.pass();
+    private boolean beforeRead(CallOrigin origin) {
+        gate.pass(origin);
         parts.replication().beforeRead();
-        return Untraced.isApplication();
+        return origin == CallOrigin.APPLICATION;
     }
 
-    Flux<SubscriptionEvent> subscribe(Statement statement, SubscriptionOptions options) {
-        return gate.delay(parts.replication()
-                .acknowledgements()
-                .after(options.after(), parts.subscriptions().subscribe(statement, options)));
+    Flux<SubscriptionEvent> subscribe(CallOrigin origin, Statement statement, SubscriptionOptions options) {
+        return gate.delay(
+                origin,
+                parts.replication()
+                        .acknowledgements()
+                        .after(options.after(), parts.subscriptions().subscribe(statement, options)));
     }
 
-    Flux<List<Row>> live(Statement statement) {
+    Flux<List<Row>> live(CallOrigin origin, Statement statement) {
         if (!MemberQueries.is(statement)) {
-            return gate.delay(parts.subscriptions().live(statement));
+            return gate.delay(origin, parts.subscriptions().live(statement));
         }
         return Flux.defer(() -> {
             requireOpen.run();

@@ -13,6 +13,7 @@ import dev.corrosion.Synchronous;
 import dev.corrosion.WriteException;
 import dev.corrosion.WriteResult;
 import dev.corrosion.build.FailingDisk;
+import dev.corrosion.internal.CallOrigin;
 import dev.corrosion.internal.NodeInternals;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -74,7 +75,7 @@ class FlushedWriteTest {
     }
 
     private CompletableFuture<WriteResult> submit(String sql) {
-        return NodeInternals.of(node).submit(List.of(Statement.of(sql)));
+        return NodeInternals.of(node).submit(CallOrigin.APPLICATION, List.of(Statement.of(sql)));
     }
 
     private int rows() {

@@ -32,8 +32,8 @@ class OpenTransactionsTest {
                 .schema("CREATE TABLE t (id INTEGER PRIMARY KEY);")
                 .port(0)
                 .build())) {
-            DataSource server = NodeInternals.serverDataSource(
-                    node, DataSourceOptions.defaults().withWaitTimeout(Duration.ofSeconds(1)));
+            DataSource server = NodeInternals.of(node)
+                    .serverDataSource(DataSourceOptions.defaults().withWaitTimeout(Duration.ofSeconds(1)));
             for (int i = 0; i < MAX_TRANSACTIONS; i++) {
                 Connection client = server.getConnection(); // closed with the node
                 client.setReadOnly(true);

@@ -9,6 +9,7 @@ import dev.corrosion.CorrosionOptions;
 import dev.corrosion.Statement;
 import dev.corrosion.SyncState.Phase;
 import dev.corrosion.build.FailingDisk;
+import dev.corrosion.internal.CallOrigin;
 import dev.corrosion.internal.DiskWait;
 import dev.corrosion.internal.NodeInternals;
 import dev.corrosion.node.snapshot.SnapshotPolicy;
@@ -98,7 +99,8 @@ class SilentDiskTest {
                     BlockedLog log = new BlockedLog()) {
                 await().until(() -> other.query(Statement.of("SELECT k FROM t")).size() == 1);
                 FailingDisk.whileStalled(node, () -> {
-                    assertThat(NodeInternals.of(node).submit(List.of(Statement.of("DELETE FROM t"))))
+                    assertThat(NodeInternals.of(node)
+                                    .submit(CallOrigin.APPLICATION, List.of(Statement.of("DELETE FROM t"))))
                             .isNotDone();
                     await().until(() -> MemberQueries.unwritable(other).contains(node.actorId()));
                     try (Corrosion third = open("c.db", seed)) {
@@ -118,7 +120,8 @@ class SilentDiskTest {
         try (Corrosion node = open("a.db")) {
             node.write(INSERT);
             FailingDisk.whileStalled(node, () -> {
-                assertThat(NodeInternals.of(node).submit(List.of(Statement.of("DELETE FROM t"))))
+                assertThat(NodeInternals.of(node)
+                                .submit(CallOrigin.APPLICATION, List.of(Statement.of("DELETE FROM t"))))
                         .isNotDone();
                 try (Corrosion other =
                         open("b.db", "127.0.0.1:" + node.status().address().getPort())) {

@@ -16,6 +16,8 @@ import dev.corrosion.SubscriptionOptions;
 import dev.corrosion.SubscriptionPlan;
 import dev.corrosion.SyncState;
 import dev.corrosion.WriteResult;
+import dev.corrosion.internal.CallOrigin;
+import dev.corrosion.internal.ModuleSql;
 import dev.corrosion.internal.SeedRegistry;
 import dev.corrosion.node.runtime.ClusterBinding;
 import dev.corrosion.node.runtime.EventLoop;
@@ -23,7 +25,6 @@ import dev.corrosion.node.runtime.Host;
 import dev.corrosion.node.runtime.Incidents;
 import dev.corrosion.node.runtime.NameLookup;
 import dev.corrosion.node.snapshot.SnapshotPolicy;
-import dev.corrosion.sql.Untraced;
 import dev.corrosion.store.ConnectionSetup;
 import dev.corrosion.store.Database;
 import dev.corrosion.store.ThreadActivity;
@@ -126,7 +127,7 @@ public final class SimulatedNode {
     }
 
     public CompletableFuture<WriteResult> write(List<Statement> statements) {
-        return node.queue(statements);
+        return node.queue(CallOrigin.APPLICATION, statements);
     }
 
     /** Returns the last version that this node has committed, even if it is not on disk. */
@@ -146,11 +147,11 @@ public final class SimulatedNode {
     }
 
     public List<Row> query(Statement statement) {
-        return Untraced.query(node, statement); // a wait for the data would stop the simulation
+        return ModuleSql.query(node, statement); // a wait for the data would stop the simulation
     }
 
     public Flux<SubscriptionEvent> subscribe(String sql) {
-        return Untraced.call(() -> node.subscribe(Statement.of(sql)));
+        return ModuleSql.subscribe(node, Statement.of(sql), SubscriptionOptions.DEFAULT);
     }
 
     public Flux<SubscriptionEvent> subscribe(Statement statement, SubscriptionOptions options) {

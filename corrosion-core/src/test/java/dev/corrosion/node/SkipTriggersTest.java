@@ -8,6 +8,7 @@ import dev.corrosion.Corrosion;
 import dev.corrosion.Statement;
 import dev.corrosion.WriteException;
 import dev.corrosion.WriteResult;
+import dev.corrosion.internal.CallOrigin;
 import dev.corrosion.internal.NodeInternals;
 import dev.corrosion.sql.SkipTriggers;
 import java.nio.file.Path;
@@ -90,7 +91,7 @@ class SkipTriggersTest {
             holdsTheWriter.setAutoCommit(false);
             holdsTheWriter.createStatement().executeUpdate("DELETE FROM log");
             written = CompletableFuture.supplyAsync(() -> transactions.stream()
-                            .map(NodeInternals.of(node)::submit)
+                            .map(each -> NodeInternals.of(node).submit(CallOrigin.APPLICATION, each))
                             .toList())
                     .join();
             holdsTheWriter.commit();

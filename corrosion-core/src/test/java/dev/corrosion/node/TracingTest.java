@@ -7,7 +7,7 @@ import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionOptions;
 import dev.corrosion.Statement;
 import dev.corrosion.WriteException;
-import dev.corrosion.sql.Untraced;
+import dev.corrosion.internal.ModuleSql;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -66,10 +66,9 @@ class TracingTest {
 
     @Test
     void writeOfAModuleDoesNot() {
-        assertThat(Untraced.write(node, INSERT).version()).isPositive();
+        assertThat(ModuleSql.write(node, INSERT).version()).isPositive();
 
         assertThat(runners).noneMatch(name -> name.startsWith("corrosion-writer"));
-        assertThat(Untraced.isApplication()).isTrue();
     }
 
     @Test

@@ -12,9 +12,9 @@ import dev.corrosion.discovery.catalog.ManagementServers;
 import dev.corrosion.discovery.catalog.Port;
 import dev.corrosion.discovery.catalog.ServiceName;
 import dev.corrosion.discovery.catalog.SnapshotMap;
+import dev.corrosion.internal.ModuleSql;
 import dev.corrosion.internal.Pool;
 import dev.corrosion.spring.LiveStreams;
-import dev.corrosion.sql.Untraced;
 import java.util.List;
 import java.util.Map;
 import java.util.NoSuchElementException;
@@ -184,7 +184,7 @@ public final class CorrosionDiscovery implements AutoCloseable {
      */
     public Flux<List<CorrosionServiceInstance>> watch(InstanceQuery query) {
         Flux<List<Row>> results =
-                Untraced.live(corrosion, query.statement(options.namespace())).delaySubscription(source.loaded());
+                ModuleSql.live(corrosion, query.statement(options.namespace())).delaySubscription(source.loaded());
         Flux<Boolean> changes = catalogs.asFlux().map(changed -> true).onBackpressureLatest();
         return liveStreams.untilStop(Flux.combineLatest(results, changes, (rows, changed) -> rows)
                 .onBackpressureLatest()

@@ -3,8 +3,8 @@ package dev.corrosion.discovery;
 import dev.corrosion.Corrosion;
 import dev.corrosion.Row;
 import dev.corrosion.Statement;
-import dev.corrosion.client.CorrosionClient;
-import dev.corrosion.sql.Untraced;
+import dev.corrosion.internal.CallOrigin;
+import dev.corrosion.internal.NodeInternals;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -43,10 +43,8 @@ public record InstanceQuery(String sql, List<@Nullable Object> parameters, boole
         return new InstanceQuery(sql, Arrays.asList(parameters), false);
     }
 
-    /** The query may read the tables of the application, so a client must wait for the writes to them. */
     List<Row> run(Corrosion corrosion, String namespace) {
-        Statement statement = statement(namespace);
-        return corrosion instanceof CorrosionClient ? corrosion.query(statement) : Untraced.query(corrosion, statement);
+        return NodeInternals.of(corrosion).query(CallOrigin.LOOKUP, statement(namespace));
     }
 
     Statement statement(String namespace) {

@@ -343,7 +343,8 @@ public final class FakeCluster implements AutoCloseable {
         public SyncState syncState() {
             return others(id).isEmpty()
                     ? new SyncState(SyncState.Phase.STANDALONE, false, false, "")
-                    : new SyncState(SyncState.Phase.STALE, false, false, "this node has not caught up with another one");
+                    : new SyncState(
+                            SyncState.Phase.STALE, false, false, "this node has not caught up with another one");
         }
 
         @Override

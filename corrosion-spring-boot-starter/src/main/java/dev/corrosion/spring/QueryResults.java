@@ -3,7 +3,7 @@ package dev.corrosion.spring;
 import dev.corrosion.Corrosion;
 import dev.corrosion.Row;
 import dev.corrosion.Statement;
-import dev.corrosion.client.CorrosionClient;
+import dev.corrosion.internal.NodeInternals;
 import dev.corrosion.internal.Pool;
 import dev.corrosion.internal.SpooledRows;
 import java.util.List;
@@ -41,11 +41,7 @@ final class QueryResults {
     }
 
     static SpooledRows fill(SpooledRows rows, Corrosion from, Statement statement) {
-        if (from instanceof CorrosionClient client) {
-            client.query(statement, rows);
-        } else {
-            rows.fill(from, statement);
-        }
+        NodeInternals.of(from).spool(statement, rows);
         return rows;
     }
 

@@ -120,8 +120,10 @@ final class Pem {
             if (Files.size(file) > MAX_BYTES) {
                 throw new CorrosionException(file + " has more than " + MAX_BYTES + " bytes: is it a PEM file?");
             }
-            // One character per byte, because the text around the PEM blocks may have any encoding. UTF-16 adds only zeros.
-            String text = TextFile.withLineEnds(Files.readString(file, StandardCharsets.ISO_8859_1).replace("\0", ""));
+            // One character per byte, because the text around the PEM blocks may have any encoding. UTF-16 adds only
+            // zeros.
+            String text = TextFile.withLineEnds(
+                    Files.readString(file, StandardCharsets.ISO_8859_1).replace("\0", ""));
             Matcher matcher = BLOCK.matcher(text);
             List<Block> blocks = new ArrayList<>();
             while (matcher.find()) {

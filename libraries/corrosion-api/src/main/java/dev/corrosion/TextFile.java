@@ -3,15 +3,6 @@ package dev.corrosion;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.StringWriter;
-import java.nio.ByteBuffer;
-import java.nio.CharBuffer;
-import java.nio.charset.Charset;
-import java.nio.charset.CharsetDecoder;
-import java.nio.charset.CoderResult;
-import java.nio.charset.StandardCharsets;
-import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 import org.yaml.snakeyaml.reader.UnicodeReader;
 
 /**
@@ -74,5 +65,4 @@ public final class TextFile {
                 || Character.isISOControl(character)
                 || Character.getType(character) == Character.FORMAT;
     }
-
 }

@@ -177,7 +177,7 @@ class ModuleDependenciesTests {
     }
 
     @Test
-    void modulesHideTheirOwnStatementsFromTracingAgents() {
+    void modulesGiveTheirOwnStatementsAsSuch() {
         noClasses()
                 .that()
                 .resideOutsideOfPackages("..cli..", "..sample..", "..test..")
@@ -185,13 +185,13 @@ class ModuleDependenciesTests {
                 .areNotAssignableTo(Corrosion.class)
                 .and()
                 .haveNameNotMatching(
-                        ".*\\.(Untraced|CorrosionTemplate|InstanceQuery|QueryResults|SpooledRows|Transactions|SessionOperations)")
+                        ".*\\.(WithoutLocalNode|ClientInternals|CorrosionTemplate|Transactions|SessionOperations)")
                 .should()
                 .accessTargetWhere(DescribedPredicate.describe(
                         "runs a statement on a node",
                         access -> access.getTargetOwner().isAssignableTo(Corrosion.class)
                                 && Set.of("query", "forEachRow", "write").contains(access.getName())))
-                .because("only the statements of users may bypass Untraced")
+                .because("only the statements of users may bypass ModuleSql")
                 .check(classes);
     }
 

@@ -2,8 +2,8 @@ package dev.corrosion.node.antientropy;
 
 import dev.corrosion.CorrosionException;
 import dev.corrosion.SyncState;
+import dev.corrosion.internal.CallOrigin;
 import dev.corrosion.internal.PositionSupport;
-import dev.corrosion.sql.Untraced;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -104,8 +104,9 @@ public final class DataGate {
     }
 
     /** Returns whether {@link #pass} would return at once. */
-    public boolean isOpen() {
-        return !Untraced.isApplication() || (hasOpened() && observer.beforeSql().isDone());
+    public boolean isOpen(CallOrigin origin) {
+        return origin != CallOrigin.APPLICATION
+                || (hasOpened() && observer.beforeSql().isDone());
     }
 
     /**
@@ -113,8 +114,8 @@ public final class DataGate {
      *
      * @throws CorrosionException after the timeout, on an interrupt, or if the node is closed
      */
-    public void pass() {
-        if (isOpen()) {
+    public void pass(CallOrigin origin) {
+        if (isOpen(origin)) {
             return;
         }
         called = true;
@@ -134,8 +135,8 @@ public final class DataGate {
     }
 
     /** Delays a live query. It has no timeout, since an error would end it for good, although the data may still come. */
-    public <T> Flux<T> delay(Flux<T> results) {
-        return hasOpened() || !Untraced.isApplication()
+    public <T> Flux<T> delay(CallOrigin origin, Flux<T> results) {
+        return hasOpened() || origin != CallOrigin.APPLICATION
                 ? results
                 : Mono.fromFuture(opened, true)
                         .filter(hasData -> hasData)

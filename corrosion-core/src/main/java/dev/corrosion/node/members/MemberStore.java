@@ -14,7 +14,6 @@ import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.UUID;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,7 +29,6 @@ public final class MemberStore {
 
     /** Name under which subscriptions observe the table, in lower case. */
     public static final String TABLE = "__corrosion_member";
-
 
     /** A view protects the table against accidental writes. */
     private static final String VIEW = "CREATE VIEW " + ProvidedViews.MEMBERS + " (" + ProvidedViews.MEMBER_COLUMNS

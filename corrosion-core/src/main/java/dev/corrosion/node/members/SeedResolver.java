@@ -23,7 +23,6 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,7 +40,6 @@ public final class SeedResolver implements AutoCloseable {
 
     /** Some resolvers cut an answer at 512 bytes, which hold about this many IPv6 addresses. */
     private static final int UNCUT_ANSWER = 15;
-
 
     /**
      * Result of the last lookup.

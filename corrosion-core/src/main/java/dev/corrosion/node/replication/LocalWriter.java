@@ -30,7 +30,6 @@ import dev.corrosion.sql.GeneratedIds;
 import dev.corrosion.sql.SkipTriggers;
 import dev.corrosion.sql.SqliteMessages;
 import dev.corrosion.sql.UncheckedWrites;
-import dev.corrosion.sql.Untraced;
 import dev.corrosion.store.Database;
 import dev.corrosion.store.WriteTask;
 import dev.corrosion.store.sqlite.SqlErrors;
@@ -278,7 +277,7 @@ public final class LocalWriter implements RunningTransaction {
      * @param timeout limit for waiting and running together
      */
     public CompletableFuture<WriteResult> writeAlone(TransactionRunner.Body body, Duration timeout) {
-        return observed(writeAlone(body, () -> {}, timeout, Answer.AFTER_VERSION), Untraced.isApplication());
+        return observed(writeAlone(body, () -> {}, timeout, Answer.AFTER_VERSION), true);
     }
 
     /** Runs a change of the schema, and {@code committed} on the writer thread, as part of the commit. */

@@ -1,7 +1,6 @@
 package dev.corrosion.store.sqlite;
 
 import dev.corrosion.sql.PlainSql;
-import dev.corrosion.sql.Untraced;
 import dev.corrosion.store.sqlite.NativeStack.Call;
 import dev.corrosion.store.sqlite.SchemaDepths.Need;
 import dev.corrosion.store.sqlite.rewrite.DecimalFunctions;
@@ -32,7 +31,7 @@ import org.sqlite.jdbc4.JDBC4Statement;
  * agent learns the SQL of a prepared statement from {@code Connection.prepareStatement}, and ignores a statement that was made in
  * another way.
  */
-final class DriverConnection extends JDBC4Connection implements Untraced.Preparer {
+final class DriverConnection extends JDBC4Connection implements PlainSql.Preparer {
 
     private static final String PREFIX = "jdbc:sqlite:";
 

@@ -31,7 +31,6 @@ record CertificateNames(List<String> names, List<String> addresses) {
     /** A common name that is a host name, in the format of RFC 2253. */
     private static final Pattern COMMON_NAME = Pattern.compile("(?:^|[,+])CN=([A-Za-z0-9*.-]+)(?:$|[,+])");
 
-
     /** Returns the names of each certificate that a server with this bundle may present. */
     static List<CertificateNames> of(SslBundle bundle) throws GeneralSecurityException {
         KeyStore store = bundle.getStores().getKeyStore();

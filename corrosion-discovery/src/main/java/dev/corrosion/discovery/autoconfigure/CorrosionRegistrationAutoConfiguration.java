@@ -3,7 +3,6 @@ package dev.corrosion.discovery.autoconfigure;
 import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.IpNetwork;
-import dev.corrosion.client.CorrosionClient;
 import dev.corrosion.discovery.OtherDiscoveryClients;
 import dev.corrosion.discovery.autoconfigure.WebServerDetails.Server;
 import dev.corrosion.discovery.catalog.LiveCatalog;
@@ -21,6 +20,8 @@ import dev.corrosion.discovery.registration.OtherRegistrationStatus;
 import dev.corrosion.discovery.registration.ProcessMarker;
 import dev.corrosion.discovery.registration.RegistrationCallbacks;
 import dev.corrosion.discovery.registration.RegistrationRules;
+import dev.corrosion.internal.AgentSession;
+import dev.corrosion.internal.NodeInternals;
 import dev.corrosion.spring.CorrosionDatabases;
 import dev.corrosion.spring.internal.Databases;
 import java.net.InetAddress;
@@ -103,7 +104,10 @@ public final class CorrosionRegistrationAutoConfiguration {
         List<IpNetwork> networks = PreferredNetworks.of(properties, environment).values().stream()
                 .map(IpNetwork::parse)
                 .toList();
-        Corrosion impatient = corrosion instanceof CorrosionClient client ? client.withoutWaiting() : corrosion;
+        Corrosion impatient = NodeInternals.of(corrosion)
+                .agent()
+                .map(AgentSession::withoutWaiting)
+                .orElse(corrosion);
         Function<List<IpNetwork>, String> search =
                 hostSearch(impatient, properties, environment, server(context), network);
         return new CorrosionServiceRegistry(corrosion, machine, () -> search.apply(networks));
@@ -175,10 +179,11 @@ public final class CorrosionRegistrationAutoConfiguration {
      */
     private static InetSocketAddress reachableAddress(Corrosion corrosion) {
         InetSocketAddress node = corrosion.status().address();
-        if (!(corrosion instanceof CorrosionClient client)) {
+        AgentSession agent = NodeInternals.of(corrosion).agent().orElse(null);
+        if (agent == null) {
             return node;
         }
-        InetAddress local = client.localAddress()
+        InetAddress local = agent.localAddress()
                 .orElseThrow(() -> new CorrosionException(
                         "The address of this application is unknown, since its agent does not answer"));
         return local.isLoopbackAddress() ? node : new InetSocketAddress(local, 0);

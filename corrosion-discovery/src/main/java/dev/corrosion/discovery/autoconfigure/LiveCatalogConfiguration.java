@@ -1,8 +1,8 @@
 package dev.corrosion.discovery.autoconfigure;
 
 import dev.corrosion.Corrosion;
-import dev.corrosion.client.CorrosionClient;
 import dev.corrosion.discovery.catalog.LiveCatalog;
+import dev.corrosion.internal.NodeInternals;
 import dev.corrosion.spring.CorrosionDatabases;
 import dev.corrosion.spring.autoconfigure.ConditionalOnLocalNode;
 import dev.corrosion.spring.internal.Databases;
@@ -46,7 +46,8 @@ class LiveCatalogConfiguration {
             LiveCatalog catalog,
             ConfigurableApplicationContext context) {
         Corrosion global = Databases.global(corrosion, databases);
-        boolean pausable = global instanceof Lifecycle || global instanceof CorrosionClient;
+        boolean pausable =
+                global instanceof Lifecycle || NodeInternals.of(global).agent().isPresent();
         return new CatalogLifecycle(catalog, () -> pausable && !context.isClosed());
     }
 }

@@ -5,6 +5,7 @@ import dev.corrosion.discovery.catalog.LiveCatalog;
 import dev.corrosion.http.ApiException;
 import dev.corrosion.http.ApiExtension;
 import dev.corrosion.http.ApiResponse;
+import dev.corrosion.internal.RefusedPort;
 import dev.corrosion.spring.autoconfigure.ConditionalOnLocalNode;
 import java.util.List;
 import java.util.Optional;
@@ -52,7 +53,7 @@ public final class RefusedPortsAutoConfiguration {
         public Optional<Flux<Operation.PortList>> refusedPorts() {
             return Optional.of(catalog.refusedPorts()
                     .map(ports -> new Operation.PortList(ports.stream()
-                            .map(port -> new Operation.Port(port.nodeId(), port.host(), port.number()))
+                            .map(port -> new RefusedPort(port.nodeId(), port.host(), port.number()))
                             .toList())));
         }
     }

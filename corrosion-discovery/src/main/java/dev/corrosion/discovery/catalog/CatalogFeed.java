@@ -5,14 +5,14 @@ import dev.corrosion.Corrosion;
 import dev.corrosion.Row;
 import dev.corrosion.Statement;
 import dev.corrosion.SubscriptionLostException;
-import dev.corrosion.client.CorrosionClient;
-import dev.corrosion.client.protocol.Operation;
+import dev.corrosion.internal.AgentSession;
 import dev.corrosion.internal.BackOff;
+import dev.corrosion.internal.ModuleSql;
 import dev.corrosion.internal.NodeInternals;
 import dev.corrosion.internal.Pool;
+import dev.corrosion.internal.RefusedPort;
 import dev.corrosion.sql.FixedQuery;
 import dev.corrosion.sql.MemberQueries;
-import dev.corrosion.sql.Untraced;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -122,13 +122,12 @@ final class CatalogFeed {
 
     /** Reads the current catalogue. Blocks while SQLite runs the queries. */
     Catalog read() {
-        if (corrosion instanceof CorrosionClient client) {
-            adopt(client.refusedPorts()); // first, so that not even the first call goes to such a port
-        }
+        // First, so that not even the first call goes to such a port.
+        NodeInternals.of(corrosion).agent().map(AgentSession::refusedPorts).ifPresent(this::adopt);
         CatalogBuilder builder = builder();
         builder.applyMembers(
-                hasAllNamespaces() ? NodeRows.read(corrosion) : Untraced.query(corrosion, MemberQueries.DETAILS));
-        builder.applyServices(RowChanges.ofCompleteResult(Untraced.query(corrosion, services)));
+                hasAllNamespaces() ? NodeRows.read(corrosion) : ModuleSql.query(corrosion, MemberQueries.DETAILS));
+        builder.applyServices(RowChanges.ofCompleteResult(ModuleSql.query(corrosion, services)));
         return Objects.requireNonNull(builder.build());
     }
 
@@ -151,19 +150,22 @@ final class CatalogFeed {
                         .doBeforeRetry(retry -> onFailure.accept(retry.failure())));
     }
 
-    private void adopt(Operation.PortList ofAgent) {
-        refusals.adopt(ofAgent.ports().stream()
+    private void adopt(List<RefusedPort> ofAgent) {
+        refusals.adopt(ofAgent.stream()
                 .map(port -> new Port(port.nodeId(), port.host(), port.number()))
                 .collect(Collectors.toSet()));
     }
 
-    private Flux<Operation.PortList> refusalsOfAgent() {
-        return corrosion instanceof CorrosionClient client ? client.liveRefusedPorts() : Flux.empty();
+    private Flux<List<RefusedPort>> refusalsOfAgent() {
+        return NodeInternals.of(corrosion)
+                .agent()
+                .map(AgentSession::liveRefusedPorts)
+                .orElseGet(Flux::empty);
     }
 
     private Flux<RowChanges> instances() {
         // Only a node in this process reports the end of a step.
-        return hasAllNamespaces() && NodeInternals.offeredBy(corrosion)
+        return hasAllNamespaces() && NodeInternals.of(corrosion).isLocal()
                 ? JoinedRows.subscribe(
                         corrosion,
                         FixedQuery.select("instance_id, " + ALL_COLUMNS, "services")
@@ -177,7 +179,7 @@ final class CatalogFeed {
     }
 
     private Flux<List<Row>> members() {
-        return hasAllNamespaces() ? NodeRows.live(corrosion) : Untraced.live(corrosion, MemberQueries.DETAILS);
+        return hasAllNamespaces() ? NodeRows.live(corrosion) : ModuleSql.live(corrosion, MemberQueries.DETAILS);
     }
 
     /** One pair of subscriptions. */

@@ -3,9 +3,9 @@ package dev.corrosion.discovery.catalog;
 import dev.corrosion.Corrosion;
 import dev.corrosion.Row;
 import dev.corrosion.Statement;
+import dev.corrosion.internal.ModuleSql;
 import dev.corrosion.sql.FixedQuery;
 import dev.corrosion.sql.MemberQueries;
-import dev.corrosion.sql.Untraced;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -33,14 +33,14 @@ public final class NodeRows {
 
     /** Blocks while SQLite runs the query. */
     public static List<Row> read(Corrosion corrosion) {
-        return join(Untraced.query(corrosion, MemberQueries.DETAILS), Untraced.query(corrosion, MACHINES));
+        return join(ModuleSql.query(corrosion, MemberQueries.DETAILS), ModuleSql.query(corrosion, MACHINES));
     }
 
     /** Emits the rows now and after every change. */
     public static Flux<List<Row>> live(Corrosion corrosion) {
         return Flux.combineLatest(
-                        Untraced.live(corrosion, MemberQueries.DETAILS),
-                        Untraced.live(corrosion, MACHINES),
+                        ModuleSql.live(corrosion, MemberQueries.DETAILS),
+                        ModuleSql.live(corrosion, MACHINES),
                         NodeRows::join)
                 .distinctUntilChanged()
                 .onBackpressureLatest();

@@ -7,6 +7,7 @@ import dev.corrosion.internal.FailureLog;
 import dev.corrosion.internal.FileMode;
 import dev.corrosion.internal.NodeInternals;
 import dev.corrosion.internal.Pool;
+import dev.corrosion.internal.RefusedPort;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -36,7 +37,7 @@ public final class RefusalFile {
 
     /** @param namespace the only one of the catalogue, or null; a node may have several catalogues */
     RefusalFile(Corrosion corrosion, @Nullable String namespace) {
-        this(NodeInternals.offeredBy(corrosion) ? path(corrosion.status().database(), namespace) : null);
+        this(NodeInternals.of(corrosion).isLocal() ? path(corrosion.status().database(), namespace) : null);
     }
 
     private RefusalFile(@Nullable Path file) {
@@ -52,7 +53,7 @@ public final class RefusalFile {
     public static Operation.PortList read(Path database, String namespace) {
         return new Operation.PortList(Stream.of(path(database, null), path(database, namespace))
                 .flatMap(path -> new RefusalFile(path).read().stream())
-                .map(port -> new Operation.Port(port.nodeId(), port.host(), port.number()))
+                .map(port -> new RefusedPort(port.nodeId(), port.host(), port.number()))
                 .toList());
     }
 

@@ -7,7 +7,7 @@ import dev.corrosion.Row;
 import dev.corrosion.Statement;
 import dev.corrosion.SubscriptionEvent;
 import dev.corrosion.SubscriptionOptions;
-import dev.corrosion.sql.Untraced;
+import dev.corrosion.internal.ModuleSql;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -36,7 +36,7 @@ record RowChanges(boolean complete, List<RowChange> changes, Map<ActorId, Long> 
     static Flux<RowChanges> subscribe(Corrosion corrosion, Statement query) {
         return Flux.defer(() -> {
             Collector collector = new Collector();
-            return Untraced.call(() -> corrosion.subscribe(query, SubscriptionOptions.DEFAULT.coalescing()))
+            return ModuleSql.subscribe(corrosion, query, SubscriptionOptions.DEFAULT.coalescing())
                     .handle(collector::handle);
         });
     }

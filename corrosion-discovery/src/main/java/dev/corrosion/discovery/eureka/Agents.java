@@ -10,7 +10,7 @@ import dev.corrosion.discovery.catalog.Columns;
 import dev.corrosion.discovery.writer.CatalogWrite;
 import dev.corrosion.discovery.writer.Table;
 import dev.corrosion.discovery.writer.WantedRow;
-import dev.corrosion.sql.Untraced;
+import dev.corrosion.internal.ModuleSql;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
@@ -64,7 +64,7 @@ final class Agents {
     View read() {
         String self = corrosion.actorId().toString();
         long now = clock.millis();
-        List<Row> rows = Untraced.query(
+        List<Row> rows = ModuleSql.query(
                 corrosion,
                 Statement.of(
                         "SELECT node_id, updated_at FROM checks WHERE instance_id = ? AND updated_at >= ?",

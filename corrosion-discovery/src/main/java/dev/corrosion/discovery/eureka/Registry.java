@@ -6,7 +6,7 @@ import dev.corrosion.discovery.eureka.Instance.Name;
 import dev.corrosion.discovery.eureka.Registration.Origin;
 import dev.corrosion.discovery.eureka.Registration.State;
 import dev.corrosion.discovery.writer.CatalogWrite;
-import dev.corrosion.sql.Untraced;
+import dev.corrosion.internal.ModuleSql;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
@@ -67,7 +67,7 @@ final class Registry {
         private Rows(Name name) {
             this.name = name;
             this.ownKey = InstanceRows.key(namespace, name, self());
-            this.all = Untraced.query(corrosion, InstanceRows.select(namespace, name.id())).stream()
+            this.all = ModuleSql.query(corrosion, InstanceRows.select(namespace, name.id())).stream()
                     .map(InstanceRows::read)
                     .filter(row -> row.origin() != Origin.OTHER && row.name().equals(name))
                     .sorted(Registration.PRECEDENCE.reversed())

@@ -12,7 +12,7 @@ import dev.corrosion.discovery.foreign.ServiceColumns.Values;
 import dev.corrosion.discovery.writer.CatalogWrite;
 import dev.corrosion.discovery.writer.Table;
 import dev.corrosion.discovery.writer.WantedRow;
-import dev.corrosion.sql.Untraced;
+import dev.corrosion.internal.ModuleSql;
 import java.nio.charset.StandardCharsets;
 import java.time.Clock;
 import java.time.Duration;
@@ -85,7 +85,7 @@ final class ForeignServiceTable {
     }
 
     private List<Row> own(String columns) {
-        return Untraced.query(
+        return ModuleSql.query(
                 corrosion,
                 Statement.of(
                         "SELECT " + columns + " FROM services WHERE node_id = ? AND source = ?", nodeId(), source));
@@ -93,7 +93,7 @@ final class ForeignServiceTable {
 
     private List<Row> rows(String table, String id) {
         String own = table.equals("checks") ? " AND NOT " + Columns.IS_RULE : "";
-        return Untraced.query(
+        return ModuleSql.query(
                 corrosion, Statement.of("SELECT * FROM " + table + " c WHERE instance_id = ?" + own, instanceId(id)));
     }
 

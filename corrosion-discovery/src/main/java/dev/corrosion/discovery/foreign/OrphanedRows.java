@@ -5,7 +5,7 @@ import dev.corrosion.Row;
 import dev.corrosion.Statement;
 import dev.corrosion.discovery.catalog.CatalogTables;
 import dev.corrosion.discovery.writer.CatalogWrite;
-import dev.corrosion.sql.Untraced;
+import dev.corrosion.internal.ModuleSql;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -45,7 +45,7 @@ final class OrphanedRows implements Runnable {
     public void run() {
         try {
             Map<String, Long> absent = new HashMap<>();
-            for (Row row : Untraced.query(corrosion, ORPHANS)) {
+            for (Row row : ModuleSql.query(corrosion, ORPHANS)) {
                 String node = String.valueOf(row.get(0));
                 long runs = absences.getOrDefault(node, 0L) + 1;
                 absent.put(node, runs);

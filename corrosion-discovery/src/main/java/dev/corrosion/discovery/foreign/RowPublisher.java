@@ -10,8 +10,8 @@ import dev.corrosion.discovery.writer.CatalogWrite;
 import dev.corrosion.discovery.writer.Reconciler;
 import dev.corrosion.internal.BoundedMap;
 import dev.corrosion.internal.DeliveryScheduler;
+import dev.corrosion.internal.ModuleSql;
 import dev.corrosion.sql.FixedQuery;
-import dev.corrosion.sql.Untraced;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
@@ -112,7 +112,7 @@ final class RowPublisher {
                 .whereEqual("id")
                 .statement(corrosion.actorId().toString());
         return Flux.<Object>merge(
-                        corrosion.updates("services"), corrosion.updates("checks"), Untraced.live(corrosion, address))
+                        corrosion.updates("services"), corrosion.updates("checks"), ModuleSql.live(corrosion, address))
                 .contextWrite(DeliveryScheduler.context(Schedulers.immediate())); // most updates are of other nodes
     }
 

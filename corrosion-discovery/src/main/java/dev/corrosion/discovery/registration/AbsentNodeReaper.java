@@ -13,9 +13,9 @@ import dev.corrosion.discovery.catalog.NodeAvailability;
 import dev.corrosion.discovery.catalog.RepeatedTask;
 import dev.corrosion.discovery.writer.CatalogWrite;
 import dev.corrosion.discovery.writer.Table;
+import dev.corrosion.internal.ModuleSql;
 import dev.corrosion.spring.internal.NodeLifecycle;
 import dev.corrosion.sql.MemberQueries;
-import dev.corrosion.sql.Untraced;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -129,7 +129,7 @@ public final class AbsentNodeReaper implements AutoCloseable {
             absentSince.clear();
             return;
         }
-        NodeAvailability nodes = NodeAvailability.of(Untraced.query(corrosion, MemberQueries.STATES));
+        NodeAvailability nodes = NodeAvailability.of(ModuleSql.query(corrosion, MemberQueries.DETAILS));
         Set<String> absent = nodesWithRows();
         absent.removeIf(node -> isPresent(node, nodes));
         absentSince.keySet().retainAll(absent);
@@ -167,7 +167,7 @@ public final class AbsentNodeReaper implements AutoCloseable {
     }
 
     private boolean decidesOnClients(String node, boolean lowest) {
-        List<Row> successor = Untraced.query(corrosion, Statement.of(SUCCESSOR, node, CLIENT_SECONDS * 1000));
+        List<Row> successor = ModuleSql.query(corrosion, Statement.of(SUCCESSOR, node, CLIENT_SECONDS * 1000));
         return successor.isEmpty()
                 ? lowest
                 : corrosion.actorId().toString().equals(successor.get(0).getString("id"));
@@ -220,7 +220,7 @@ public final class AbsentNodeReaper implements AutoCloseable {
                 "SELECT 1 FROM services WHERE node_id = ? AND source = ? LIMIT 1", node, CatalogTables.EUREKA);
         Duration least = standing == Standing.KEPT
                 ? KEPT_REAP_AFTER
-                : Untraced.query(corrosion, leases).isEmpty() ? Duration.ZERO : EUREKA_REAP_AFTER;
+                : ModuleSql.query(corrosion, leases).isEmpty() ? Duration.ZERO : EUREKA_REAP_AFTER;
         return reapAfter.compareTo(least) < 0 ? least : reapAfter;
     }
 
@@ -234,7 +234,7 @@ public final class AbsentNodeReaper implements AutoCloseable {
     }
 
     private Set<String> nodesWithRows() {
-        return Untraced.query(
+        return ModuleSql.query(
                         corrosion,
                         Statement.of("SELECT node_id FROM services UNION SELECT node_id FROM machines "
                                 + "UNION SELECT node_id FROM checks WHERE " + OF_INSTANCE))

@@ -10,19 +10,19 @@ import dev.corrosion.Row;
 import dev.corrosion.Statement;
 import dev.corrosion.TableUpdate;
 import dev.corrosion.WriteResult;
-import dev.corrosion.client.CorrosionClient;
 import dev.corrosion.discovery.ServiceStatus;
 import dev.corrosion.discovery.catalog.CatalogTables;
 import dev.corrosion.discovery.writer.CatalogWrite;
 import dev.corrosion.discovery.writer.Table;
 import dev.corrosion.discovery.writer.WantedRow;
 import dev.corrosion.internal.AddressText;
+import dev.corrosion.internal.AgentSession;
 import dev.corrosion.internal.DiskWait;
+import dev.corrosion.internal.ModuleSql;
 import dev.corrosion.internal.NodeInternals;
 import dev.corrosion.internal.Pool;
 import dev.corrosion.spring.internal.NodeLifecycle;
 import dev.corrosion.sql.FixedQuery;
-import dev.corrosion.sql.Untraced;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -103,7 +103,7 @@ final class ApplicationRows {
     private final Corrosion impatient;
 
     /** Client of the agent; null if this application has its own node. */
-    private final @Nullable CorrosionClient client;
+    private final @Nullable AgentSession client;
 
     /** Start time of the run for which the row of the machine was last written. */
     private volatile long writtenRun;
@@ -115,7 +115,7 @@ final class ApplicationRows {
         this.machine = machine;
         this.host = host;
         this.wanted = wanted;
-        this.client = corrosion instanceof CorrosionClient agent ? agent : null;
+        this.client = NodeInternals.of(corrosion).agent().orElse(null);
         this.impatient = client == null ? corrosion : client.withoutWaiting();
         this.addresses =
                 machine.addresses().equals(Machine.currentAddresses()) ? Machine::currentAddresses : machine::addresses;
@@ -353,7 +353,7 @@ final class ApplicationRows {
 
     /** Returns whether rows can be written now. False if this application uses an agent and none answers. */
     boolean isConnected() {
-        return client == null || client.connection().agent().isPresent();
+        return client == null || client.isConnected();
     }
 
     /** Returns why the node refuses all writes, if it does. */
@@ -400,7 +400,7 @@ final class ApplicationRows {
         if (client != null) {
             // The agent may have many clients: they share one query, instead of one for the rows of each.
             return Flux.merge(
-                    Untraced.call(() -> client.updates("services")).filter(this::concernsOwnRow),
+                    client.updates("services").filter(this::concernsOwnRow),
                     client.connections().switchMap(agent -> nodeAddresses(agent.toString())),
                     interfaces,
                     Flux.interval(CLIENT_CHECK_INTERVAL, Pool.elastic()));
@@ -411,8 +411,8 @@ final class ApplicationRows {
                 .map(members -> nodeId())
                 .distinctUntilChanged()
                 .switchMap(id -> Flux.merge(
-                        Untraced.live(corrosion, ownInstancesQuery()),
-                        Untraced.live(corrosion, ownMachineQuery()),
+                        ModuleSql.live(corrosion, ownInstancesQuery()),
+                        ModuleSql.live(corrosion, ownMachineQuery()),
                         nodeAddresses(id)));
         return Flux.merge(ofNode, interfaces);
     }
@@ -425,7 +425,7 @@ final class ApplicationRows {
     }
 
     private Flux<List<Row>> nodeAddresses(String nodeId) {
-        return Untraced.live(
+        return ModuleSql.live(
                 corrosion,
                 FixedQuery.select("host, port", "corrosion_members")
                         .whereEqual("id")
@@ -444,7 +444,9 @@ final class ApplicationRows {
     }
 
     private @Nullable Row storedMachine() {
-        return Untraced.query(corrosion, ownMachineQuery()).stream().findFirst().orElse(null);
+        return ModuleSql.query(corrosion, ownMachineQuery()).stream()
+                .findFirst()
+                .orElse(null);
     }
 
     /** Returns the columns of the machine that are kept up to date while the application runs. */

@@ -1,16 +1,16 @@
 package dev.corrosion.discovery.registration;
 
-import dev.corrosion.ActorId;
 import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.Internal;
 import dev.corrosion.WriteResult;
-import dev.corrosion.client.CorrosionClient;
 import dev.corrosion.discovery.ServiceStatus;
 import dev.corrosion.discovery.catalog.LiveCatalog;
 import dev.corrosion.discovery.registration.ApplicationRows.DeregistrationResult;
 import dev.corrosion.discovery.registration.WantedInstance.Phase;
 import dev.corrosion.discovery.writer.Reconciler;
+import dev.corrosion.internal.AgentSession;
+import dev.corrosion.internal.NodeInternals;
 import dev.corrosion.internal.Pool;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -92,9 +92,11 @@ public final class CorrosionServiceRegistry implements ServiceRegistry<Corrosion
         this.rows = new ApplicationRows(corrosion, machine, host, this::registered);
         this.reconciler = new Reconciler<>(
                 "registrations of this application", Pool.elastic(), (ids, all, requested) -> restoreRows());
-        this.nodeShortId = corrosion instanceof CorrosionClient client
-                ? new ActorId(client.id()).shortId()
-                : corrosion.actorId().shortId();
+        this.nodeShortId = NodeInternals.of(corrosion)
+                .agent()
+                .map(AgentSession::clientId)
+                .orElseGet(corrosion::actorId)
+                .shortId();
         try {
             rows.deleteOutdatedRows();
         } catch (CorrosionException e) {

@@ -1,8 +1,8 @@
 package dev.corrosion.discovery.registration;
 
 import dev.corrosion.Corrosion;
-import dev.corrosion.client.CorrosionClient;
 import dev.corrosion.internal.FailureLog;
+import dev.corrosion.internal.NodeInternals;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.function.Supplier;
@@ -26,7 +26,7 @@ final class CurrentHost implements Supplier<String> {
     /** Returns a search that follows the address of the application's own node, if that is the given host. */
     static Supplier<String> followingNode(Corrosion corrosion, String host) {
         // An agent may run on another machine, or be replaced by one that does.
-        return !(corrosion instanceof CorrosionClient) && host.equals(nodeHost(corrosion))
+        return NodeInternals.of(corrosion).agent().isEmpty() && host.equals(nodeHost(corrosion))
                 ? () -> nodeHost(corrosion)
                 : () -> host;
     }

@@ -5,12 +5,12 @@ import dev.corrosion.CorrosionException;
 import dev.corrosion.Row;
 import dev.corrosion.Statement;
 import dev.corrosion.WriteResult;
-import dev.corrosion.client.CorrosionClient;
 import dev.corrosion.discovery.catalog.InstanceKey;
 import dev.corrosion.discovery.writer.CatalogWrite;
 import dev.corrosion.discovery.writer.Table;
 import dev.corrosion.discovery.writer.WantedRow;
-import dev.corrosion.sql.Untraced;
+import dev.corrosion.internal.ModuleSql;
+import dev.corrosion.internal.NodeInternals;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -85,9 +85,8 @@ final class OwnedRow {
             if (!permitted.getAsBoolean()) {
                 return Optional.empty();
             }
-            if (corrosion instanceof CorrosionClient client) {
-                delete(new CatalogWrite()).commitOnDisconnect(client, instanceId);
-            }
+            NodeInternals.of(corrosion).agent().ifPresent(agent -> delete(new CatalogWrite())
+                    .commitOnDisconnect(agent, instanceId));
             sent = columns;
             WriteResult result =
                     delete(new CatalogWrite().put(wanted), obsolete).commit(corrosion);
@@ -141,7 +140,7 @@ final class OwnedRow {
     private Map<String, Row> read(Corrosion corrosion) {
         List<String> keys = keys();
         Map<String, Row> rows = new HashMap<>();
-        Untraced.query(
+        ModuleSql.query(
                         corrosion,
                         Statement.of(
                                 "SELECT * FROM services WHERE instance_id IN " + list(keys.size()), keys.toArray()))

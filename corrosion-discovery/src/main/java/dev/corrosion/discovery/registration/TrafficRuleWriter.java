@@ -9,15 +9,14 @@ import dev.corrosion.Statement;
 import dev.corrosion.TableUpdate;
 import dev.corrosion.client.traffic.Target.Instance;
 import dev.corrosion.client.traffic.TrafficRule;
-import dev.corrosion.discovery.catalog.CatalogTables;
 import dev.corrosion.discovery.catalog.Columns;
 import dev.corrosion.discovery.writer.CatalogWrite;
 import dev.corrosion.discovery.writer.Reconciler;
 import dev.corrosion.discovery.writer.WantedRow;
+import dev.corrosion.internal.ModuleSql;
 import dev.corrosion.internal.Pool;
 import dev.corrosion.spring.internal.NodeLifecycle;
 import dev.corrosion.sql.MemberQueries;
-import dev.corrosion.sql.Untraced;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -131,7 +130,7 @@ public final class TrafficRuleWriter implements AutoCloseable {
         List<TrafficRule> rules = TrafficRule.read(corrosion);
         watch(!rules.isEmpty());
         Map<String, Row> rows = new HashMap<>();
-        Untraced.query(corrosion, Statement.of("SELECT * FROM checks WHERE check_id = ?", CHECK))
+        ModuleSql.query(corrosion, Statement.of("SELECT * FROM checks WHERE check_id = ?", CHECK))
                 .forEach(row -> rows.put(Columns.text(row, "instance_id"), row));
         CatalogWrite write = new CatalogWrite();
         if (!rules.isEmpty()) {
@@ -151,7 +150,7 @@ public final class TrafficRuleWriter implements AutoCloseable {
     /** Writes missing and outdated rows, and leaves in {@code rows} those that no rule needs. */
     private void put(List<TrafficRule> rules, Map<String, Row> rows, Cause cause, CatalogWrite write) {
         String self = corrosion.actorId().toString();
-        Set<String> present = Untraced.query(corrosion, MemberQueries.STATES).stream()
+        Set<String> present = ModuleSql.query(corrosion, MemberQueries.DETAILS).stream()
                 .filter(member -> "ALIVE".equals(member.get("state")) || "SUSPECT".equals(member.get("state")))
                 .map(member -> Columns.text(member, "id"))
                 .collect(Collectors.toSet());

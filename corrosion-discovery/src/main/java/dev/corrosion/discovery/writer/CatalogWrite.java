@@ -8,7 +8,8 @@ import dev.corrosion.Statement;
 import dev.corrosion.WriteResult;
 import dev.corrosion.client.CorrosionClient;
 import dev.corrosion.discovery.ServiceStatus;
-import dev.corrosion.sql.Untraced;
+import dev.corrosion.internal.AgentSession;
+import dev.corrosion.internal.ModuleSql;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -83,17 +84,17 @@ public final class CatalogWrite {
     public WriteResult commit(Corrosion corrosion) {
         return statements.isEmpty()
                 ? new WriteResult(corrosion.actorId(), 0, List.of())
-                : Untraced.write(corrosion, toArray());
+                : ModuleSql.write(corrosion, toArray());
     }
 
     /** Commits the changes, and waits until other members have stored them. */
     public AcknowledgedWrite commit(Corrosion corrosion, Acknowledgement wanted) {
-        return Untraced.write(corrosion, wanted, toArray());
+        return ModuleSql.write(corrosion, wanted, toArray());
     }
 
     /** Lets the agent commit the changes when this process is gone; see {@link CorrosionClient#onDisconnect}. */
-    public void commitOnDisconnect(CorrosionClient client, String key) {
-        client.onDisconnectOrMove(key, toArray());
+    public void commitOnDisconnect(AgentSession agent, String key) {
+        agent.onDisconnectOrMove(key, toArray());
     }
 
     private Statement[] toArray() {

@@ -21,6 +21,7 @@ import dev.corrosion.discovery.catalog.Port;
 import dev.corrosion.discovery.registration.CorrosionRegistration;
 import dev.corrosion.discovery.registration.CorrosionServiceRegistry;
 import dev.corrosion.http.autoconfigure.HttpServerLifecycle;
+import dev.corrosion.internal.NodeInternals;
 import dev.corrosion.internal.PositionSupport;
 import dev.corrosion.spring.CorrosionTemplate;
 import dev.corrosion.spring.autoconfigure.EarlyAgent;
@@ -94,7 +95,7 @@ class AgentClientTests {
     }
 
     private static PositionSupport support(Corrosion corrosion) {
-        return corrosion instanceof CorrosionClient client ? client.positionSupport() : (PositionSupport) corrosion;
+        return NodeInternals.of(corrosion);
     }
 
     private final List<Observed> observed = new ArrayList<>();

@@ -8,7 +8,7 @@ import dev.corrosion.discovery.catalog.Columns;
 import dev.corrosion.discovery.catalog.Shares;
 import dev.corrosion.discovery.entries.CatalogEntities.Instance;
 import dev.corrosion.discovery.entries.CatalogEntities.Node;
-import dev.corrosion.sql.Untraced;
+import dev.corrosion.internal.ModuleSql;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -41,7 +41,7 @@ public final class CatalogReader {
     }
 
     public List<Node> nodes() {
-        return Untraced.query(corrosion, Statement.of(NODES)).stream()
+        return ModuleSql.query(corrosion, Statement.of(NODES)).stream()
                 .map(row -> EntityMapper.node(row, standing(row)))
                 .toList();
     }
@@ -55,7 +55,7 @@ public final class CatalogReader {
     }
 
     private List<Instance> read(String condition, Map<String, String> parameters) {
-        List<Row> rows = Untraced.query(corrosion, Statement.of(INSTANCES.replace("%s", condition), parameters));
+        List<Row> rows = ModuleSql.query(corrosion, Statement.of(INSTANCES.replace("%s", condition), parameters));
         if (rows.isEmpty()) {
             return List.of();
         }

@@ -6,8 +6,8 @@ import dev.corrosion.discovery.CorrosionDiscovery;
 import dev.corrosion.discovery.FewerAutoConfigurations;
 import dev.corrosion.discovery.ServiceRows;
 import dev.corrosion.discovery.catalog.CatalogTables;
+import dev.corrosion.internal.ModuleSql;
 import dev.corrosion.spring.position.Positions;
-import dev.corrosion.sql.Untraced;
 import dev.corrosion.test.TestCluster;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -95,7 +95,7 @@ final class Fleet implements AutoCloseable {
         for (int i = 0; i < SHOPS.size(); i++) {
             Corrosion node = cluster.nodes().get(i).corrosion();
             String name = SHOPS.get(i);
-            Untraced.write(
+            ModuleSql.write(
                     node,
                     ServiceRows.instance(node, name, name, port(shops.get(i))),
                     ServiceRows.set(name, "host = '127.0.0.1'"));

@@ -4,8 +4,8 @@ import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.Statement;
 import dev.corrosion.delivery.DeliveryTables;
+import dev.corrosion.internal.ModuleSql;
 import dev.corrosion.spring.listener.SharedCalls;
-import dev.corrosion.sql.Untraced;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
@@ -64,7 +64,7 @@ public final class ListenerMetrics implements MeterBinder {
 
     private double failed(String listener) {
         try {
-            return Untraced.query(
+            return ModuleSql.query(
                             corrosion,
                             Statement.of(
                                     "SELECT count(*) AS failed FROM " + DeliveryTables.FAILED

@@ -5,7 +5,7 @@ import dev.corrosion.Row;
 import dev.corrosion.Statement;
 import dev.corrosion.client.CorrosionClient;
 import dev.corrosion.client.catalog.CatalogViews;
-import dev.corrosion.sql.Untraced;
+import dev.corrosion.internal.ModuleSql;
 import java.util.List;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
@@ -34,7 +34,7 @@ public final class EarlyAgent {
         String name = binder.bind("spring.application.name", String.class).orElse("application");
         try (CorrosionClient client = CorrosionClient.connect(CorrosionAgentClientAutoConfiguration.options(
                 properties, String.valueOf(name), () -> EarlyOptions.bundles(binder, resources)))) {
-            return Untraced.query(client, CatalogViews.withRefusals(statement, client::refusedPorts));
+            return ModuleSql.query(client, CatalogViews.withRefusals(statement, client::refusedPorts));
         }
     }
 }

@@ -2,8 +2,9 @@ package dev.corrosion.spring.autoconfigure;
 
 import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionException;
-import dev.corrosion.client.CorrosionClient;
+import dev.corrosion.internal.AgentSession;
 import dev.corrosion.internal.Errors;
+import dev.corrosion.internal.NodeInternals;
 import dev.corrosion.internal.Pool;
 import dev.corrosion.internal.Threads;
 import dev.corrosion.internal.Ticks;
@@ -175,8 +176,10 @@ final class NodeSupervisor implements ApplicationListener<ApplicationEvent>, Sma
     private boolean mayRecover(Phase phase) {
         return (phase == Phase.RUNNERS || phase == Phase.OPEN)
                 && delay == 0
-                && !(corrosion instanceof CorrosionClient client
-                        && client.connection().agent().isEmpty())
+                && NodeInternals.of(corrosion)
+                        .agent()
+                        .map(AgentSession::isConnected)
+                        .orElse(true)
                 && nodes().noneMatch(RestartableCorrosion::hasDiskFailure);
     }
 

@@ -5,7 +5,6 @@ import dev.corrosion.CorrosionException;
 import dev.corrosion.Internal;
 import dev.corrosion.Statement;
 import dev.corrosion.SubscriptionPlan;
-import dev.corrosion.client.CorrosionClient;
 import dev.corrosion.delivery.CorrosionDeliveryNode;
 import dev.corrosion.delivery.DeliveryOptions;
 import dev.corrosion.delivery.DeliveryTables;
@@ -126,7 +125,7 @@ public final class CorrosionListeners implements NodeFollower, AutoCloseable {
     }
 
     private void requireNode(ListenerSettings settings) {
-        if (!settings.name().isEmpty() && corrosion() instanceof CorrosionClient) {
+        if (!settings.name().isEmpty() && NodeInternals.of(corrosion()).agent().isPresent()) {
             throw new CorrosionException("a listener with a name needs a node in the application, which uses an agent"
                     + " (corrosion.agent): remove the name, or remove corrosion.agent to run a node");
         }

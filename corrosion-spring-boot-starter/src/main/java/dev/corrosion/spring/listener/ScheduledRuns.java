@@ -3,7 +3,7 @@ package dev.corrosion.spring.listener;
 import dev.corrosion.Corrosion;
 import dev.corrosion.Row;
 import dev.corrosion.Statement;
-import dev.corrosion.sql.Untraced;
+import dev.corrosion.internal.ModuleSql;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -48,12 +48,12 @@ record ScheduledRuns(Corrosion node, String task, String gate) {
     }
 
     private boolean exists(String sql, Object... parameters) {
-        return !Untraced.query(node, Statement.of(sql, parameters)).isEmpty();
+        return !ModuleSql.query(node, Statement.of(sql, parameters)).isEmpty();
     }
 
     /** Returns the time from which the schedule counts; null before the first run. */
     @Nullable Instant last(Instant now) {
-        List<Row> rows = Untraced.query(
+        List<Row> rows = ModuleSql.query(
                 node,
                 Statement.of(
                         "SELECT requested_at FROM corrosion_scheduled_runs WHERE task = ? AND requested_at <= ?",

@@ -3,7 +3,7 @@ package dev.corrosion.spring.position;
 import dev.corrosion.ActorId;
 import dev.corrosion.Corrosion;
 import dev.corrosion.Member;
-import dev.corrosion.client.CorrosionClient;
+import dev.corrosion.internal.NodeInternals;
 import dev.corrosion.internal.PositionSupport;
 import dev.corrosion.spring.position.ClusterKeys.ClusterKey;
 import dev.corrosion.spring.position.Position.Write;
@@ -92,8 +92,8 @@ public final class Positions implements AutoCloseable {
     }
 
     private void add(String name, Corrosion node, boolean isUsed, Consumer<List<Member>> onMembers) {
-        Object offer = node instanceof CorrosionClient client ? client.positionSupport() : node;
-        if (offer instanceof PositionSupport support) {
+        NodeInternals support = NodeInternals.of(node);
+        if (support.isLocal() || support.agent().isPresent()) {
             CRC32 checksum = new CRC32();
             checksum.update(name.getBytes(StandardCharsets.UTF_8));
             Database database = new Database((int) checksum.getValue(), new DatabaseWaits(support, timeout), isUsed);

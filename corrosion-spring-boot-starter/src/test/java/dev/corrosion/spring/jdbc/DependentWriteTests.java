@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import static org.springframework.transaction.TransactionDefinition.PROPAGATION_REQUIRES_NEW;
 
 import dev.corrosion.Statement;
+import dev.corrosion.internal.CallOrigin;
 import dev.corrosion.internal.NodeInternals;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -40,7 +41,7 @@ class DependentWriteTests extends TransactionFixture {
     }
 
     private void submit(Statement... statements) {
-        writes.add(NodeInternals.of(node).submit(List.of(statements)));
+        writes.add(NodeInternals.of(node).submit(CallOrigin.APPLICATION, List.of(statements)));
     }
 
     @Test

@@ -8,8 +8,8 @@ import dev.corrosion.Acknowledgement;
 import dev.corrosion.Corrosion;
 import dev.corrosion.Statement;
 import dev.corrosion.WriteException;
+import dev.corrosion.internal.ModuleSql;
 import dev.corrosion.spring.CorrosionTemplate;
-import dev.corrosion.sql.Untraced;
 import java.time.Duration;
 import java.util.List;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
@@ -71,7 +71,7 @@ class HalfTransactionTests extends TransactionFixture {
                         assertAcknowledgementRefused(
                                 context.getBean(CorrosionTemplate.class).execute(BRIEFLY, todo)::block);
                         assertThat(NodeContext.titles(context)).isEmpty();
-                        Untraced.write(bean, BRIEFLY, todo); // as a deregistration does
+                        ModuleSql.write(bean, BRIEFLY, todo); // as a deregistration does
                     });
 
                     assertThat(NodeContext.titles(context)).containsExactly("kept");

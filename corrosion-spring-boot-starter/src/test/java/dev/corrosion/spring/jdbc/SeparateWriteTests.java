@@ -12,6 +12,7 @@ import dev.corrosion.Corrosion;
 import dev.corrosion.Statement;
 import dev.corrosion.WriteException;
 import dev.corrosion.WriteResult;
+import dev.corrosion.internal.CallOrigin;
 import dev.corrosion.internal.NodeInternals;
 import dev.corrosion.spring.ConstraintViolationException;
 import java.time.Duration;
@@ -261,7 +262,7 @@ class SeparateWriteTests extends TransactionFixture {
             Statement increment = Statement.of("UPDATE t SET n = n + 10 WHERE id = 'a'");
             CompletableFuture<?>[] queued = new CompletableFuture<?>[1];
             CompletableFuture.runAsync(
-                            () -> queued[0] = NodeInternals.of(node).submit(List.of(increment)),
+                            () -> queued[0] = NodeInternals.of(node).submit(CallOrigin.APPLICATION, List.of(increment)),
                             task -> new Thread(task).start())
                     .join();
             onOtherThread(jdbc.sql("INSERT INTO t VALUES (?, 0)").param("b")::update);

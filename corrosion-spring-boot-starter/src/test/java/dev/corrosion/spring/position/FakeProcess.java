@@ -11,6 +11,7 @@ import dev.corrosion.ActorId;
 import dev.corrosion.AwaitTimeoutException;
 import dev.corrosion.Corrosion;
 import dev.corrosion.Member;
+import dev.corrosion.internal.NodeInternals;
 import dev.corrosion.internal.PositionSupport;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -87,7 +88,7 @@ final class FakeProcess {
         private record Wait(ActorId actor, long version, CompletableFuture<Void> end) {}
 
         final ActorId id;
-        final Corrosion corrosion = mock(Corrosion.class, withSettings().extraInterfaces(PositionSupport.class));
+        final Corrosion corrosion = mock(Corrosion.class, withSettings().extraInterfaces(NodeInternals.class));
         private final Sinks.Many<List<Member>> members = Sinks.many().replay().latest();
         private final Map<ActorId, Long> applied = new HashMap<>();
         private final List<Wait> waits = new CopyOnWriteArrayList<>();
@@ -95,7 +96,8 @@ final class FakeProcess {
 
         Node(ActorId id) {
             this.id = id;
-            PositionSupport support = (PositionSupport) corrosion;
+            NodeInternals support = NodeInternals.of(corrosion);
+            when(support.isLocal()).thenReturn(true);
             when(corrosion.actorId()).thenReturn(id);
             when(corrosion.members()).thenReturn(members.asFlux());
             when(support.awaited(any(), anyLong(), any()))

@@ -8,10 +8,10 @@ import dev.corrosion.config.ConfigUpdates.Events;
 import dev.corrosion.internal.BackOff;
 import dev.corrosion.internal.DiskWait;
 import dev.corrosion.internal.FailureLog;
+import dev.corrosion.internal.ModuleSql;
 import dev.corrosion.internal.NodeInternals;
 import dev.corrosion.internal.Pool;
 import dev.corrosion.spring.internal.NodeFollower;
-import dev.corrosion.sql.Untraced;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -177,7 +177,7 @@ final class ConfigRefresher implements NodeFollower {
 
     private Disposable follow(ConfigSelection selection, Scheduler thread) {
         FailureLog failures = new FailureLog(log);
-        return Untraced.live(corrosion, ConfigTable.watchQuery(selection.namespace()))
+        return ModuleSql.live(corrosion, ConfigTable.watchQuery(selection.namespace()))
                 .delaySubscription(lacksRows ? caughtUp(selection) : Flux.empty())
                 .onBackpressureLatest()
                 .publishOn(thread, 1)
@@ -197,7 +197,7 @@ final class ConfigRefresher implements NodeFollower {
     private Flux<?> caughtUp(ConfigSelection selection) {
         return Flux.merge(
                 corrosion.syncStates().filter(SyncState::synced),
-                Untraced.live(corrosion, ConfigTable.watchQuery(selection.namespace()))
+                ModuleSql.live(corrosion, ConfigTable.watchQuery(selection.namespace()))
                         .skip(1)
                         .filter(rows -> corrosion.unavailable().isEmpty()));
     }
@@ -217,7 +217,7 @@ final class ConfigRefresher implements NodeFollower {
         for (ConfigSelection selection : selections) {
             rows.put(
                     selection.namespace(),
-                    Untraced.query(corrosion, ConfigTable.query(selection.namespace())).stream()
+                    ModuleSql.query(corrosion, ConfigTable.query(selection.namespace())).stream()
                             .map(Entry::of)
                             .filter(selection::concerns)
                             .toList());

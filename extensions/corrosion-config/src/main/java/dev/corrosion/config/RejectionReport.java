@@ -3,10 +3,11 @@ package dev.corrosion.config;
 import dev.corrosion.Corrosion;
 import dev.corrosion.NodeStatus;
 import dev.corrosion.Statement;
-import dev.corrosion.client.CorrosionClient;
 import dev.corrosion.internal.AddressText;
+import dev.corrosion.internal.AgentSession;
 import dev.corrosion.internal.FailureLog;
-import dev.corrosion.sql.Untraced;
+import dev.corrosion.internal.ModuleSql;
+import dev.corrosion.internal.NodeInternals;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.time.Instant;
@@ -28,6 +29,7 @@ final class RejectionReport {
     private static final Logger log = LoggerFactory.getLogger(RejectionReport.class);
 
     private final Corrosion corrosion;
+    private final @Nullable AgentSession agent;
     private final String application;
 
     /** Whether the table may have a row of this instance. A node may have left one in its last run. */
@@ -36,9 +38,10 @@ final class RejectionReport {
     private final FailureLog failures = new FailureLog(log);
 
     RejectionReport(Corrosion corrosion, String application) {
-        this.corrosion = corrosion instanceof CorrosionClient client ? client.withoutWaiting() : corrosion;
+        this.agent = NodeInternals.of(corrosion).agent().orElse(null);
+        this.corrosion = agent == null ? corrosion : agent.withoutWaiting();
         this.application = application;
-        this.mayExist = !(corrosion instanceof CorrosionClient);
+        this.mayExist = agent == null;
     }
 
     /** Writes the row, or removes it if there is no rejection. Never throws. */
@@ -62,17 +65,17 @@ final class RejectionReport {
     private void write(Rejection rejection) {
         NodeStatus node = corrosion.status();
         String instance = AddressText.of(node.address());
-        if (corrosion instanceof CorrosionClient client) {
-            client.onDisconnect(RejectionReport.class.getName(), deletion());
+        if (agent != null) {
+            agent.onDisconnect(RejectionReport.class.getName(), deletion());
             instance = "process " + ProcessHandle.current().pid() + " on "
-                    + client.localAddress()
+                    + agent.localAddress()
                             .filter(address -> !address.isLoopbackAddress())
                             .map(InetAddress::getHostAddress)
                             .orElse(node.address().getHostString());
         }
         Instant now = Instant.now();
         mayExist = true;
-        Untraced.write(
+        ModuleSql.write(
                 corrosion,
                 Statement.of(
                         "DELETE FROM config_rejections WHERE valid_until < ?",
@@ -90,12 +93,12 @@ final class RejectionReport {
 
     /** Reads first, since write rules may refuse even a statement that changes nothing. */
     private void remove() {
-        if (!Untraced.query(corrosion, Statement.of("SELECT 1 FROM config_rejections WHERE id = ?", id()))
+        if (!ModuleSql.query(corrosion, Statement.of("SELECT 1 FROM config_rejections WHERE id = ?", id()))
                 .isEmpty()) {
-            Untraced.write(corrosion, deletion());
+            ModuleSql.write(corrosion, deletion());
         }
-        if (corrosion instanceof CorrosionClient client) {
-            client.onDisconnect(RejectionReport.class.getName());
+        if (agent != null) {
+            agent.onDisconnect(RejectionReport.class.getName());
         }
         mayExist = false;
     }
@@ -105,6 +108,6 @@ final class RejectionReport {
     }
 
     private String id() {
-        return (corrosion instanceof CorrosionClient client ? client.id() : corrosion.actorId()) + "/" + application;
+        return (agent == null ? corrosion.actorId() : agent.clientId()) + "/" + application;
     }
 }

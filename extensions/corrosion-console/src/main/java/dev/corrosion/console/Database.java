@@ -25,8 +25,8 @@ final class Database {
     private final DataSource source;
 
     Database(Corrosion corrosion) {
-        source = NodeInternals.serverDataSource(
-                corrosion, DataSourceOptions.defaults().withWaitTimeout(Duration.ofSeconds(SECONDS)));
+        source = NodeInternals.of(corrosion)
+                .serverDataSource(DataSourceOptions.defaults().withWaitTimeout(Duration.ofSeconds(SECONDS)));
     }
 
     Connection connect() throws SQLException {

@@ -7,8 +7,8 @@ import dev.corrosion.NodeActivity;
 import dev.corrosion.NodeStatus;
 import dev.corrosion.http.ApiExtension.Call;
 import dev.corrosion.internal.AddressText;
+import dev.corrosion.internal.ModuleSql;
 import dev.corrosion.sql.MemberQueries;
-import dev.corrosion.sql.Untraced;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -53,7 +53,7 @@ record MemberList(Corrosion corrosion, Supplier<NodeStatus> source) {
 
     private Member self(NodeStatus status) {
         // The status lacks the region of this node. This query is answered from memory, even if the disk fails.
-        String region = Untraced.query(corrosion, MemberQueries.DETAILS).stream()
+        String region = ModuleSql.query(corrosion, MemberQueries.DETAILS).stream()
                 .filter(row -> status.actorId().toString().equals(row.get("id")))
                 .map(row -> Objects.toString(row.get("region"), ""))
                 .findAny()

@@ -5,12 +5,12 @@ import dev.corrosion.Statement;
 import dev.corrosion.SyncState;
 import dev.corrosion.client.protocol.AgentMessage;
 import dev.corrosion.client.protocol.Operation;
+import dev.corrosion.internal.ModuleSql;
 import dev.corrosion.internal.NodeInternals;
 import dev.corrosion.internal.access.ApplicationWrites;
 import dev.corrosion.internal.access.Caller;
 import dev.corrosion.internal.access.ReadAccess;
 import dev.corrosion.internal.access.RefusedException;
-import dev.corrosion.sql.Untraced;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -95,7 +95,7 @@ final class ClientSessions implements AutoCloseable {
         Statement[] marked = ApplicationWrites.mark(caller, statements).toArray(Statement[]::new);
         Mono<?> write = Mono.defer(() -> sessions.containsKey(client)
                         ? Mono.empty()
-                        : writersFor(statements).call(() -> Untraced.write(corrosion, marked)))
+                        : writersFor(statements).call(() -> ModuleSql.write(corrosion, marked)))
                 .retryWhen(Retry.backoff(CLEANUP_ATTEMPTS, CLEANUP_DELAY)
                         .filter(e -> !(e.getCause() instanceof RefusedException))
                         .doBeforeRetryAsync(retry -> whenWritable()));

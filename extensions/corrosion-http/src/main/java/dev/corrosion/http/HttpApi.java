@@ -123,8 +123,8 @@ public final class HttpApi implements ApiHandler, AutoCloseable {
         Gate probes = new Gate(MAX_SLOW, "max concurrency limit reached");
         Gate expensive = new Gate(MAX_SLOW, "max concurrency limit reached");
         Gate streams = new Gate(limits.streams(), "limit of " + limits.streams() + " open streams reached");
-        DataSource database = NodeInternals.serverDataSource(
-                corrosion, DataSourceOptions.defaults().withWaitTimeout(WAIT_FOR_READER));
+        DataSource database = NodeInternals.of(corrosion)
+                .serverDataSource(DataSourceOptions.defaults().withWaitTimeout(WAIT_FOR_READER));
         ReadAccess authorizer = new ReadAccess(corrosion, database);
         subscriptions = new Subscriptions(corrosion, authorizer, workers, streams, options);
         updates = new Updates(corrosion, workers, streams);

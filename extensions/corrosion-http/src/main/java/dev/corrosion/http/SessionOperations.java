@@ -8,7 +8,7 @@ import dev.corrosion.Operations;
 import dev.corrosion.Row;
 import dev.corrosion.Statement;
 import dev.corrosion.client.protocol.Operation;
-import dev.corrosion.internal.PositionSupport;
+import dev.corrosion.internal.NodeInternals;
 import dev.corrosion.internal.SpooledRows;
 import dev.corrosion.internal.access.ApplicationWrites;
 import dev.corrosion.internal.access.Caller;
@@ -62,7 +62,7 @@ final class SessionOperations {
                     () -> new SpooledRows(room),
                     rows -> workers.call(() -> {
                                 reading.requireRowsOrColumns(caller, query.statement());
-                                rows.fill(corrosion, query.statement());
+                                NodeInternals.of(corrosion).spool(query.statement(), rows);
                                 return rows;
                             })
                             .flatMapMany(this::parts),
@@ -150,14 +150,8 @@ final class SessionOperations {
         if (!caller.has(Scope.WRITE)) { // a writer waits for its own transactions
             caller.require(Scope.READ);
         }
-        if (corrosion instanceof PositionSupport node) {
-            return Mono.fromFuture(node.awaited(wait.actorId(), wait.version(), wait.timeout()))
-                    .flux();
-        }
-        return callForLong(() -> {
-            corrosion.await(wait.actorId(), wait.version(), wait.timeout());
-            return null;
-        });
+        return Mono.fromFuture(NodeInternals.of(corrosion).awaited(wait.actorId(), wait.version(), wait.timeout()))
+                .flux();
     }
 
     /** Runs a task that waits for other nodes, and must not occupy a thread for the database. */

@@ -2,10 +2,10 @@ package dev.corrosion.http;
 
 import dev.corrosion.Corrosion;
 import dev.corrosion.Statement;
+import dev.corrosion.internal.ModuleSql;
 import dev.corrosion.internal.access.Caller;
 import dev.corrosion.internal.access.Scope;
 import dev.corrosion.sql.SqlNames;
-import dev.corrosion.sql.Untraced;
 import java.util.ArrayList;
 import java.util.List;
 import reactor.core.publisher.Mono;
@@ -78,7 +78,7 @@ final class TableStats {
         long total = 0;
         for (String table : tables) {
             if (replicated.stream().anyMatch(name -> SqlNames.same(name, table))) {
-                total += Untraced.query(corrosion, Statement.of("SELECT count(*) AS n FROM " + SqlNames.quote(table)))
+                total += ModuleSql.query(corrosion, Statement.of("SELECT count(*) AS n FROM " + SqlNames.quote(table)))
                         .get(0)
                         .getLong("n");
             } else {

@@ -6,6 +6,7 @@ import dev.corrosion.OverloadedException;
 import dev.corrosion.Statement;
 import dev.corrosion.WriteException;
 import dev.corrosion.WriteResult;
+import dev.corrosion.internal.CallOrigin;
 import dev.corrosion.internal.NodeInternals;
 import dev.corrosion.internal.access.ApplicationWrites;
 import dev.corrosion.internal.access.Caller;
@@ -79,7 +80,7 @@ final class Transactions {
     private @Nullable CompletableFuture<WriteResult> submit(List<Statement> statements) {
         CompletableFuture<WriteResult> written = null;
         try {
-            written = NodeInternals.of(corrosion).submit(statements);
+            written = NodeInternals.of(corrosion).submit(CallOrigin.APPLICATION, statements);
         } finally {
             if (written == null) {
                 direct.release();

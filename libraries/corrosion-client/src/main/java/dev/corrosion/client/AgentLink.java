@@ -6,11 +6,11 @@ import dev.corrosion.CorrosionException;
 import dev.corrosion.Statement;
 import dev.corrosion.client.protocol.Operation;
 import dev.corrosion.internal.BackOff;
+import dev.corrosion.internal.CallOrigin;
 import dev.corrosion.internal.Errors;
 import dev.corrosion.internal.NoAgentException;
 import dev.corrosion.internal.PositionSupport;
 import dev.corrosion.internal.Threads;
-import dev.corrosion.sql.Untraced;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.URI;
@@ -290,22 +290,23 @@ final class AgentLink implements PositionSupport, AutoCloseable {
     }
 
     /** Like {@link #requireConnection}, to an agent that has the writes of this client. */
-    Mono<AgentConnection> withOwnWrites() {
-        return requireConnection().flatMap(after(written::require)).retryWhen(Retries.whenDisconnected());
+    Mono<AgentConnection> withOwnWrites(CallOrigin origin) {
+        return requireConnection().flatMap(after(origin, written::require)).retryWhen(Retries.whenDisconnected());
     }
 
     /** Like {@link #connection}, to an agent that has what this client has written and its subscribers have received. */
-    Mono<AgentConnection> caughtUp() {
-        return connection().flatMap(after(open -> Mono.whenDelayError(written.await(open), seen.await(open))
+    Mono<AgentConnection> caughtUp(CallOrigin origin) {
+        return connection().flatMap(after(origin, open -> Mono.whenDelayError(written.await(open), seen.await(open))
                 .onErrorComplete())); // the connection is lost, which the caller notices
     }
 
     /**
-     * Waits for versions on behalf of this thread. A module must follow the cluster, so it only waits until the agent has {@linkplain
+     * Waits for versions. A module must follow the cluster, so it only waits until the agent has {@linkplain
      * AgentConnection#settled settled}. It still counts as waiting, so that a loss fails no call of the application long afterwards.
      */
-    private Function<AgentConnection, Mono<AgentConnection>> after(Function<AgentConnection, Mono<Void>> arrival) {
-        return Untraced.isApplication()
+    private Function<AgentConnection, Mono<AgentConnection>> after(
+            CallOrigin origin, Function<AgentConnection, Mono<Void>> arrival) {
+        return origin != CallOrigin.MODULE
                 ? open -> arrival.apply(open)
                         .then(Mono.fromFuture(observer::beforeSql, true))
                         .thenReturn(open)

@@ -4,7 +4,6 @@ import dev.corrosion.Backup;
 import dev.corrosion.BackupProgress;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.client.protocol.Operation.BackupPart;
-import dev.corrosion.internal.BackupChecksum;
 import dev.corrosion.internal.Directories;
 import dev.corrosion.internal.FileMode;
 import dev.corrosion.internal.Sha256;

@@ -22,13 +22,13 @@ import dev.corrosion.TableUpdate;
 import dev.corrosion.WriteResult;
 import dev.corrosion.client.protocol.AgentMessage;
 import dev.corrosion.client.protocol.Operation;
+import dev.corrosion.internal.CallOrigin;
+import dev.corrosion.internal.NodeInternals;
 import dev.corrosion.internal.Pool;
-import dev.corrosion.internal.PositionSupport;
 import dev.corrosion.internal.PositionSupport.Observer;
 import dev.corrosion.internal.SpooledRows;
 import dev.corrosion.internal.UnflushedWriteException;
 import dev.corrosion.sql.ParameterBinder;
-import dev.corrosion.sql.Untraced;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -47,7 +47,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
-import org.reactivestreams.Publisher;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
@@ -66,7 +65,7 @@ import reactor.core.scheduler.Schedulers;
  *
  * <p>{@link #dataSource} and {@link #revoke} are not available.
  */
-public final class CorrosionClient implements Corrosion {
+public final class CorrosionClient implements Corrosion, NodeInternals.Provider {
 
     private static final long CHECK_MILLIS = 50;
     private static final Duration MAX_ROUND_TRIP = Duration.ofSeconds(2);
@@ -84,10 +83,12 @@ public final class CorrosionClient implements Corrosion {
 
     private final SubscriberThreads delivery = new SubscriberThreads();
     private final ClientOperations operations = new ClientOperations(this);
+    private final ClientInternals internals;
 
     private CorrosionClient(AgentLink link, boolean waiting) {
         this.link = link;
         this.waiting = waiting;
+        this.internals = new ClientInternals(this, link);
     }
 
     /**
@@ -179,28 +180,22 @@ public final class CorrosionClient implements Corrosion {
         link.onDisconnect(key, stored(statements), false);
     }
 
-    /** Like {@link #onDisconnect}, for rows that belong to the present agent: it also executes the statements after a move. */
-    @Internal
-    public void onDisconnectOrMove(String key, Statement... statements) {
-        link.onDisconnect(key, stored(statements), true);
-    }
-
     @Override
     public WriteResult write(Statement... statements) {
-        return writeAndWait(null, statements).result();
+        return write(CallOrigin.APPLICATION, null, statements).result();
     }
 
     @Override
     public AcknowledgedWrite write(Acknowledgement wanted, Statement... statements) {
-        return writeAndWait(wanted, statements);
+        return write(CallOrigin.APPLICATION, wanted, statements);
     }
 
-    private AcknowledgedWrite writeAndWait(@Nullable Acknowledgement wanted, Statement... statements) {
+    AcknowledgedWrite write(CallOrigin origin, @Nullable Acknowledgement wanted, Statement... statements) {
         Operation.Write write = new Operation.Write(stored(statements), wanted);
-        Observer observer = Untraced.isApplication() ? link.observer() : Observer.NONE;
+        Observer observer = origin == CallOrigin.APPLICATION ? link.observer() : Observer.NONE;
         long start = System.nanoTime();
         while (true) {
-            AgentConnection open = get(link.withOwnWrites(), remaining(start));
+            AgentConnection open = get(link.withOwnWrites(origin), remaining(start));
             Answer answer = new Answer(observer);
             RunningCall call = open.call(write, 1, answer);
             try {
@@ -268,31 +263,37 @@ public final class CorrosionClient implements Corrosion {
         link.written().add(actorId, version); // queries must return it, also on the next agent
     }
 
-    /** Returns what lets the clients of the application read their own writes. */
     @Internal
-    public PositionSupport positionSupport() {
-        return link;
+    @Override
+    public NodeInternals internals() {
+        return internals;
     }
 
     @Override
     public List<Row> query(Statement statement) {
+        return query(CallOrigin.APPLICATION, statement);
+    }
+
+    List<Row> query(CallOrigin origin, Statement statement) {
         if (link.isUnused()) {
             return List.of();
         }
-        List<Operation.Rows> parts =
-                all(new Operation.Query(ParameterBinder.STANDARD.bind(statement)), Operation.Rows.class);
+        List<Operation.Rows> parts = all(
+                link.withOwnWrites(origin),
+                new Operation.Query(ParameterBinder.STANDARD.bind(statement)),
+                Operation.Rows.class);
         return parts.size() == 1
                 ? parts.get(0).rows()
                 : parts.stream().flatMap(part -> part.rows().stream()).toList();
     }
 
     /** Like {@link #query(Statement)}, also in that it begins again with another agent. */
-    @Internal
-    public void query(Statement statement, SpooledRows rows) {
+    void spool(Statement statement, SpooledRows rows) {
         if (!link.isUnused()) {
             Operation query = new Operation.Query(ParameterBinder.STANDARD.bind(statement));
             get(new Retries()
-                    .run(connectionFor(query), open -> ResultStream.of(open, query, Operation.Rows.class)
+                    .run(link.withOwnWrites(CallOrigin.APPLICATION), open -> ResultStream.of(
+                                    open, query, Operation.Rows.class)
                             .doFirst(rows::clear)
                             .doOnNext(part -> part.rows().forEach(rows::add))
                             .then(Mono.just(true))
@@ -304,7 +305,7 @@ public final class CorrosionClient implements Corrosion {
     /** Emits the rows of a query as fast as they are requested. Fails if the connection is lost after the first row. */
     public Flux<Row> rows(Statement statement) {
         Operation query = new Operation.Query(ParameterBinder.STANDARD.bind(statement));
-        return Flux.defer(() -> new Retries().run(connectionFor(query), open -> {
+        return Flux.defer(() -> new Retries().run(link.withOwnWrites(CallOrigin.APPLICATION), open -> {
                     AtomicBoolean begun = new AtomicBoolean();
                     return ResultStream.of(open, query, Operation.Rows.class)
                             .doOnNext(part -> begun.set(true))
@@ -321,7 +322,12 @@ public final class CorrosionClient implements Corrosion {
 
     @Override
     public Flux<SubscriptionEvent> subscribe(Statement statement, SubscriptionOptions options) {
-        return delivery.of(ResumingSubscription.of(link, ParameterBinder.STANDARD.bindSubscribed(statement), options));
+        return subscribe(CallOrigin.APPLICATION, statement, options);
+    }
+
+    Flux<SubscriptionEvent> subscribe(CallOrigin origin, Statement statement, SubscriptionOptions options) {
+        return delivery.of(
+                ResumingSubscription.of(link, origin, ParameterBinder.STANDARD.bindSubscribed(statement), options));
     }
 
     @Override
@@ -332,9 +338,13 @@ public final class CorrosionClient implements Corrosion {
 
     @Override
     public Flux<TableUpdate> updates(String table) {
+        return updates(CallOrigin.APPLICATION, table);
+    }
+
+    Flux<TableUpdate> updates(CallOrigin origin, String table) {
         Operation.Updates follow = new Operation.Updates(table);
         TableUpdate missed = new TableUpdate(table, TableUpdate.Type.ANY, List.of(), null, 0);
-        Mono<AgentConnection> connection = link.caughtUp();
+        Mono<AgentConnection> connection = link.caughtUp(origin);
         return delivery.of(Flux.defer(() -> {
             // Unless the agent listens when subscribing returns, ANY follows the call: who then reads misses nothing.
             AtomicReference<@Nullable Thread> subscribing = new AtomicReference<>(Thread.currentThread());
@@ -368,14 +378,20 @@ public final class CorrosionClient implements Corrosion {
 
     @Override
     public Flux<List<Row>> live(Statement statement) {
-        return delivery.latest(
-                stream(new Operation.Live(ParameterBinder.STANDARD.bindSubscribed(statement)), Operation.Rows.class)
-                        .doOnNext(result -> {
-                            if (result.versions() != null) {
-                                result.versions().forEach(link.seen()::add);
-                            }
-                        })
-                        .map(Operation.Rows::rows));
+        return live(CallOrigin.APPLICATION, statement);
+    }
+
+    Flux<List<Row>> live(CallOrigin origin, Statement statement) {
+        return delivery.latest(stream(
+                        link.caughtUp(origin),
+                        new Operation.Live(ParameterBinder.STANDARD.bindSubscribed(statement)),
+                        Operation.Rows.class)
+                .doOnNext(result -> {
+                    if (result.versions() != null) {
+                        result.versions().forEach(link.seen()::add);
+                    }
+                })
+                .map(Operation.Rows::rows));
     }
 
     @Override
@@ -472,31 +488,29 @@ public final class CorrosionClient implements Corrosion {
     }
 
     <T> List<T> all(Operation operation, Class<T> type) {
+        return all(link.requireConnection(), operation, type);
+    }
+
+    private <T> List<T> all(Mono<AgentConnection> connection, Operation operation, Class<T> type) {
         return get(new Retries()
-                .run(connectionFor(operation), open -> ResultStream.of(open, operation, type)
+                .run(connection, open -> ResultStream.of(open, operation, type)
                         .collectList()
                         .flux())
                 .next());
     }
 
-    /** Executes an operation that may be repeated on a new connection. */
+    /** Endless operations complete when the client is closed; others fail. */
     private <T> Flux<T> stream(Operation operation, Class<T> type) {
-        Mono<AgentConnection> connection = connectionFor(operation);
+        return stream(operation.isEndless() ? link.connection() : link.requireConnection(), operation, type);
+    }
+
+    /** Executes an operation that may be repeated on a new connection. */
+    private <T> Flux<T> stream(Mono<AgentConnection> connection, Operation operation, Class<T> type) {
         return Flux.defer(() -> {
             Retries retries = new Retries();
             return retries.run(
                     connection, open -> ResultStream.of(open, operation, type).doOnNext(result -> retries.answered()));
         });
-    }
-
-    /** Endless operations complete when the client is closed; others fail. */
-    private Mono<AgentConnection> connectionFor(Operation operation) {
-        if (operation instanceof Operation.Query) {
-            return link.withOwnWrites();
-        } else if (operation instanceof Operation.Live) {
-            return link.caughtUp();
-        }
-        return operation.isEndless() ? link.connection() : link.requireConnection();
     }
 
     private <T> T get(Mono<T> result) {
@@ -546,7 +560,7 @@ public final class CorrosionClient implements Corrosion {
         return result.get(waiting ? left : Math.min(left, CHECK_MILLIS), TimeUnit.MILLISECONDS);
     }
 
-    private static List<Statement> stored(Statement... statements) {
+    static List<Statement> stored(Statement... statements) {
         return ParameterBinder.bindWrites(List.of(statements), ParameterBinder.STANDARD::bind);
     }
 }

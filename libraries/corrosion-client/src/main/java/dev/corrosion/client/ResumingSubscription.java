@@ -11,6 +11,7 @@ import dev.corrosion.SubscriptionOptions;
 import dev.corrosion.SubscriptionOptions.Position;
 import dev.corrosion.SubscriptionPlan;
 import dev.corrosion.client.protocol.Operation;
+import dev.corrosion.internal.CallOrigin;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -57,8 +58,9 @@ final class ResumingSubscription {
         this.position = options.from();
     }
 
-    static Flux<SubscriptionEvent> of(AgentLink link, Statement statement, SubscriptionOptions options) {
-        Mono<AgentConnection> connection = link.caughtUp();
+    static Flux<SubscriptionEvent> of(
+            AgentLink link, CallOrigin origin, Statement statement, SubscriptionOptions options) {
+        Mono<AgentConnection> connection = link.caughtUp(origin);
         return Flux.defer(() -> new ResumingSubscription(link, statement, options).events(connection));
     }
 

@@ -10,8 +10,8 @@ import dev.corrosion.SubscriptionEvent;
 import dev.corrosion.SubscriptionOptions;
 import dev.corrosion.SyncState;
 import dev.corrosion.WriteResult;
+import dev.corrosion.internal.ModuleSql;
 import dev.corrosion.sql.MemberQueries;
-import dev.corrosion.sql.Untraced;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -58,12 +58,12 @@ public final class CorrosionDeliveryNode implements DeliveryNode {
 
     @Override
     public CompletionStage<WriteResult> write(List<Statement> statements) {
-        return call(() -> Untraced.write(corrosion, statements.toArray(Statement[]::new)));
+        return call(() -> ModuleSql.write(corrosion, statements.toArray(Statement[]::new)));
     }
 
     @Override
     public CompletionStage<List<Row>> query(Statement statement) {
-        return call(() -> Untraced.query(corrosion, statement));
+        return call(() -> ModuleSql.query(corrosion, statement));
     }
 
     @Override

@@ -4,7 +4,6 @@ import dev.corrosion.ActorId;
 import dev.corrosion.Member;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;

@@ -4,7 +4,7 @@ import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.Statement;
 import dev.corrosion.SubscriptionPlan;
-import dev.corrosion.sql.Untraced;
+import dev.corrosion.internal.ModuleSql;
 import java.util.List;
 
 /** Finds the columns of a result that identify a row on all nodes. */
@@ -28,7 +28,7 @@ public final class QueryKey {
                     + ", so it must say which columns of the result identify a row: set key");
         }
         String table = plan.tables().get(0);
-        List<String> key = Untraced.query(
+        List<String> key = ModuleSql.query(
                         corrosion,
                         Statement.of("SELECT name FROM pragma_table_info(?) WHERE pk > 0 ORDER BY pk", table))
                 .stream()

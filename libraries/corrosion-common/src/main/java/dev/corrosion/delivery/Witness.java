@@ -1,6 +1,5 @@
 package dev.corrosion.delivery;
 
-import dev.corrosion.Row;
 import dev.corrosion.Statement;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -11,7 +10,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
-import java.util.function.Function;
 import reactor.core.Disposable;
 import reactor.core.Disposables;
 
@@ -57,22 +55,23 @@ final class Witness implements Disposable {
     /** Subscribes anew, since an earlier subscription may still be reporting the changes of the first copy. */
     void watch(boolean isSynced) {
         Set<String> left = new HashSet<>();
-        ResultFeed feed = new ResultFeed(node, options.query(), row -> SharedDelivery.key(options.key(), row), (all, rows) -> {
-            watching.complete(null);
-            if (!all && isDeployed.getAsBoolean()) {
-                rows.forEach((key, row) -> {
-                    if (changed.replace(key, row) == null
-                            && (isSynced || node.id().equals(row.author()))) {
-                        add(key, row);
-                    }
-                    if (row.isDeleted() && changed.containsKey(key)) {
-                        left.add(key);
-                    } else if (left.remove(key)) {
-                        returned.add(key);
+        ResultFeed feed =
+                new ResultFeed(node, options.query(), row -> SharedDelivery.key(options.key(), row), (all, rows) -> {
+                    watching.complete(null);
+                    if (!all && isDeployed.getAsBoolean()) {
+                        rows.forEach((key, row) -> {
+                            if (changed.replace(key, row) == null
+                                    && (isSynced || node.id().equals(row.author()))) {
+                                add(key, row);
+                            }
+                            if (row.isDeleted() && changed.containsKey(key)) {
+                                left.add(key);
+                            } else if (left.remove(key)) {
+                                returned.add(key);
+                            }
+                        });
                     }
                 });
-            }
-        });
         feeds.add(feed);
         feed.open();
     }
@@ -111,9 +110,8 @@ final class Witness implements Disposable {
             if (row.isDeleted() && (!known.contains(key) || returned.contains(key))) {
                 List<Long> states = List.of(RowState.of(query, row.row()));
                 boolean waits = statements.size() < Departures.MAX_WAITING;
-                statements.add(tables.store(
-                        new Batch.Stored(key, row.row(), states, false, reason, waits),
-                        node.millis()));
+                statements.add(
+                        tables.store(new Batch.Stored(key, row.row(), states, false, reason, waits), node.millis()));
             }
         });
         changed.clear();

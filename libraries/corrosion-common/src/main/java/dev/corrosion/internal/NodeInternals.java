@@ -1,9 +1,14 @@
 package dev.corrosion.internal;
 
+import dev.corrosion.AcknowledgedWrite;
+import dev.corrosion.Acknowledgement;
 import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.DataSourceOptions;
+import dev.corrosion.Row;
 import dev.corrosion.Statement;
+import dev.corrosion.SubscriptionEvent;
+import dev.corrosion.SubscriptionOptions;
 import dev.corrosion.WriteResult;
 import java.net.InetAddress;
 import java.nio.file.Path;
@@ -13,36 +18,53 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 
 /**
- * What a node in this process offers the other modules beyond {@link Corrosion}. The client of an agent, a mock and a user's own
- * implementation offer none of it, and get the default methods.
+ * What the other modules use of a node beyond {@link Corrosion}. A node in this process and Spring's bean for it implement it. The
+ * client of an agent and any other implementation, such as a mock, have a {@link WithoutLocalNode}.
  */
-public interface NodeInternals {
+public interface NodeInternals extends PositionSupport {
 
-    NodeInternals NONE = new NodeInternals() {};
-
-    static NodeInternals of(@Nullable Corrosion node) {
-        return node instanceof NodeInternals internals ? internals : NONE;
+    /** A public class that keeps these methods out of its API. */
+    interface Provider {
+        NodeInternals internals();
     }
 
-    static boolean offeredBy(Corrosion node) {
-        return !NONE.equals(of(node));
+    static NodeInternals of(Corrosion node) {
+        if (node instanceof NodeInternals internals) {
+            return internals;
+        }
+        return node instanceof Provider provider ? provider.internals() : new WithoutLocalNode(node);
     }
+
+    /** Returns whether the node runs in this process. */
+    boolean isLocal();
+
+    /** Returns the connection to the agent, if the node is that of an agent. */
+    Optional<AgentSession> agent();
+
+    List<Row> query(CallOrigin origin, Statement statement);
+
+    void forEachRow(CallOrigin origin, Statement statement, Consumer<Row> action);
+
+    Flux<List<Row>> live(CallOrigin origin, Statement statement);
+
+    Flux<SubscriptionEvent> subscribe(CallOrigin origin, Statement statement, SubscriptionOptions options);
+
+    WriteResult write(CallOrigin origin, Statement... statements);
+
+    AcknowledgedWrite write(CallOrigin origin, Acknowledgement wanted, Statement... statements);
+
+    /** Adds all rows of a query of the application. */
+    void spool(Statement statement, SpooledRows rows);
 
     /** Returns a DataSource that the application does not get, and that therefore needs no {@link TransactionHook}. */
-    static DataSource serverDataSource(Corrosion node, DataSourceOptions options) {
-        DataSource source = of(node).serverDataSource(options);
-        return source != null ? source : node.dataSource(options);
-    }
-
-    default @Nullable DataSource serverDataSource(DataSourceOptions options) {
-        return null;
-    }
+    DataSource serverDataSource(DataSourceOptions options);
 
     /**
      * Submits a transaction without a thread that waits for it. What {@link Corrosion#write(Statement...)} throws is thrown here
@@ -51,37 +73,27 @@ public interface NodeInternals {
      * @return completes after the commit. Dependent stages run on threads of the database and must not block.
      *     Null if this node can only write by blocking; nothing was submitted then
      */
-    default @Nullable CompletableFuture<WriteResult> submit(List<Statement> statements) {
-        return null;
-    }
+    @Nullable CompletableFuture<WriteResult> submit(CallOrigin origin, List<Statement> statements);
 
     /**
      * Returns the open transaction of a connection; null if it has none, or belongs to another database.
      *
      * @param connection called only if the source is this node's, or wraps it
      */
-    default @Nullable OpenTransaction transaction(DataSource source, Supplier<Connection> connection) {
-        return null;
-    }
+    @Nullable OpenTransaction transaction(DataSource source, Supplier<Connection> connection);
 
     /** Returns whether the {@link Caller} has begun a transaction that may write, even one that Spring has suspended. */
-    default boolean callerHasTransaction() {
-        return false;
-    }
+    boolean callerHasTransaction();
 
     /** Returns whether the transaction would pass others that wait for the writer. Does not block or fail. */
-    default boolean hasPriority(List<Statement> statements) {
-        return false;
-    }
+    boolean hasPriority(List<Statement> statements);
 
     /**
      * Hands over, tells the other members that this node has left, and returns whether it did. That needs no write, so it also works on a full
      * disk. The node still answers queries, but cannot join again. The node of an application leaves only while the context that
      * owns it is being closed. If the disk does not answer, it leaves at once, and hands over when it is closed.
      */
-    default boolean leaveCluster() {
-        return false;
-    }
+    boolean leaveCluster();
 
     /**
      * Runs work that would hold up a stop, possibly on another thread, and waits for it as long as the disk answers. An application
@@ -89,13 +101,10 @@ public interface NodeInternals {
      *
      * @return the reason for giving up, if any. Work that has begun goes on in the background
      */
-    default Optional<CorrosionException> unlessDiskStalls(DiskWait wait, Runnable work) {
-        work.run();
-        return Optional.empty();
-    }
+    Optional<CorrosionException> unlessDiskStalls(DiskWait wait, Runnable work);
 
     /** Sets the longest wait of a stop until another member has all transactions. With zero, the node neither waits nor warns. */
-    default void limitHandOver(Duration limit) {}
+    void limitHandOver(Duration limit);
 
     /**
      * Tells the node how to see that its application has begun to stop, and only finishes its work. Members that stop too stay for
@@ -103,16 +112,14 @@ public interface NodeInternals {
      *
      * @param finishing called on the event loop, and must not block
      */
-    default void finishesWhen(BooleanSupplier finishing) {}
+    void finishesWhen(BooleanSupplier finishing);
 
     /**
      * Hands over for an application that is about to close the node, and needs the result before. Blocks.
      *
      * @return false if the node has warned that its transactions may be lost
      */
-    default boolean handOverBeforeClose() {
-        return true;
-    }
+    boolean handOverBeforeClose();
 
     /**
      * Shows among the node's warnings, until the next call, those of these backups from which its data does not descend. Blocks.
@@ -120,47 +127,35 @@ public interface NodeInternals {
      * @param backups the newest first
      * @return the warnings
      */
-    default List<String> examineBackups(List<Path> backups) {
-        return List.of();
-    }
+    List<String> examineBackups(List<Path> backups);
 
     /** Returns the advertised IP address. Unlike the status, it does not read the database. */
-    default Optional<InetAddress> advertisedHost() {
-        return Optional.empty();
-    }
+    Optional<InetAddress> advertisedHost();
 
     /** Lets the node of a named database advertise the address to which the global node has moved. Does not block. */
-    default void moveTo(InetAddress address) {}
+    void moveTo(InetAddress address);
 
     /** Declares that the cluster belongs to a test. */
-    default void markDisposable() {}
+    void markDisposable();
 
     /** Returns whether it needs no warning that no other node keeps the data: in tests, in development mode, and without a cluster. */
-    default boolean mayStopLast() {
-        return true;
-    }
+    boolean mayStopLast();
 
     /** Returns whether no timeout lets this node answer before it has had the data of its cluster. Its SQL waits meanwhile. */
-    default boolean requiresData() {
-        return false;
-    }
+    boolean requiresData();
 
     /**
      * Returns whether this node has no present member, and all its seed nodes resolve to its own address. A name that lists the
      * running nodes then shows that there is no other, whereas silence could also be a firewall. Does not block.
      */
-    default boolean isOnlySeed() {
-        return false;
-    }
+    boolean isOnlySeed();
 
     /**
      * Asks all present members for the versions that this node knows to be missing. Does not block.
      *
      * @return completes with true if each has answered, and none has any of them
      */
-    default CompletableFuture<Boolean> noMemberHasMissingVersions() {
-        return CompletableFuture.completedFuture(false);
-    }
+    CompletableFuture<Boolean> noMemberHasMissingVersions();
 
     /**
      * Shows a past failure among the node's warnings for a day, or until the node is closed. Does not block or log.
@@ -168,7 +163,7 @@ public interface NodeInternals {
      * @param subject one of a fixed set; a later incident with the same subject replaces this one
      * @param text what has happened and what to do
      */
-    default void reportIncident(String subject, String text) {}
+    void reportIncident(String subject, String text);
 
     /**
      * Promises to close and open the node when it needs a new actor ID, because a copy of its database has the same ID or its files
@@ -177,38 +172,26 @@ public interface NodeInternals {
      * @param reopen called at most once for each cause, also if the need arose earlier, and must not block. Not called if the
      *     configuration names the actor ID
      */
-    default void whenRenewalIsDue(Runnable reopen) {}
+    void whenRenewalIsDue(Runnable reopen);
 
     /**
      * Returns whether the node must be reopened before it lets SQL through, because its database is an older copy. A restarted node
      * that requires the data knows that with the first answer of a member, or within some seconds. Completes on a thread of the node.
      */
-    default CompletableFuture<Boolean> mustReopenFirst() {
-        return CompletableFuture.completedFuture(false);
-    }
+    CompletableFuture<Boolean> mustReopenFirst();
 
     /** Returns the failure of a thread after which the node must be closed and opened again. Does not block. */
-    default Optional<Throwable> threadFailure() {
-        return Optional.empty();
-    }
+    Optional<Throwable> threadFailure();
 
     /** Returns whether the disk is full or has failed. The node still answers queries then, and might not open again. */
-    default boolean hasDiskFailure() {
-        return false;
-    }
+    boolean hasDiskFailure();
 
     /** Returns whether the node has found damaged rows, and therefore refuses all writes until it is opened again. */
-    default boolean hasDamagedRows() {
-        return false;
-    }
+    boolean hasDamagedRows();
 
     /** Serves the reader for as long as the result has a subscriber. The result emits nothing. */
-    default Flux<Void> followPeers(PeerRowsReader reader) {
-        return Flux.never();
-    }
+    Flux<Void> followPeers(PeerRowsReader reader);
 
     /** Returns the subscribed queries by their texts, the costliest first; null if they are in another process. */
-    default @Nullable List<QueryReport> subscribedQueries() {
-        return null;
-    }
+    @Nullable List<QueryReport> subscribedQueries();
 }

@@ -1,9 +1,7 @@
 package dev.corrosion.internal;
 
-import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.Row;
-import dev.corrosion.Statement;
 import dev.corrosion.memory.HeapMeter;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -25,13 +23,6 @@ public final class SpooledRows implements AutoCloseable {
     private static final int PART_BYTES = 128 << 10;
     private static final int ROW_BYTES = 48;
     private static final long MIN_FILE_LIMIT = 1 << 30;
-
-    /** A node or client that does more for a result than {@link Corrosion#forEachRow} can. */
-    public interface Source {
-
-        /** Adds all rows of a query. */
-        void query(Statement statement, SpooledRows rows);
-    }
 
     /** What several results share, besides the first and the last part of each. */
     public static final class Room {
@@ -77,15 +68,6 @@ public final class SpooledRows implements AutoCloseable {
 
     public SpooledRows(Room room) {
         this.room = room;
-    }
-
-    /** Runs the query. Blocks until all rows are here. */
-    public void fill(Corrosion from, Statement statement) {
-        if (from instanceof Source source) {
-            source.query(statement, this);
-        } else {
-            from.forEachRow(statement, this::add);
-        }
     }
 
     /** Uses the directory of this file instead of that for temporary files, which may be in memory. */

@@ -10,9 +10,9 @@ import dev.corrosion.Statement;
 import dev.corrosion.SyncState;
 import dev.corrosion.internal.AddressText;
 import dev.corrosion.internal.DatabaseNames;
+import dev.corrosion.internal.ModuleSql;
 import dev.corrosion.internal.NodeInternals;
 import dev.corrosion.internal.SeedRegistry;
-import dev.corrosion.sql.Untraced;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -28,7 +28,6 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -72,7 +71,6 @@ final class Holders implements SeedRegistry {
 
     /** Entries that one transaction removes. */
     private static final int MAX_REMOVED = 1000;
-
 
     /**
      * A holder.
@@ -146,7 +144,7 @@ final class Holders implements SeedRegistry {
 
     /** Returns all entries, including those of earlier runs of this node. */
     List<Entry> all() {
-        return Untraced.query(global, select()).stream().map(Entry::of).toList();
+        return ModuleSql.query(global, select()).stream().map(Entry::of).toList();
     }
 
     /** Returns no entries if damage of the global database makes them unreadable. An empty result is therefore no evidence. */
@@ -197,7 +195,7 @@ final class Holders implements SeedRegistry {
         subscriptions.add(followed.members()
                 .subscribe(now -> isAlone = now.stream().noneMatch(Member::isPresent), e -> close(), this::close));
         Flux<?> changes = Flux.merge(
-                Untraced.live(global, select()),
+                ModuleSql.live(global, select()),
                 global.syncStates(),
                 followed.syncStates(),
                 followed.members(),
@@ -300,8 +298,7 @@ final class Holders implements SeedRegistry {
 
     private static List<InetSocketAddress> addresses(List<Entry> all, Map<String, Member> members) {
         return all.stream()
-                .filter(entry -> isRunning(entry, members)
-                        && IpNetwork.isLiteral(entry.host()))
+                .filter(entry -> isRunning(entry, members) && IpNetwork.isLiteral(entry.host()))
                 .map(entry -> new InetSocketAddress(entry.host(), entry.port()))
                 .filter(address -> !address.isUnresolved())
                 .toList();

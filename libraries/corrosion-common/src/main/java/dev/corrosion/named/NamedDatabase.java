@@ -3,11 +3,11 @@ package dev.corrosion.named;
 import dev.corrosion.Corrosion;
 import dev.corrosion.Statement;
 import dev.corrosion.WriteResult;
+import dev.corrosion.internal.CallOrigin;
+import dev.corrosion.internal.ModuleSql;
 import dev.corrosion.internal.NodeInternals;
-import dev.corrosion.sql.Untraced;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
 import reactor.core.publisher.Mono;
@@ -37,11 +37,9 @@ public record NamedDatabase(
 
     /** Submits a transaction at once, and completes on the scheduler. */
     Mono<Void> write(Corrosion node, List<Statement> statements) {
-        CompletableFuture<WriteResult> submitted = Untraced.call(
-                        () -> Optional.ofNullable(NodeInternals.of(node).submit(statements)))
-                .orElse(null);
+        CompletableFuture<WriteResult> submitted = NodeInternals.of(node).submit(CallOrigin.MODULE, statements);
         if (submitted == null) {
-            Untraced.write(node, statements.toArray(Statement[]::new));
+            ModuleSql.write(node, statements.toArray(Statement[]::new));
             return Mono.empty();
         }
         return Mono.fromFuture(submitted, true).publishOn(scheduler).then();

@@ -4,10 +4,10 @@ import dev.corrosion.Corrosion;
 import dev.corrosion.Row;
 import dev.corrosion.Statement;
 import dev.corrosion.WriteException;
+import dev.corrosion.internal.ModuleSql;
 import dev.corrosion.internal.Sha256;
 import dev.corrosion.sql.SkipTriggers;
 import dev.corrosion.sql.SqlNames;
-import dev.corrosion.sql.Untraced;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.util.ArrayList;
@@ -63,7 +63,7 @@ final class TableCopy {
     }
 
     static List<String> texts(Corrosion corrosion, String sql, Object... parameters) {
-        return Untraced.query(corrosion, Statement.of(sql, parameters)).stream()
+        return ModuleSql.query(corrosion, Statement.of(sql, parameters)).stream()
                 .map(row -> String.valueOf(row.get(0)))
                 .toList();
     }
@@ -248,7 +248,7 @@ final class TableCopy {
             unexplained.addAll(texts(other, "SELECT json_array(" + parameters(key) + ")", asInView));
         }
         if (!unexplained.isEmpty()) {
-            Untraced.forEachRow(
+            ModuleSql.forEachRow(
                     other,
                     Statement.of(
                             "SELECT pk FROM corrosion_changes WHERE \"table\" = ? COLLATE NOCASE AND cl % 2 = 0",
@@ -262,7 +262,7 @@ final class TableCopy {
     }
 
     private List<Row> find(Corrosion other, Row row) {
-        return Untraced.query(
+        return ModuleSql.query(
                 other, Statement.of(select() + whereKey("="), keyOf(row).toArray()));
     }
 
@@ -331,7 +331,7 @@ final class TableCopy {
             bytes = 0;
             String sql =
                     select() + (last.isEmpty() ? "" : whereKey(">")) + " ORDER BY " + names(key) + " LIMIT " + limit;
-            Untraced.forEachRow(corrosion, Statement.of(sql, last.toArray()), row -> {
+            ModuleSql.forEachRow(corrosion, Statement.of(sql, last.toArray()), row -> {
                 if (bytes < BATCH_BYTES) {
                     rows.add(row);
                     row.values().forEach(value -> bytes += size(value));

@@ -15,11 +15,11 @@ import dev.corrosion.SyncState;
 import dev.corrosion.TableUpdate;
 import dev.corrosion.delivery.DeliveryTables;
 import dev.corrosion.internal.DatabaseNames;
+import dev.corrosion.internal.ModuleSql;
 import dev.corrosion.internal.NodeInternals;
 import dev.corrosion.sql.SqlNames;
 import dev.corrosion.sql.SqlToken;
 import dev.corrosion.sql.SqlTokenizer;
-import dev.corrosion.sql.Untraced;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -133,7 +133,7 @@ final class TableMove {
 
     private Map<String, String> digests() {
         Map<String, String> digests = new TreeMap<>();
-        Untraced.query(node, Statement.of("SELECT name, digest FROM named_database_moves WHERE digest IS NOT NULL"))
+        ModuleSql.query(node, Statement.of("SELECT name, digest FROM named_database_moves WHERE digest IS NOT NULL"))
                 .forEach(row -> digests.put(String.valueOf(row.get(0)), String.valueOf(row.get(1))));
         return digests;
     }
@@ -458,7 +458,7 @@ final class TableMove {
         Set<String> foreign = new HashSet<>();
         Set<String> own = new HashSet<>();
         Set<String> there = tables(global);
-        for (Row row : Untraced.query(
+        for (Row row : ModuleSql.query(
                 global, Statement.of("SELECT listener, sql FROM corrosion_listener_queries WHERE query > 0"))) {
             List<String> read = SqlTokenizer.tokenize(String.valueOf(row.get(1))).stream()
                     .map(token -> SqlNames.lower(token.name()))

@@ -24,13 +24,20 @@ public final class PlainSql {
         void accept(ResultSet row) throws SQLException;
     }
 
+    /** A connection that can prepare statements without the JDBC method that agents observe. */
+    public interface Preparer {
+
+        /** Agents also observe each other method of a connection whose name begins with "prepare". */
+        PreparedStatement untracedStatement(String sql) throws SQLException;
+    }
+
     private PlainSql() {}
 
     /** Prepares a statement that tracing agents do not record. */
     public static PreparedStatement prepare(Connection connection, String sql) throws SQLException {
-        return connection instanceof Untraced.Preparer preparer
-                ? preparer.untracedStatement(sql)
-                : Untraced.call(() -> connection.prepareStatement(sql)); // a node's DataSource reads the mark
+        return connection.isWrapperFor(Preparer.class)
+                ? connection.unwrap(Preparer.class).untracedStatement(sql)
+                : connection.prepareStatement(sql);
     }
 
     /**

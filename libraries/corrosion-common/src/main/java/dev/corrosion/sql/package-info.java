@@ -14,7 +14,7 @@
  *   <li>Who is alive must not depend on the disk, so a node answers the {@code MemberQueries} from memory.
  *   <li>Discovery and configuration give their queries in parts, as {@code FixedQuery}, so that an application without queries of its own
  *       never loads the SQL parser. {@code FixedQueryTests} compares their plans with those of the parser.
- *   <li>Tracing agents record the statements of the application only. Modules mark their own calls with {@code Untraced}, and
+ *   <li>Tracing agents record the statements of the application only. Modules give their own through {@code ModuleSql}, and
  *       {@code PlainSql.prepare} makes a statement in the way that agents do or do not observe.
  * </ul>
  */

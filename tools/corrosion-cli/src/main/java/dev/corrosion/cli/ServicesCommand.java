@@ -9,6 +9,7 @@ import dev.corrosion.client.CorrosionClient;
 import dev.corrosion.client.catalog.CatalogViews;
 import dev.corrosion.client.diagnosis.CallReason;
 import dev.corrosion.client.protocol.Operation;
+import dev.corrosion.internal.RefusedPort;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
@@ -68,7 +69,7 @@ final class ServicesCommand extends ListCommand {
     @Override
     protected List<Row> rows(CorrosionClient client) {
         Operation.PortList refused = client.refusedPorts();
-        Set<Operation.Port> ports = Set.copyOf(refused.ports());
+        Set<RefusedPort> ports = Set.copyOf(refused.ports());
         return client.query(CatalogViews.withRefusals(Statement.of(QUERY, namespace, service), () -> refused)).stream()
                 .map(row -> Row.of(
                         COLUMNS,
@@ -79,13 +80,13 @@ final class ServicesCommand extends ListCommand {
     }
 
     /** An instance that reports nothing wrong may still not be called, because of its node, its address or its port. */
-    private static @Nullable Object reason(Row row, Set<Operation.Port> refused) {
+    private static @Nullable Object reason(Row row, Set<RefusedPort> refused) {
         Object reason = "".equals(row.get("reason")) ? CallReason.text(row) : row.get("reason");
         boolean hasRefused = "OUT".equals(row.get("standing"))
                 && row.get("node_id") instanceof String node
                 && row.get("host") instanceof String host
                 && row.get("port") instanceof Long port
-                && refused.contains(new Operation.Port(node, host, port.intValue()));
+                && refused.contains(new RefusedPort(node, host, port.intValue()));
         return hasRefused ? reason + ". Its port has refused a connection" : reason;
     }
 }

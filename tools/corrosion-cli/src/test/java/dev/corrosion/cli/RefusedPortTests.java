@@ -7,6 +7,7 @@ import dev.corrosion.cli.template.TemplateTask;
 import dev.corrosion.client.ClientOptions;
 import dev.corrosion.client.CorrosionClient;
 import dev.corrosion.client.protocol.Operation;
+import dev.corrosion.internal.RefusedPort;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -36,7 +37,7 @@ class RefusedPortTests {
     /** Any program may write the ID of a node. */
     private static final String LOST = "l'\u00f6st";
 
-    private static final Operation.Port FIRST = new Operation.Port(LOST, "127.0.0.1", 1);
+    private static final RefusedPort FIRST = new RefusedPort(LOST, "127.0.0.1", 1);
     private static final String PORTS = "{% for i in services('WEB') %}{{ i.port }};{% endfor %}";
 
     @TempDir
@@ -78,7 +79,7 @@ class RefusedPortTests {
 
     @Test
     void templateLeavesOutTheInstance() throws IOException {
-        agent.refuse(FIRST, new Operation.Port("other", "127.0.0.1", 2));
+        agent.refuse(FIRST, new RefusedPort("other", "127.0.0.1", 2));
 
         assertThat(render(PORTS)).isEqualTo("2;");
         for (String query : List.of(
@@ -120,7 +121,7 @@ class RefusedPortTests {
             agent.refuse();
             await().untilAsserted(() -> assertThat(target).hasContent("1;2;3;"));
             agent.restartServer();
-            agent.refuse(new Operation.Port(LOST, "127.0.0.1", 3));
+            agent.refuse(new RefusedPort(LOST, "127.0.0.1", 3));
             await().untilAsserted(() -> assertThat(target).hasContent("1;2;"));
         } finally {
             thread.shutdownNow();

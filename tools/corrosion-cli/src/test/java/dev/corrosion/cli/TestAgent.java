@@ -13,6 +13,7 @@ import dev.corrosion.http.HttpApi;
 import dev.corrosion.http.HttpApiOptions;
 import dev.corrosion.http.server.HttpServer;
 import dev.corrosion.http.server.HttpServerOptions;
+import dev.corrosion.internal.RefusedPort;
 import dev.corrosion.internal.SeedRegistry;
 import dev.corrosion.node.NodeProvider;
 import java.io.PrintWriter;
@@ -173,7 +174,7 @@ public final class TestAgent implements AutoCloseable {
     }
 
     /** Sets the ports that have refused a connection. */
-    void refuse(Operation.Port... ports) {
+    void refuse(RefusedPort... ports) {
         refused.tryEmitNext(new Operation.PortList(List.of(ports))).orThrow();
     }
 

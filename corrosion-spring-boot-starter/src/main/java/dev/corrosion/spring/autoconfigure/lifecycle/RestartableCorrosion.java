@@ -16,30 +16,27 @@ import dev.corrosion.Row;
 import dev.corrosion.SchemaPlan;
 import dev.corrosion.Statement;
 import dev.corrosion.SubscriptionEvent;
-import dev.corrosion.SubscriptionLostException;
 import dev.corrosion.SubscriptionOptions;
 import dev.corrosion.SubscriptionPlan;
 import dev.corrosion.SyncState;
 import dev.corrosion.TableUpdate;
 import dev.corrosion.WriteResult;
 import dev.corrosion.client.ContinuedSubscription;
+import dev.corrosion.internal.AgentSession;
+import dev.corrosion.internal.CallOrigin;
 import dev.corrosion.internal.DiskWait;
 import dev.corrosion.internal.NodeInternals;
 import dev.corrosion.internal.OpenTransaction;
 import dev.corrosion.internal.PeerRowsReader;
 import dev.corrosion.internal.Pool;
-import dev.corrosion.internal.PositionSupport;
 import dev.corrosion.internal.QueryReport;
 import dev.corrosion.internal.SpooledRows;
 import dev.corrosion.internal.TransactionHook;
+import dev.corrosion.internal.WithoutLocalNode;
 import dev.corrosion.spring.LiveStreams;
 import dev.corrosion.spring.internal.BoundTransaction;
 import dev.corrosion.spring.internal.ConcurrencyFailures;
-import dev.corrosion.spring.internal.LatestValue;
-import dev.corrosion.spring.internal.StreamEnd;
 import dev.corrosion.spring.internal.SubscriberErrors;
-import dev.corrosion.sql.Untraced;
-import java.lang.ref.WeakReference;
 import java.net.InetAddress;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -55,7 +52,6 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
@@ -80,26 +76,18 @@ import reactor.core.publisher.Mono;
  * LiveStreams} ends them. Otherwise they complete when the node is closed, or fail if that is for a new actor ID.
  */
 public final class RestartableCorrosion
-        implements Corrosion,
-                NodeInternals,
-                PositionSupport,
-                SpooledRows.Source,
-                SmartLifecycle,
-                SmartInitializingSingleton {
+        implements Corrosion, NodeInternals, SmartLifecycle, SmartInitializingSingleton {
 
     private static final Logger log = LoggerFactory.getLogger(RestartableCorrosion.class);
 
     private final Supplier<Corrosion> opener;
     private final BooleanSupplier endsForGood;
     private final HandOverTime handOverTime;
-    private final LatestValue<Optional<Corrosion>> nodes = new LatestValue<>();
+    private final RestartableStreams streams = new RestartableStreams();
     private final RestartableOperations operations =
             new RestartableOperations(() -> current().operations());
     private final List<RestartableCorrosion> named = new CopyOnWriteArrayList<>();
     private volatile @Nullable Corrosion node;
-
-    /** The last node that was closed for a new actor ID. Weak, since it has the results of its subscriptions. */
-    private volatile WeakReference<@Nullable Corrosion> renewed = new WeakReference<>(null);
 
     /** Why there is no working node, if the node cannot tell that itself. */
     private volatile @Nullable Throwable failure;
@@ -152,7 +140,7 @@ public final class RestartableCorrosion
 
     @Override
     public List<String> examineBackups(List<Path> backups) {
-        return NodeInternals.of(node).examineBackups(backups);
+        return ofOpenNode().examineBackups(backups);
     }
 
     @Override
@@ -175,7 +163,7 @@ public final class RestartableCorrosion
             NodeInternals.of(opened).whenRenewalIsDue(() -> needsNewId = true);
             NodeInternals.of(opened).finishesWhen(endsForGood);
             operations.opened(opened.operations());
-            nodes.set(Optional.of(opened));
+            streams.opened(opened);
         }
         named.forEach(RestartableCorrosion::start);
     }
@@ -206,16 +194,16 @@ public final class RestartableCorrosion
     }
 
     /** Returns the open node for SQL. */
-    Corrosion forSql() {
-        if (!checked && Untraced.isApplication()) {
+    Corrosion forSql(CallOrigin origin) {
+        if (!checked && origin == CallOrigin.APPLICATION) {
             checkFirstNode();
         }
         return current();
     }
 
-    /** Like {@link #forSql}, for a stream, whose subscriber must not block. */
-    private <T> Flux<T> afterCheck(Flux<T> results) {
-        if (!Untraced.isApplication()) {
+    /** Like {@link #forSql}, for a stream, whose subscriber must not block. The streams of modules wait for the node's data too. */
+    private <T> Flux<T> afterCheck(CallOrigin origin, Flux<T> results) {
+        if (origin != CallOrigin.APPLICATION) {
             return results;
         }
         CompletableFuture<?> wait = observer.beforeSql(); // the node cannot tell whose stream it is
@@ -225,12 +213,11 @@ public final class RestartableCorrosion
         if (checked) {
             return stream;
         }
-        return Flux.defer(
-                () -> checked || !NodeInternals.of(node).mustReopenFirst().getNow(true)
-                        ? stream
-                        : Mono.fromRunnable(this::checkFirstNode)
-                                .subscribeOn(Pool.elastic())
-                                .thenMany(stream));
+        return Flux.defer(() -> checked || !ofOpenNode().mustReopenFirst().getNow(true)
+                ? stream
+                : Mono.fromRunnable(this::checkFirstNode)
+                        .subscribeOn(Pool.elastic())
+                        .thenMany(stream));
     }
 
     public boolean needsNewId() {
@@ -239,7 +226,7 @@ public final class RestartableCorrosion
 
     /** Closes the node for a new actor ID or after an error, which the application does not expect. */
     public synchronized void closeForReopening() {
-        renewed = new WeakReference<>(node);
+        streams.reopens(node);
         closeNode();
     }
 
@@ -255,17 +242,17 @@ public final class RestartableCorrosion
 
     @Override
     public Optional<Throwable> threadFailure() {
-        return Optional.ofNullable(failure).or(NodeInternals.of(node)::threadFailure);
+        return Optional.ofNullable(failure).or(ofOpenNode()::threadFailure);
     }
 
     @Override
     public boolean hasDiskFailure() {
-        return NodeInternals.of(node).hasDiskFailure();
+        return ofOpenNode().hasDiskFailure();
     }
 
     @Override
     public boolean hasDamagedRows() {
-        return NodeInternals.of(node).hasDamagedRows();
+        return ofOpenNode().hasDamagedRows();
     }
 
     @Override
@@ -292,7 +279,7 @@ public final class RestartableCorrosion
             closed = true;
             TransactionHook.release(this);
             closeNode();
-            nodes.complete();
+            streams.complete();
         }
     }
 
@@ -301,8 +288,8 @@ public final class RestartableCorrosion
         if (!endsForGood.getAsBoolean()) {
             return false;
         }
-        NodeInternals.of(node).limitHandOver(handOverTime.left());
-        return NodeInternals.of(node).leaveCluster();
+        ofOpenNode().limitHandOver(handOverTime.left());
+        return ofOpenNode().leaveCluster();
     }
 
     /** Includes the nodes of the named databases. */
@@ -310,7 +297,7 @@ public final class RestartableCorrosion
     public boolean handOverBeforeClose() {
         boolean succeeded = true;
         for (RestartableCorrosion each : all().toList()) {
-            NodeInternals open = NodeInternals.of(each.node);
+            NodeInternals open = each.ofOpenNode();
             open.limitHandOver(handOverTime.left());
             succeeded &= open.handOverBeforeClose();
         }
@@ -321,51 +308,51 @@ public final class RestartableCorrosion
     @Override
     public Optional<CorrosionException> unlessDiskStalls(DiskWait wait, Runnable work) {
         boolean mayGiveUp = wait == DiskWait.WRITE || endsForGood.getAsBoolean();
-        return NodeInternals.of(mayGiveUp ? node : null).unlessDiskStalls(wait, work);
+        return (mayGiveUp ? ofOpenNode() : new WithoutLocalNode(this)).unlessDiskStalls(wait, work);
     }
 
     @Override
     public Optional<InetAddress> advertisedHost() {
-        return NodeInternals.of(node).advertisedHost();
+        return ofOpenNode().advertisedHost();
     }
 
     @Override
     public void moveTo(InetAddress address) {
-        NodeInternals.of(node).moveTo(address);
+        ofOpenNode().moveTo(address);
     }
 
     @Override
     public boolean requiresData() {
-        return NodeInternals.of(node).requiresData();
+        return ofOpenNode().requiresData();
     }
 
     @Override
     public boolean isOnlySeed() {
-        return NodeInternals.of(node).isOnlySeed();
+        return ofOpenNode().isOnlySeed();
     }
 
     @Override
     public CompletableFuture<Boolean> noMemberHasMissingVersions() {
-        return NodeInternals.of(node).noMemberHasMissingVersions();
+        return ofOpenNode().noMemberHasMissingVersions();
     }
 
     @Override
     public boolean mayStopLast() {
-        return NodeInternals.of(node).mayStopLast();
+        return ofOpenNode().mayStopLast();
     }
 
     @Override
     public void reportIncident(String subject, String text) {
-        NodeInternals.of(node).reportIncident(subject, text);
+        ofOpenNode().reportIncident(subject, text);
     }
 
     private void closeNode() {
         Corrosion open = node;
         if (open != null) {
             node = null;
-            nodes.set(Optional.empty());
+            streams.closed();
             // The next node has the same disk, and a failed one may be unable to hand over.
-            boolean recovers = open.equals(renewed.get()) && !closed;
+            boolean recovers = streams.isReopened(open) && !closed;
             NodeInternals.of(open).limitHandOver(recovers ? Duration.ZERO : handOverTime.left());
             leftOpen = true;
             open.close();
@@ -388,37 +375,19 @@ public final class RestartableCorrosion
         return open;
     }
 
-    private <T> Flux<T> acrossRestarts(Function<Corrosion, Flux<T>> source) {
-        return nodes.asFlux().switchMap(now -> now.map(source).orElseGet(Flux::never));
+    private NodeInternals ofOpenNode() {
+        Corrosion open = node;
+        return open == null ? new WithoutLocalNode(this) : NodeInternals.of(open);
     }
 
-    /** Returns the stream of the open node, and those of the next ones if the subscriber has an end of its own. */
-    private <T> Flux<T> changes(Function<Corrosion, Flux<T>> ofOne, Supplier<Function<Corrosion, Flux<T>>> ofEach) {
-        return Flux.<T>deferContextual(context -> {
-                    if (context.hasKey(StreamEnd.class)) {
-                        return oneAfterTheOther(ofEach.get());
-                    }
-                    Corrosion open = current();
-                    return ofOne.apply(open)
-                            .concatWith(Mono.defer(() -> open.equals(renewed.get())
-                                    ? Mono.error(
-                                            new SubscriptionLostException(
-                                                    "the node is opened again: subscribe again"
-                                                            + " without a position, or use CorrosionTemplate, whose streams go on"))
-                                    : Mono.empty()));
-                })
-                .transform(SubscriberErrors::signalled);
+    @Override
+    public boolean isLocal() {
+        return true;
     }
 
-    /** Unlike {@link #acrossRestarts}, delivers all that a node has emitted before it turns to the next. */
-    private <T> Flux<T> oneAfterTheOther(Function<Corrosion, Flux<T>> source) {
-        return nodes.asFlux()
-                .onBackpressureLatest()
-                .concatMap(
-                        now -> now.map(open ->
-                                        Flux.defer(() -> source.apply(open)).onErrorComplete(e -> !open.equals(node)))
-                                .orElseGet(Flux::empty),
-                        1);
+    @Override
+    public Optional<AgentSession> agent() {
+        return Optional.empty();
     }
 
     @Override
@@ -428,47 +397,59 @@ public final class RestartableCorrosion
 
     @Override
     public WriteResult write(Statement... statements) {
-        return ConcurrencyFailures.translated(() -> forSql().write(statements));
+        return write(CallOrigin.APPLICATION, statements);
     }
 
     @Override
-    public @Nullable CompletableFuture<WriteResult> submit(List<Statement> statements) {
-        return NodeInternals.of(current()).submit(statements);
+    public WriteResult write(CallOrigin origin, Statement... statements) {
+        return ConcurrencyFailures.translated(
+                () -> NodeInternals.of(forSql(origin)).write(origin, statements));
+    }
+
+    @Override
+    public @Nullable CompletableFuture<WriteResult> submit(CallOrigin origin, List<Statement> statements) {
+        return NodeInternals.of(current()).submit(origin, statements);
     }
 
     @Override
     public @Nullable OpenTransaction transaction(DataSource source, Supplier<Connection> connection) {
-        return NodeInternals.of(node).transaction(source, connection);
+        return ofOpenNode().transaction(source, connection);
     }
 
     @Override
     public boolean callerHasTransaction() {
-        return NodeInternals.of(node).callerHasTransaction();
+        return ofOpenNode().callerHasTransaction();
     }
 
     @Override
     public @Nullable List<QueryReport> subscribedQueries() {
-        return NodeInternals.of(node).subscribedQueries();
+        return ofOpenNode().subscribedQueries();
     }
 
     @Override
     public Flux<Void> followPeers(PeerRowsReader reader) {
-        return acrossRestarts(open -> NodeInternals.of(open).followPeers(reader));
+        return streams.acrossRestarts(open -> NodeInternals.of(open).followPeers(reader));
     }
 
     @Override
     public boolean hasPriority(List<Statement> statements) {
-        return NodeInternals.of(node).hasPriority(statements);
+        return ofOpenNode().hasPriority(statements);
     }
 
     @Override
     public AcknowledgedWrite write(Acknowledgement wanted, Statement... statements) {
+        return write(CallOrigin.APPLICATION, wanted, statements);
+    }
+
+    @Override
+    public AcknowledgedWrite write(CallOrigin origin, Acknowledgement wanted, Statement... statements) {
         // A deregistration waits for other nodes too, and may be called in a transaction.
-        BoundTransaction bound = Untraced.isApplication() ? BoundTransaction.current(this) : null;
+        BoundTransaction bound = origin == CallOrigin.APPLICATION ? BoundTransaction.current(this) : null;
         if (bound != null) {
             BoundTransaction.requireAcknowledgeable(bound.transaction());
         }
-        return ConcurrencyFailures.translated(() -> forSql().write(wanted, statements));
+        return ConcurrencyFailures.translated(
+                () -> NodeInternals.of(forSql(origin)).write(origin, wanted, statements));
     }
 
     @Override
@@ -478,38 +459,56 @@ public final class RestartableCorrosion
 
     @Override
     public CompletableFuture<Void> awaited(ActorId actor, long version, Duration timeout) {
-        return node instanceof PositionSupport open
-                ? open.awaited(actor, version, timeout)
-                : CompletableFuture.failedFuture(new CorrosionException("the node is closed"));
+        Corrosion open = node;
+        return open == null
+                ? CompletableFuture.failedFuture(new CorrosionException("the node is closed"))
+                : NodeInternals.of(open).awaited(actor, version, timeout);
     }
 
     @Override
     public synchronized void observe(Observer observer) {
         this.observer = observer;
-        if (node instanceof PositionSupport open) {
-            open.observe(observer);
-        }
+        ofOpenNode().observe(observer);
     }
 
     @Override
     public List<Row> query(Statement statement) {
-        return forSql().query(statement);
+        return query(CallOrigin.APPLICATION, statement);
     }
 
     @Override
-    public void query(Statement statement, SpooledRows rows) {
-        rows.fill(forSql(), statement);
+    public List<Row> query(CallOrigin origin, Statement statement) {
+        return NodeInternals.of(forSql(origin)).query(origin, statement);
+    }
+
+    @Override
+    public void spool(Statement statement, SpooledRows rows) {
+        NodeInternals.of(forSql(CallOrigin.APPLICATION)).spool(statement, rows);
     }
 
     @Override
     public void forEachRow(Statement statement, Consumer<Row> action) {
-        forSql().forEachRow(statement, action);
+        forEachRow(CallOrigin.APPLICATION, statement, action);
+    }
+
+    @Override
+    public void forEachRow(CallOrigin origin, Statement statement, Consumer<Row> action) {
+        NodeInternals.of(forSql(origin)).forEachRow(origin, statement, action);
     }
 
     @Override
     public Flux<SubscriptionEvent> subscribe(Statement statement, SubscriptionOptions options) {
-        return afterCheck(changes(
-                open -> open.subscribe(statement, options), () -> new ContinuedSubscription(statement, options)::on));
+        return subscribe(CallOrigin.APPLICATION, statement, options);
+    }
+
+    @Override
+    public Flux<SubscriptionEvent> subscribe(CallOrigin origin, Statement statement, SubscriptionOptions options) {
+        return afterCheck(
+                origin,
+                streams.changes(
+                        this,
+                        open -> open.subscribe(statement, options),
+                        () -> new ContinuedSubscription(statement, options)::on));
     }
 
     @Override
@@ -520,7 +519,7 @@ public final class RestartableCorrosion
     @Override
     public Flux<TableUpdate> updates(String table) {
         TableUpdate missed = new TableUpdate(table, TableUpdate.Type.ANY, List.of(), null, 0);
-        return changes(open -> open.updates(table), () -> {
+        return streams.changes(this, open -> open.updates(table), () -> {
             AtomicBoolean begun = new AtomicBoolean();
             // Who reads the table after ANY misses nothing, since the node listens by then.
             return open -> begun.getAndSet(true)
@@ -536,12 +535,18 @@ public final class RestartableCorrosion
 
     @Override
     public Flux<List<Row>> live(Statement statement) {
-        return afterCheck(acrossRestarts(open -> open.live(statement))).transform(SubscriberErrors::signalled);
+        return live(CallOrigin.APPLICATION, statement);
+    }
+
+    @Override
+    public Flux<List<Row>> live(CallOrigin origin, Statement statement) {
+        return afterCheck(origin, streams.acrossRestarts(open -> open.live(statement)))
+                .transform(SubscriberErrors::signalled);
     }
 
     @Override
     public Flux<List<Member>> members() {
-        return acrossRestarts(Corrosion::members).transform(SubscriberErrors::signalled);
+        return streams.acrossRestarts(Corrosion::members).transform(SubscriberErrors::signalled);
     }
 
     @Override
@@ -569,7 +574,7 @@ public final class RestartableCorrosion
 
     @Override
     public Flux<SyncState> syncStates() {
-        return acrossRestarts(Corrosion::syncStates);
+        return streams.acrossRestarts(Corrosion::syncStates);
     }
 
     @Override

@@ -3,6 +3,7 @@ package dev.corrosion.spring.autoconfigure.lifecycle;
 import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.DataSourceOptions;
+import dev.corrosion.internal.CallOrigin;
 import dev.corrosion.internal.NodeInternals;
 import java.io.PrintWriter;
 import java.sql.Connection;
@@ -30,13 +31,13 @@ final class RestartableDataSource implements DataSource {
     private record NodeDataSource(Corrosion node, DataSource dataSource) {}
 
     private NodeDataSource of(Corrosion node) {
-        return new NodeDataSource(node, NodeInternals.serverDataSource(node, options));
+        return new NodeDataSource(node, NodeInternals.of(node).serverDataSource(options));
     }
 
     private DataSource current() throws SQLException {
         NodeDataSource known = last;
         try {
-            Corrosion node = corrosion.forSql();
+            Corrosion node = corrosion.forSql(CallOrigin.APPLICATION);
             if (known == null || known.node() != node) {
                 known = of(node);
                 last = known;

@@ -13,13 +13,14 @@ import dev.corrosion.CorrosionException;
 import dev.corrosion.Row;
 import dev.corrosion.Statement;
 import dev.corrosion.SubscriptionEvent;
+import dev.corrosion.SubscriptionOptions;
 import dev.corrosion.SyncState;
 import dev.corrosion.client.ClientOptions;
 import dev.corrosion.client.CorrosionClient;
 import dev.corrosion.client.UnknownOutcomeException;
 import dev.corrosion.http.HttpApi;
 import dev.corrosion.http.HttpApiOptions;
-import dev.corrosion.sql.Untraced;
+import dev.corrosion.internal.ModuleSql;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -221,15 +222,15 @@ class BrokenSessionTests {
             CompletableFuture<?> ofApplication = both.live(ALL).next().toFuture();
 
             List<CompletableFuture<?>> ofModules = Stream.<Flux<?>>of(
-                            Untraced.call(() -> both.live(ALL)),
-                            Untraced.call(() -> both.subscribe(ALL)),
-                            Untraced.call(() -> both.updates("todo")))
+                            ModuleSql.live(both, ALL),
+                            ModuleSql.subscribe(both, ALL, SubscriptionOptions.DEFAULT),
+                            both.internals().agent().orElseThrow().updates("todo"))
                     .<CompletableFuture<?>>map(stream -> stream.next().toFuture())
                     .toList();
             await().until(() -> ofModules.get(0).isDone());
-            Untraced.write(both, insert(2, 2));
+            ModuleSql.write(both, insert(2, 2));
 
-            assertThat(Untraced.query(both, ALL)).hasSize(1);
+            assertThat(ModuleSql.query(both, ALL)).hasSize(1);
             ofModules.forEach(CompletableFuture::join);
             assertThat(ofApplication).isNotDone();
         }
@@ -239,9 +240,9 @@ class BrokenSessionTests {
     void failsNoLaterCallForALossThatAModuleHasMet(@TempDir Path other) throws IOException {
         try (TestServer lagging = TestServer.start(other);
                 CorrosionClient both = connect(8, relay.port(), lagging.port())) {
-            Untraced.write(both, insert(1, 1));
+            ModuleSql.write(both, insert(1, 1));
             relay.close();
-            assertThat(Untraced.query(both, ALL)).isEmpty();
+            assertThat(ModuleSql.query(both, ALL)).isEmpty();
             assertThat(both.live(ALL).blockFirst()).isEmpty(); // waits until the write is given up
             assertThat(both.query(ALL)).isEmpty();
         }
@@ -262,7 +263,7 @@ class BrokenSessionTests {
                 both.write(insert(1, 1));
                 long start = System.nanoTime();
                 relay.close();
-                Untraced.call(() -> both.live(ALL)).blockFirst();
+                ModuleSql.live(both, ALL).blockFirst();
                 assertThat(Duration.ofNanos(System.nanoTime() - start)).isGreaterThan(Duration.ofSeconds(7));
             }
         }

@@ -358,7 +358,7 @@ class ClientSessionTests {
         try (TestServer peer = agent.startPeer(second);
                 CorrosionClient running = CorrosionClient.connect(options(agent.port(), peer.port()))) {
             running.onDisconnect("process", insert(1, "gone"));
-            running.onDisconnectOrMove("agent", insert(2, "moved"));
+            running.internals().agent().orElseThrow().onDisconnectOrMove("agent", insert(2, "moved"));
             failDisk(agent);
             await().until(() -> running.actorId().equals(peer.corrosion.actorId()));
             FailingDisk.repair(agent.corrosion);

@@ -40,6 +40,9 @@ final class CatalogConnection extends PartialJdbcProxy {
             case "isClosed" -> {
                 return closed;
             }
+            case "isWrapperFor" -> {
+                return false;
+            }
             case "prepareStatement" -> {
                 return proxy(PreparedStatement.class, new CatalogStatement(this, (String) arguments[0]));
             }

@@ -2,8 +2,8 @@ package dev.corrosion.postgres.server;
 
 import dev.corrosion.Statement;
 import dev.corrosion.internal.DatabaseNames;
+import dev.corrosion.internal.ModuleSql;
 import dev.corrosion.postgres.protocol.FatalException;
-import dev.corrosion.sql.Untraced;
 import java.util.Map;
 
 /**
@@ -36,7 +36,7 @@ record Backends(Backend global, Map<String, Backend> named) {
     }
 
     private boolean finds(String query, String parameter) {
-        return !Untraced.query(global.corrosion(), Statement.of(query, parameter))
+        return !ModuleSql.query(global.corrosion(), Statement.of(query, parameter))
                 .isEmpty();
     }
 

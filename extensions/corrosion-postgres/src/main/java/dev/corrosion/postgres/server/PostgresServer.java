@@ -68,9 +68,8 @@ public final class PostgresServer implements AutoCloseable {
     }
 
     private static Backend backend(Corrosion corrosion, PostgresOptions options) {
-        DataSource database = NodeInternals.serverDataSource(
-                corrosion,
-                DataSourceOptions.defaults()
+        DataSource database = NodeInternals.of(corrosion)
+                .serverDataSource(DataSourceOptions.defaults()
                         .withIdleTimeout(options.limits().idleTimeout())
                         .withUrgentIdleTimeout(options.limits().idleTimeout().dividedBy(URGENT_DIVISOR)));
         return new Backend(corrosion, database, new Catalog(database), new Translators(database), options.limits());

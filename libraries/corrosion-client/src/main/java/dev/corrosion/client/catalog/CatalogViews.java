@@ -3,6 +3,7 @@ package dev.corrosion.client.catalog;
 import dev.corrosion.Statement;
 import dev.corrosion.client.protocol.Operation;
 import dev.corrosion.client.traffic.TrafficRule;
+import dev.corrosion.internal.RefusedPort;
 import dev.corrosion.sql.SqlNames;
 import dev.corrosion.sql.SqlToken;
 import dev.corrosion.sql.SqlTokenizer;
@@ -60,7 +61,7 @@ public final class CatalogViews {
             return query;
         }
         SqlToken first = tokens.get(0);
-        List<Operation.Port> ports = first.is("SELECT") || first.is("VALUES") || first.is("WITH")
+        List<RefusedPort> ports = first.is("SELECT") || first.is("VALUES") || first.is("WITH")
                 ? refused.get().ports()
                 : List.of();
         if (ports.isEmpty()) {
@@ -91,7 +92,7 @@ public final class CatalogViews {
     }
 
     /** Any program may write IDs and hosts, so they are compared as hex digits. */
-    private static String literal(Operation.Port port) {
+    private static String literal(RefusedPort port) {
         String text = port.nodeId() + " " + port.host() + " " + port.number();
         return "'" + HexFormat.of().withUpperCase().formatHex(text.getBytes(StandardCharsets.UTF_8)) + "'";
     }

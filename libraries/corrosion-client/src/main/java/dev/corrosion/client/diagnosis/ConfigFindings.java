@@ -5,7 +5,7 @@ import dev.corrosion.CorrosionException;
 import dev.corrosion.Row;
 import dev.corrosion.Statement;
 import dev.corrosion.client.diagnosis.Finding.Subject;
-import dev.corrosion.sql.Untraced;
+import dev.corrosion.internal.ModuleSql;
 import java.util.List;
 import java.util.function.Supplier;
 
@@ -31,7 +31,7 @@ final class ConfigFindings implements Supplier<List<Finding>> {
     @Override
     public List<Finding> get() {
         try {
-            return Untraced.query(corrosion, REJECTIONS).stream()
+            return ModuleSql.query(corrosion, REJECTIONS).stream()
                     .map(ConfigFindings::finding)
                     .toList();
         } catch (CorrosionException e) {

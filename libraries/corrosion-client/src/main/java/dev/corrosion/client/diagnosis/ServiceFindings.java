@@ -6,7 +6,7 @@ import dev.corrosion.Row;
 import dev.corrosion.Statement;
 import dev.corrosion.client.diagnosis.Finding.Subject;
 import dev.corrosion.client.traffic.TrafficRule;
-import dev.corrosion.sql.Untraced;
+import dev.corrosion.internal.ModuleSql;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -49,11 +49,11 @@ final class ServiceFindings implements Supplier<List<Finding>> {
     public List<Finding> get() {
         List<Finding> all = new ArrayList<>();
         try {
-            if (!Untraced.query(corrosion, VIEWS).isEmpty()) {
+            if (!ModuleSql.query(corrosion, VIEWS).isEmpty()) {
                 addTroubled(all);
                 addOrphans(all);
             }
-            if (!Untraced.query(corrosion, RULES).isEmpty()) {
+            if (!ModuleSql.query(corrosion, RULES).isEmpty()) {
                 addRules(all);
             }
         } catch (CorrosionException e) {
@@ -65,14 +65,14 @@ final class ServiceFindings implements Supplier<List<Finding>> {
     private void addRules(List<Finding> all) {
         for (TrafficRule rule : TrafficRule.read(corrosion)) {
             String acting = "SELECT 1 FROM checks WHERE check_id = ? AND output = ? LIMIT 1";
-            boolean acts = !Untraced.query(corrosion, Statement.of(acting, TrafficRule.CHECK, rule.sentence()))
+            boolean acts = !ModuleSql.query(corrosion, Statement.of(acting, TrafficRule.CHECK, rule.sentence()))
                     .isEmpty();
             all.add(Finding.warning(Subject.SERVICES, rule.sentence() + (acts ? "." : ". It acts on no instance.")));
         }
     }
 
     private void addTroubled(List<Finding> all) {
-        List<Row> rows = Untraced.query(corrosion, TROUBLED);
+        List<Row> rows = ModuleSql.query(corrosion, TROUBLED);
         rows.forEach(row -> all.add(troubled(row)));
         if (omitted(rows) > 0) {
             all.add(Finding.warning(
@@ -96,7 +96,7 @@ final class ServiceFindings implements Supplier<List<Finding>> {
     }
 
     private void addOrphans(List<Finding> all) {
-        List<Row> rows = Untraced.query(corrosion, ORPHANS);
+        List<Row> rows = ModuleSql.query(corrosion, ORPHANS);
         if (!rows.isEmpty()) {
             all.add(Finding.warning(
                     Subject.SERVICES,

@@ -14,6 +14,7 @@ import dev.corrosion.SubscriptionPlan;
 import dev.corrosion.SyncState;
 import dev.corrosion.TableStatus;
 import dev.corrosion.TableUpdate;
+import dev.corrosion.internal.RefusedPort;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -210,13 +211,10 @@ public sealed interface Operation {
     record MemberList(List<Member> members) {}
 
     /** The ports of lost nodes that have refused a connection. The views of the catalogue do not know them. */
-    record PortList(List<Port> ports) {
+    record PortList(List<RefusedPort> ports) {
 
         public static final PortList NONE = new PortList(List.of());
     }
-
-    /** The address of an instance, and the node that has registered it. */
-    record Port(String nodeId, String host, int number) {}
 
     /**
      * Part of a backup, or its progress.

@@ -1,14 +1,11 @@
 package dev.corrosion.client.protocol;
 
 import dev.corrosion.IpNetwork;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
-import java.util.regex.Pattern;
 
 /** Parses the text form of addresses: {@code host:port} or {@code [ipv6]:port}. */
 final class SocketAddresses {
-
 
     private SocketAddresses() {}
 

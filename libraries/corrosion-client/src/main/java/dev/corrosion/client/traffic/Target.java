@@ -4,7 +4,7 @@ import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.Row;
 import dev.corrosion.Statement;
-import dev.corrosion.sql.Untraced;
+import dev.corrosion.internal.ModuleSql;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.UnaryOperator;
@@ -69,7 +69,7 @@ public record Target(String namespace, String service, String instance, String m
                     LEFT JOIN corrosion_members n ON n.id = s.node_id""";
 
         public static List<Instance> read(Corrosion corrosion) {
-            return Untraced.query(corrosion, Statement.of(QUERY)).stream()
+            return ModuleSql.query(corrosion, Statement.of(QUERY)).stream()
                     .map(row -> new Instance(text(row, "instance"), of(kind -> text(row, kind)), row))
                     .toList();
         }

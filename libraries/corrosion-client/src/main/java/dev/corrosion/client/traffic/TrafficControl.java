@@ -4,7 +4,7 @@ import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.Statement;
 import dev.corrosion.client.traffic.Target.Instance;
-import dev.corrosion.sql.Untraced;
+import dev.corrosion.internal.ModuleSql;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -35,7 +35,7 @@ public record TrafficControl(Corrosion corrosion, Target target, String by, Stri
         // A node that only keeps the table for others has no index on it.
         String declared = "SELECT 1 FROM sqlite_schema WHERE name = 'corrosion_expiry_traffic_rules'";
         require(
-                !Untraced.query(corrosion, Statement.of(declared)).isEmpty(),
+                !ModuleSql.query(corrosion, Statement.of(declared)).isEmpty(),
                 "this node knows no traffic rules; ask an agent of this version");
     }
 
@@ -141,7 +141,7 @@ public record TrafficControl(Corrosion corrosion, Target target, String by, Stri
     private void write(Stream<List<?>> keys, @Nullable Double share, @Nullable Long seen, @Nullable Duration time) {
         List<?> values =
                 Arrays.<@Nullable Object>asList(share, by, reason, seen, time == null ? null : time.toSeconds());
-        Untraced.write(
+        ModuleSql.write(
                 corrosion,
                 keys.distinct()
                         .map(key -> Statement.of(
@@ -187,7 +187,7 @@ public record TrafficControl(Corrosion corrosion, Target target, String by, Stri
 
     private Map<String, String> texts(String query) {
         Map<String, String> texts = new HashMap<>();
-        Untraced.query(corrosion, Statement.of(query))
+        ModuleSql.query(corrosion, Statement.of(query))
                 .forEach(row -> texts.put(String.valueOf(row.get(0)), String.valueOf(row.get(1))));
         return texts;
     }

@@ -6,8 +6,8 @@ import dev.corrosion.Corrosion;
 import dev.corrosion.Row;
 import dev.corrosion.Statement;
 import dev.corrosion.client.traffic.Target.Instance;
+import dev.corrosion.internal.ModuleSql;
 import dev.corrosion.internal.Texts;
-import dev.corrosion.sql.Untraced;
 import java.math.BigDecimal;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -44,7 +44,7 @@ public record TrafficRule(List<?> key, Target target, int share, long updatedAt,
 
     /** Returns the rules that drain, then the others; each the latest first. */
     public static List<TrafficRule> read(Corrosion corrosion) {
-        return Untraced.query(corrosion, ALL).stream().map(TrafficRule::of).toList();
+        return ModuleSql.query(corrosion, ALL).stream().map(TrafficRule::of).toList();
     }
 
     private static TrafficRule of(Row row) {

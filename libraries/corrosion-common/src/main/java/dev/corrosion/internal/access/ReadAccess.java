@@ -38,7 +38,8 @@ public final class ReadAccess {
     private static final Set<String> QUERIES = Set.of("SELECT", "VALUES", "WITH");
 
     /** Query by which the command line asks for the columns of one table. Each token with access to the table may run it. */
-    public static final String COLUMNS = "SELECT name, type, \"notnull\", pk, hidden FROM pragma_table_xinfo(?) ORDER BY cid";
+    public static final String COLUMNS =
+            "SELECT name, type, \"notnull\", pk, hidden FROM pragma_table_xinfo(?) ORDER BY cid";
 
     /** Query by which the command line asks for the packed keys of the rows that one table hides. */
     public static final String HIDDEN_KEYS = "SELECT pk FROM __corrosion_hidden WHERE tbl = ? COLLATE NOCASE";

@@ -51,7 +51,7 @@ public record TokenFile(Path path, String secret) {
     }
 
     private static @Nullable TokenFile open(Corrosion node, String server, String prefix, boolean lasting) {
-        if (!NodeInternals.offeredBy(node)) {
+        if (!NodeInternals.of(node).isLocal()) {
             return null; // a mock has no directory
         }
         Path file = Path.of(node.status().database().toAbsolutePath().normalize() + ".token-" + server);

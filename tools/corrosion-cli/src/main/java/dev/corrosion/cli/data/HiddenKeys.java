@@ -5,7 +5,6 @@ import dev.corrosion.client.CorrosionClient;
 import dev.corrosion.internal.access.ReadAccess;
 import java.nio.ByteBuffer;
 import java.util.Objects;
-import java.util.stream.Stream;
 import reactor.core.publisher.Flux;
 
 /** The rows that a node stores but does not show, because they do not fit their table. */

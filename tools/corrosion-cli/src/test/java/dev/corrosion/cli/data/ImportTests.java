@@ -102,9 +102,14 @@ class ImportTests {
 
         assertThat(load("id,title\n1,Brötchen\n", windows).err())
                 .contains("is not UTF-8: save it as UTF-8, or name its encoding with --encoding");
-        assertThat(load("{\"id\":1}\n".repeat(50_000) + "{\"id\":2,\"title\":\"ö\"}", windows).err()).contains("is not UTF-8");
-        assertThat(load("id,title\n1,Brötchen\n", StandardCharsets.UTF_16LE).err()).contains("looks like UTF-16");
-        assertThat(load("\uFEFF\"id\",title\n1,x\n", StandardCharsets.UTF_8, "--encoding=utf-8").status()).isZero();
+        assertThat(load("{\"id\":1}\n".repeat(50_000) + "{\"id\":2,\"title\":\"ö\"}", windows)
+                        .err())
+                .contains("is not UTF-8");
+        assertThat(load("id,title\n1,Brötchen\n", StandardCharsets.UTF_16LE).err())
+                .contains("looks like UTF-16");
+        assertThat(load("\uFEFF\"id\",title\n1,x\n", StandardCharsets.UTF_8, "--encoding=utf-8")
+                        .status())
+                .isZero();
         assertThat(load("id,title\n1,Brötchen\n", windows, "--encoding=windows-1252")
                         .status())
                 .isZero();

@@ -1,0 +1,136 @@
+package dev.corrosion.node;
+
+import dev.corrosion.CorrosionException;
+import dev.corrosion.internal.AgentSession;
+import dev.corrosion.internal.DiskWait;
+import dev.corrosion.internal.NodeInternals;
+import dev.corrosion.store.Database;
+import java.net.InetAddress;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+
+/** The part of a node's {@link NodeInternals} with which an application watches, reopens and stops it. */
+interface SupervisedNode extends NodeInternals {
+
+    NodeParts parts();
+
+    default HandOver handOver() {
+        return parts().handOver();
+    }
+
+    /** Tells the other members that this node leaves; completes when the messages have been sent. */
+    default CompletableFuture<Void> leave() {
+        handOver().markLeft();
+        return parts().membership().leave(handOver()::isStopping);
+    }
+
+    @Override
+    default boolean leaveCluster() {
+        if (!parts().context().database().isSilent(DiskWait.STOP)) {
+            handOver().await(false);
+        }
+        return NodeStop.awaitLeave(leave());
+    }
+
+    @Override
+    default boolean handOverBeforeClose() {
+        return handOver().await(false);
+    }
+
+    @Override
+    default Optional<CorrosionException> unlessDiskStalls(DiskWait wait, Runnable work) {
+        return parts().context().database().unlessStalled(wait, work);
+    }
+
+    @Override
+    default void limitHandOver(Duration limit) {
+        handOver().limit(limit);
+    }
+
+    @Override
+    default void finishesWhen(BooleanSupplier finishing) {
+        handOver().finishesWhen(finishing);
+    }
+
+    @Override
+    default void markDisposable() {
+        handOver().markDisposable();
+    }
+
+    @Override
+    default boolean mayStopLast() {
+        return handOver().mayStopLast();
+    }
+
+    @Override
+    default boolean isLocal() {
+        return true;
+    }
+
+    @Override
+    default Optional<AgentSession> agent() {
+        return Optional.empty();
+    }
+
+    @Override
+    default void whenRenewalIsDue(Runnable reopen) {
+        parts().identity().whenDue(reopen);
+        if (!parts().identity().isNamed()) { // healing takes a new ID too
+            parts().damage().whenReopeningHelps(reopen);
+        }
+    }
+
+    @Override
+    default CompletableFuture<Boolean> mustReopenFirst() {
+        return parts().identity().mustReopenFirst();
+    }
+
+    @Override
+    default Optional<Throwable> threadFailure() {
+        return parts().context().database().writerError().or(parts().context().host()::error);
+    }
+
+    @Override
+    default boolean hasDiskFailure() {
+        Database database = parts().context().database();
+        return database.writerError().isEmpty()
+                && (database.writerFailure().isPresent() || database.diskError().isPresent());
+    }
+
+    @Override
+    default boolean hasDamagedRows() {
+        return parts().damage().isDamaged();
+    }
+
+    @Override
+    default void reportIncident(String subject, String text) {
+        parts().context().host().incidents().report(subject, text);
+    }
+
+    @Override
+    default Optional<InetAddress> advertisedHost() {
+        return Optional.of(parts().context().transport().address().getAddress());
+    }
+
+    @Override
+    default void moveTo(InetAddress address) {
+        parts().context().transport().moveTo(address);
+    }
+
+    @Override
+    default boolean requiresData() {
+        return parts().antiEntropy().progress().isStrict();
+    }
+
+    @Override
+    default boolean isOnlySeed() {
+        return parts().membership().isOnlySeed();
+    }
+
+    @Override
+    default CompletableFuture<Boolean> noMemberHasMissingVersions() {
+        return parts().antiEntropy().noMemberHasMissingVersions();
+    }
+}
