@@ -69,7 +69,7 @@ public final class ReceivingNode {
     /** Receives a message of another node, and returns when it is applied, stored or rejected. */
     public void receive(Message message) {
         // As a fetch that depends on nothing, so that versions are merged in the order of the test.
-        queue.submit(new ReceivedVersions(SENDER, message, Horizon.NONE, 1, false))
+        queue.submit(new ReceivedVersions(SENDER, message, Horizon.NONE, 1))
                 .settled()
                 .join();
         queue.submit(new ApplyEvent.Compared(1, SENDER, Map.of(), true))

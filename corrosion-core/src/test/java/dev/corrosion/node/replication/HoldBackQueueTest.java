@@ -184,7 +184,7 @@ class HoldBackQueueTest implements HoldBackQueue.Target {
     private void add(String version, @Nullable Horizon horizon, long task) {
         VersionPart part = new VersionPart(actor(version), number(version), 0, 0, true, List.of());
         queue.add(new PendingVersion(
-                new ReceivedVersions(PEER, new Changes(List.of(part)), horizon, task, true),
+                new ReceivedVersions(PEER, new Changes(List.of(part)), horizon, task),
                 part,
                 false,
                 queue.advance(nanos)));
