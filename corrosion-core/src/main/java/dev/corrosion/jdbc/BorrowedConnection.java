@@ -4,7 +4,7 @@ import dev.corrosion.internal.Caller;
 import dev.corrosion.internal.Quietly;
 import dev.corrosion.sql.PlainSql;
 import dev.corrosion.store.ConnectionInterrupter;
-import dev.corrosion.store.sqlite.IdleStatements;
+import dev.corrosion.store.sqlite.PreparedStatements;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
@@ -200,7 +200,8 @@ abstract class BorrowedConnection {
 
     /** Prepares a statement, which is closed at the end at the latest. Call it within {@link #use}. */
     final PreparedStatement prepare(Connection driver, DriverSql sql) throws SQLException {
-        PreparedStatement prepared = createStatement(driver, sql);
+        PreparedStatement known = PreparedStatements.idle(driver, sql.traced()).take(sql.text());
+        PreparedStatement prepared = known != null ? known : createStatement(driver, sql);
         statements.add(prepared);
         return prepared;
     }
@@ -210,15 +211,9 @@ abstract class BorrowedConnection {
         statements.add(statement);
     }
 
-    /** Creates a statement, or takes it from a cache. */
+    /** Creates a statement that is not in the cache. */
     PreparedStatement createStatement(Connection driver, DriverSql sql) throws SQLException {
-        PreparedStatement known = IdleStatements.of(driver).take(sql.text(), sql.traced());
-        return known != null ? known : PlainSql.prepare(driver, sql.text(), sql.traced());
-    }
-
-    /** Returns a statement to the cache. */
-    void recycle(DriverSql sql, PreparedStatement statement) throws SQLException {
-        IdleStatements.of(requireAttached()).put(sql.text(), sql.traced(), statement);
+        return PlainSql.prepare(driver, sql.text(), sql.traced());
     }
 
     /**
@@ -229,7 +224,7 @@ abstract class BorrowedConnection {
         permit.lock();
         try {
             if (statements.remove(statement)) {
-                recycle(sql, statement);
+                PreparedStatements.idle(statement.getConnection(), sql.traced()).put(sql.text(), statement);
             }
             lastUse = System.nanoTime();
         } catch (SQLException e) {

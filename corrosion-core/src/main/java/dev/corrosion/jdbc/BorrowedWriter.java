@@ -4,7 +4,9 @@ import dev.corrosion.DataSourceOptions;
 import dev.corrosion.Statement;
 import dev.corrosion.WriteException;
 import dev.corrosion.jdbc.WriterTurn.Place;
+import dev.corrosion.sql.PlainSql;
 import dev.corrosion.store.StatementChecks;
+import dev.corrosion.store.sqlite.PreparedStatements;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
@@ -55,6 +57,9 @@ final class BorrowedWriter extends BorrowedConnection implements SQLiteCommitLis
                             .toList());
         }
     }
+
+    /** More than a reader keeps: for a replicated table, with its triggers, preparing takes longer than running. */
+    private static final int KEPT_STATEMENTS = 128;
 
     private final SharedWriter writer;
     private final TransactionRunner runner;
@@ -113,7 +118,7 @@ final class BorrowedWriter extends BorrowedConnection implements SQLiteCommitLis
 
     @Override
     void beginStatement(Connection driver, Statement statement, boolean writes) throws SQLException {
-        String sql = writes ? writer.cache().complete(driver, statement.sql()) : statement.sql();
+        String sql = writes ? writer.ids().complete(driver, statement.sql()) : statement.sql();
         writer.functions()
                 .beginStatement(
                         driver,
@@ -490,12 +495,8 @@ final class BorrowedWriter extends BorrowedConnection implements SQLiteCommitLis
 
     @Override
     PreparedStatement createStatement(Connection driver, DriverSql sql) throws SQLException {
-        return writer.cache().take(driver, sql);
-    }
-
-    @Override
-    void recycle(DriverSql sql, PreparedStatement statement) throws SQLException {
-        writer.cache().put(sql, statement);
+        PreparedStatements.idle(driver, false).enlarge(KEPT_STATEMENTS);
+        return PlainSql.prepare(driver, writer.ids().complete(driver, sql.text()), sql.traced());
     }
 
     @Override

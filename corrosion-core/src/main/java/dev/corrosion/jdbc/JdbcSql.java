@@ -7,7 +7,7 @@ import dev.corrosion.sql.RecentTexts;
 import dev.corrosion.sql.SingleStatement;
 import dev.corrosion.sql.SqlToken;
 import dev.corrosion.sql.StatementRules;
-import dev.corrosion.store.sqlite.IdleStatements;
+import dev.corrosion.store.sqlite.PreparedStatements;
 import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;
 import java.sql.SQLSyntaxErrorException;
@@ -92,14 +92,14 @@ record JdbcSql(String text, boolean writes, boolean inserts, boolean keepable) {
             return new JdbcSql(text, true, verb.equals("INSERT") || verb.equals("REPLACE"), false);
         }
         if (READS.contains(verb) || (verb.equals("PRAGMA") && reads(tokens))) {
-            return new JdbcSql(text, false, false, IdleStatements.mayKeep(verb, text));
+            return new JdbcSql(text, false, false, PreparedStatements.mayKeep(verb, text));
         }
         throw rejection(verb, sql);
     }
 
     /** Returns the same statement after its parameters were rewritten. */
     JdbcSql withText(String other) {
-        return new JdbcSql(other, writes, inserts, keepable && IdleStatements.mayKeep("SELECT", other));
+        return new JdbcSql(other, writes, inserts, keepable && PreparedStatements.mayKeep("SELECT", other));
     }
 
     private static SingleStatement single(String sql) throws SQLException {

@@ -1,6 +1,7 @@
 package dev.corrosion.jdbc;
 
 import dev.corrosion.internal.Caller;
+import dev.corrosion.sql.GeneratedIds;
 import dev.corrosion.store.Database;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -24,7 +25,7 @@ final class SharedWriter {
     private final RunningTransaction running;
     private final PriorityChanges priority;
     private final Scheduler timer;
-    private final WriterStatementCache cache = new WriterStatementCache();
+    private final GeneratedIds ids = new GeneratedIds();
 
     /** In the order of their beginning. One that has failed by a conflict stays until its thread knows of that. */
     private final Queue<BorrowedWriter> borrowers = new ConcurrentLinkedQueue<>();
@@ -44,8 +45,8 @@ final class SharedWriter {
         return running;
     }
 
-    WriterStatementCache cache() {
-        return cache;
+    GeneratedIds ids() {
+        return ids;
     }
 
     RepeatableFunctions functions() {

@@ -49,7 +49,7 @@ final class DriverConnection extends JDBC4Connection implements Untraced.Prepare
 
     private final SchemaDepths depths;
     private final AtomicBoolean released = new AtomicBoolean();
-    private final IdleStatements queries = new IdleStatements(IdleStatements.QUERIES);
+    private final PreparedStatements idle = new PreparedStatements(this, PreparedStatements.IDLE_CAPACITY);
     private final UserSql userSql = new UserSql(this);
     private boolean knowsSchema;
 
@@ -96,8 +96,8 @@ final class DriverConnection extends JDBC4Connection implements Untraced.Prepare
         }
     }
 
-    IdleStatements queries() {
-        return queries;
+    PreparedStatements idle() {
+        return idle;
     }
 
     UserSql userSql() {

@@ -9,13 +9,16 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.sqlite.core.CoreStatement;
 
 /**
  * LRU cache of the prepared statements of one connection; preparing a statement takes longer than running most of them.
- * The statements are closed with the connection. Not thread-safe.
+ * SQLite compiles a statement anew if the schema has changed. The statements are closed with the connection. Not thread-safe.
+ *
+ * <p>A cache is used either with {@link #get}, or with {@link #take} and {@link #put}, by which a text can run twice at a time.
  */
 public final class PreparedStatements implements AutoCloseable {
 
@@ -24,6 +27,11 @@ public final class PreparedStatements implements AutoCloseable {
 
     /** Length of SQL beyond which a statement of a user is not worth its memory in a cache. */
     public static final int MAX_KEPT_LENGTH = 16 << 10;
+
+    /** Capacity of the cache that each connection has for {@link #take}. */
+    static final int IDLE_CAPACITY = 32;
+
+    private static final int MAX_QUERY_LENGTH = 4096;
 
     private final Connection connection;
     private int capacity;
@@ -48,6 +56,24 @@ public final class PreparedStatements implements AutoCloseable {
         this.connection = connection;
         this.capacity = capacity;
         this.traced = traced;
+    }
+
+    /** Returns the cache of a connection for {@link #take} and {@link #put}. */
+    public static PreparedStatements idle(Connection connection, boolean traced) {
+        PreparedStatements idle =
+                connection instanceof DriverConnection own ? own.idle() : new PreparedStatements(connection, 0);
+        return traced ? idle.traced() : idle;
+    }
+
+    /**
+     * Returns whether a statement that only reads may be kept. EXPLAIN and PRAGMA can have their result from the time of compiling,
+     * and the view of all changes compiles to a program that grows with the number of tables.
+     */
+    public static boolean mayKeep(String verb, String sql) {
+        return !verb.equals("EXPLAIN")
+                && !verb.equals("PRAGMA")
+                && sql.length() <= MAX_QUERY_LENGTH
+                && !sql.toLowerCase(Locale.ROOT).contains("corrosion_changes");
     }
 
     /** Returns the cache for the statements of the application, which tracing agents record. It is closed with this one. */
@@ -83,14 +109,35 @@ public final class PreparedStatements implements AutoCloseable {
             return known;
         }
         PreparedStatement made = PlainSql.prepare(connection, sql, traced);
-        statements.put(sql, made);
+        keep(sql, made);
+        return made;
+    }
+
+    /** Returns a statement for exclusive use, or null if there is none. It knows its columns only after it has run. */
+    public @Nullable PreparedStatement take(String sql) {
+        return statements.remove(sql);
+    }
+
+    /** Keeps a statement that has succeeded, and closes its result. */
+    public void put(String sql, PreparedStatement statement) throws SQLException {
+        statement.getMoreResults();
+        statement.clearParameters();
+        statement.setLargeMaxRows(0);
+        PreparedStatement twin = take(sql);
+        if (twin != null) {
+            twin.close();
+        }
+        keep(sql, statement);
+    }
+
+    private void keep(String sql, PreparedStatement statement) throws SQLException {
+        statements.put(sql, statement);
         if (statements.size() > capacity) {
             Map.Entry<String, PreparedStatement> eldest =
                     statements.entrySet().iterator().next();
             statements.remove(eldest.getKey());
             eldest.getValue().close();
         }
-        return made;
     }
 
     /** Returns the statement with values of a user's row, which are checked as in {@link SqlValues#bind}. */

@@ -126,17 +126,17 @@ public final class Statements {
             throws SQLException {
         ParsedStatement parsed = ParsedStatement.parse(statement);
         parsed.requireQuery();
-        IdleStatements idle = IdleStatements.of(connection);
+        PreparedStatements idle = PreparedStatements.idle(connection, traced);
         Rewritten rewritten = UserSql.of(connection, parsed.sql());
         String sql = rewritten.sql();
-        PreparedStatement known = idle.take(sql, traced);
+        PreparedStatement known = idle.take(sql);
         PreparedStatement prepared = known == null ? PlainSql.prepare(connection, sql, traced) : known;
         boolean kept = false;
         try {
             parsed.bind(prepared);
             read(prepared.executeQuery(), rewritten.decimals(), action);
-            if (known != null || IdleStatements.mayKeep(parsed.verb(), sql)) {
-                idle.put(sql, traced, prepared);
+            if (known != null || PreparedStatements.mayKeep(parsed.verb(), sql)) {
+                idle.put(sql, prepared);
                 kept = true;
             }
         } finally {

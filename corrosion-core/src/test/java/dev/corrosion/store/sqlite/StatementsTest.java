@@ -50,11 +50,11 @@ class StatementsTest {
     @Test
     void keepsABoundedNumberOfQueriesPrepared() throws SQLException {
         try (Connection own = ConnectionFactory.openInMemory()) {
-            for (int i = 0; i <= IdleStatements.QUERIES; i++) {
+            for (int i = 0; i <= PreparedStatements.IDLE_CAPACITY; i++) {
                 Statements.query(own, Statement.of("SELECT " + i));
             }
-            assertThat(IdleStatements.of(own).take("SELECT 0", false)).isNull();
-            assertThat(IdleStatements.of(own).take("SELECT 1", false)).isNotNull();
+            assertThat(PreparedStatements.idle(own, false).take("SELECT 0")).isNull();
+            assertThat(PreparedStatements.idle(own, false).take("SELECT 1")).isNotNull();
         }
     }
 
