@@ -48,7 +48,7 @@ final class DriverConnection extends JDBC4Connection implements PlainSql.Prepare
 
     private final SchemaDepths depths;
     private final AtomicBoolean released = new AtomicBoolean();
-    private final IdleStatements queries = new IdleStatements(IdleStatements.QUERIES);
+    private final PreparedStatements idle = new PreparedStatements(this, PreparedStatements.IDLE_CAPACITY);
     private final UserSql userSql = new UserSql(this);
     private boolean knowsSchema;
 
@@ -95,8 +95,8 @@ final class DriverConnection extends JDBC4Connection implements PlainSql.Prepare
         }
     }
 
-    IdleStatements queries() {
-        return queries;
+    PreparedStatements idle() {
+        return idle;
     }
 
     UserSql userSql() {
