@@ -51,7 +51,8 @@ public final class CatalogTables {
     public static final long LOST_TOGETHER_MILLIS = 60_000;
 
     /** SQL condition for rows whose status allows calls, at least as a last resort. */
-    public static final String SERVING = "(status = 'UP' OR status = 'DOWN' AND status_detail GLOB '" + UNHEALTHY + "*')";
+    public static final String SERVING =
+            "(status = 'UP' OR status = 'DOWN' AND status_detail GLOB '" + UNHEALTHY + "*')";
 
     private static final String TABLES = """
             -- corrosion:priority machines services checks traffic_rules

@@ -5,9 +5,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.springframework.boot.context.properties.bind.BindContext;
-import org.springframework.boot.context.properties.bind.BindHandler;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.bind.handler.IgnoreErrorsBindHandler;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.util.unit.DataSize;
 
@@ -21,10 +21,13 @@ public final class MissingUnits {
 
     private MissingUnits() {}
 
-    /** Binds the properties again, since their records do not tell how a value was written. */
+    /**
+     * Binds the properties again, since their records do not tell how a value was written. Errors are left to the first binding,
+     * which also has the converters of the application.
+     */
     public static void refuse(Binder binder, String prefix, Class<?> properties) {
         List<String> small = new ArrayList<>();
-        binder.bind(prefix, Bindable.of(properties), new BindHandler() {
+        binder.bind(prefix, Bindable.of(properties), new IgnoreErrorsBindHandler() {
             @Override
             public Object onSuccess(
                     ConfigurationPropertyName name, Bindable<?> target, BindContext context, Object value) {
