@@ -49,8 +49,8 @@ final class FleetObservers implements Invariant {
 
     /**
      * The first node that gives up order must have held versions back for {@link #PATIENCE} without a break. The other
-     * bounds of docs/reference/tables.md are out of the reach of a fleet. Later nodes may have taken over what the first has
-     * applied.
+     * bounds of docs/internals/anti-entropy.md are out of the reach of a fleet.
+     * Later nodes may have taken over what the first has applied.
      */
     private void checkPatience(NodeRun process) {
         if (orderGivenUp) {

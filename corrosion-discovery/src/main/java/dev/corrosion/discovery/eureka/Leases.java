@@ -26,7 +26,7 @@ final class Leases {
     /**
      * The most by which a lease is extended. Spring's client waits 180 s for a server that drops packets, and doubles its pause after
      * each failure. With the usual interval, it tries 30, 120, 270, 540 and 870 s after its last success, each time with the first
-     * server of a list that it shuffles every 5 minutes.
+     * server of a list that it shuffles every 5 minutes. It keeps a server that answers for 10 to 30 minutes.
      */
     static final Duration MAX_EXTENSION = Duration.ofMinutes(15);
 
