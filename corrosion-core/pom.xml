@@ -70,6 +70,12 @@
     </dependency>
 
     <dependency>
+      <groupId>dev.corrosion</groupId>
+      <artifactId>corrosion-coordination</artifactId>
+      <!-- The simulation runs listeners and named databases too. -->
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter</artifactId>
       <scope>test</scope>

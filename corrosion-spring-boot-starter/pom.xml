@@ -34,6 +34,10 @@
       <artifactId>corrosion-client</artifactId>
     </dependency>
     <dependency>
+      <groupId>dev.corrosion</groupId>
+      <artifactId>corrosion-coordination</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-starter</artifactId>
     </dependency>

@@ -27,6 +27,11 @@
       </dependency>
       <dependency>
         <groupId>dev.corrosion</groupId>
+        <artifactId>corrosion-coordination</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.corrosion</groupId>
         <artifactId>corrosion-parser</artifactId>
         <version>${project.version}</version>
       </dependency>

@@ -26,6 +26,10 @@
     </dependency>
     <dependency>
       <groupId>dev.corrosion</groupId>
+      <artifactId>corrosion-coordination</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.corrosion</groupId>
       <artifactId>corrosion-core</artifactId>
     </dependency>
     <dependency>

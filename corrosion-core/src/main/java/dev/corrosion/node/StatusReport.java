@@ -155,10 +155,8 @@ final class StatusReport {
         List<String> tables = parts.context().replica().tables().stream()
                 .map(ReplicatedTable::name)
                 .toList();
-        for (ReservedTables owner : ReservedTables.ALL) {
-            warnings.addAll(owner.warnings(
-                    tables, sql -> read(parts.context().database(), c -> Statements.query(c, sql), List.of())));
-        }
+        warnings.addAll(ReservedTables.warnings(
+                tables, sql -> read(parts.context().database(), c -> Statements.query(c, sql), List.of())));
         return warnings;
     }
 }

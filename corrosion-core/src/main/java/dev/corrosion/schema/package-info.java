@@ -13,7 +13,7 @@
  *       Discovery uses it.
  *   <li>The line {@code -- corrosion:rewritten services checks} says that the owners of these rows write them again
  *       when they are missing. A node with that line saves none that a snapshot leaves out. Discovery uses it.
- *   <li>A {@code ReservedTables} for {@code ServiceLoader} allows names that begin with {@code corrosion_}, keeps
+ *   <li>{@code ReservedTables} allows names that begin with {@code corrosion_}, keeps
  *       migrations from dropping the tables, and adds warnings to the status. Shared listeners use it.
  * </ul>
  *

@@ -7,7 +7,7 @@ import dev.corrosion.Statement;
 import dev.corrosion.SubscriptionEvent.RowChange;
 import dev.corrosion.SubscriptionEvent.RowSnapshot;
 import dev.corrosion.SubscriptionLostException;
-import dev.corrosion.internal.ResultHandover;
+import dev.corrosion.internal.LastResultListener;
 import dev.corrosion.query.Evaluation;
 import dev.corrosion.query.QueryAnalysis;
 import dev.corrosion.query.ResultChange;
@@ -400,7 +400,7 @@ final class SharedQuery {
     }
 
     /** Passes on the result, if the log leads up to it. No thread may work on this query any more. */
-    synchronized void passResultTo(ResultHandover receiver) {
+    synchronized void passResultTo(LastResultListener receiver) {
         if (failure != null || subscribers.isEmpty() || state.log().lastId() != lastChangeId) {
             return;
         }

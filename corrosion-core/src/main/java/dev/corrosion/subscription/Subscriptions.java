@@ -18,7 +18,7 @@ import dev.corrosion.internal.DeliveryScheduler;
 import dev.corrosion.internal.DiskWait;
 import dev.corrosion.internal.QueryReport;
 import dev.corrosion.internal.QuietWorker;
-import dev.corrosion.internal.ResultHandover;
+import dev.corrosion.internal.LastResultListener;
 import dev.corrosion.internal.Resumption;
 import dev.corrosion.internal.StepListener;
 import dev.corrosion.internal.Threads;
@@ -181,7 +181,7 @@ public final class Subscriptions implements AutoCloseable {
      */
     public Flux<SubscriptionEvent> subscribe(Statement statement, SubscriptionOptions options) {
         Flux<SubscriptionEvent> events = open(statement, options, (query, sink) -> {
-            Optional<ResultHandover> receiver = sink.contextView().getOrEmpty(ResultHandover.class);
+            Optional<LastResultListener> receiver = sink.contextView().getOrEmpty(LastResultListener.class);
             EventSubscriber subscriber = new EventSubscriber(
                     sink,
                     options,

@@ -1,5 +1,8 @@
 package dev.corrosion.spring;
 
+import dev.corrosion.spring.transaction.BlockedChain;
+import dev.corrosion.spring.transaction.TimedBlock;
+import dev.corrosion.spring.transaction.TransactionParticipation;
 import dev.corrosion.AcknowledgedWrite;
 import dev.corrosion.Acknowledgement;
 import dev.corrosion.ActorId;
@@ -17,8 +20,8 @@ import dev.corrosion.internal.Errors;
 import dev.corrosion.internal.Pool;
 import dev.corrosion.internal.Resumption;
 import dev.corrosion.internal.Threads;
-import dev.corrosion.spring.TransactionParticipation.Joined;
-import dev.corrosion.spring.internal.BoundTransaction;
+import dev.corrosion.spring.transaction.TransactionParticipation.Joined;
+import dev.corrosion.spring.transaction.BoundTransaction;
 import dev.corrosion.spring.internal.ConcurrencyFailures;
 import dev.corrosion.spring.internal.SubscriberErrors;
 import dev.corrosion.spring.observation.CorrosionObservation;
@@ -68,16 +71,15 @@ import reactor.util.context.ContextView;
  */
 public final class CorrosionTemplate implements AutoCloseable {
 
-    static final int MAX_THREADS = Schedulers.DEFAULT_BOUNDED_ELASTIC_SIZE;
     private static final int MAX_QUEUED_CALLS =
-            (int) Math.min(Integer.MAX_VALUE, (long) MAX_THREADS * Schedulers.DEFAULT_BOUNDED_ELASTIC_QUEUESIZE);
+            (int) Math.min(Integer.MAX_VALUE, (long) TimedBlock.MAX_THREADS * Schedulers.DEFAULT_BOUNDED_ELASTIC_QUEUESIZE);
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(10);
 
     /**
      * Begins live streams, which reads the database. The threads of the calls would not do, since the application can block
      * them. Demand does not pass through here, or events could be delivered here as well.
      */
-    private static final Scheduler SUBSCRIBING = Pool.scheduler("corrosion-subscribing", MAX_THREADS);
+    private static final Scheduler SUBSCRIBING = Pool.scheduler("corrosion-subscribing", TimedBlock.MAX_THREADS);
 
     private final Corrosion corrosion;
     private final LiveStreams liveStreams;
@@ -85,7 +87,7 @@ public final class CorrosionTemplate implements AutoCloseable {
     private final RowMappers mappers;
     private final StatementObservations observations;
     private final TransactionParticipation transactions;
-    private final Pool threads = new Pool("corrosion-calls", MAX_THREADS, MAX_QUEUED_CALLS);
+    private final Pool threads = new Pool("corrosion-calls", TimedBlock.MAX_THREADS, MAX_QUEUED_CALLS);
     private final Map<Corrosion, CorrosionTemplate> otherDatabases = new ConcurrentHashMap<>();
 
     /** Unlike the pool's own scheduler, this one interrupts a call that is cancelled. */

@@ -1,5 +1,8 @@
 package dev.corrosion.spring;
 
+import dev.corrosion.spring.transaction.SynchronizationSet;
+import dev.corrosion.spring.transaction.TaskSynchronizations;
+import dev.corrosion.spring.transaction.TransactionBinding;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -71,7 +74,7 @@ class SynchronizationSetTests {
                 inTask(() -> inTask(() -> register("inner task")));
                 register("method");
                 assertThat(TransactionSynchronizationManager.getSynchronizations())
-                        .filteredOn(Handover.class::isInstance)
+                        .filteredOn(TaskSynchronizations.class::isInstance)
                         .hasSize(1);
 
                 TransactionSynchronizationUtils.triggerBeforeCommit(false);

@@ -35,7 +35,7 @@ class ModuleDependenciesTests {
     private static final String ROOT = "dev.corrosion";
     private static final int CLASS_ENTRY = 7;
 
-    /** Packages of corrosion-api and corrosion-common. */
+    /** Packages of corrosion-api, corrosion-common and corrosion-coordination. */
     private static final Pattern SHARED =
             Pattern.compile("dev\\.corrosion(\\.(sql|memory|delivery|named|values|internal)(\\..*)?)?");
 

@@ -10,7 +10,7 @@ import dev.corrosion.discovery.catalog.RefusalFile;
 import dev.corrosion.discovery.catalog.ServiceName;
 import dev.corrosion.spring.StandardJsonParser;
 import dev.corrosion.spring.autoconfigure.EarlyAgent;
-import dev.corrosion.spring.autoconfigure.EarlyDatabase;
+import dev.corrosion.spring.autoconfigure.opening.EarlyDatabase;
 import dev.corrosion.spring.autoconfigure.EarlyOptions;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -8,7 +8,7 @@ import dev.corrosion.discovery.catalog.CatalogTables;
 import dev.corrosion.discovery.registration.ApplicationRows.DeregistrationResult;
 import dev.corrosion.internal.FailureLog;
 import dev.corrosion.internal.Pool;
-import dev.corrosion.spring.autoconfigure.NodeReadiness;
+import dev.corrosion.spring.autoconfigure.readiness.NodeReadiness;
 import dev.corrosion.spring.autoconfigure.TestIsolation;
 import java.time.Duration;
 import java.util.List;

@@ -10,7 +10,7 @@ import dev.corrosion.Statement;
 import dev.corrosion.discovery.CorrosionServiceInstance;
 import dev.corrosion.node.runtime.NodeContext;
 import dev.corrosion.spring.CorrosionSchema;
-import dev.corrosion.spring.autoconfigure.CorrosionOpener;
+import dev.corrosion.spring.autoconfigure.lifecycle.CorrosionOpener;
 import dev.corrosion.sql.PlainSql;
 import java.io.IOException;
 import java.io.RandomAccessFile;

@@ -1,5 +1,8 @@
 package dev.corrosion.spring.autoconfigure;
 
+import dev.corrosion.spring.autoconfigure.settings.AgentProperties;
+import dev.corrosion.spring.autoconfigure.settings.CorrosionProperties;
+import dev.corrosion.spring.autoconfigure.settings.TrainingRun;
 import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.Internal;

@@ -1,5 +1,16 @@
 package dev.corrosion.spring.autoconfigure;
 
+import dev.corrosion.spring.autoconfigure.settings.BundlePasswords;
+import dev.corrosion.spring.autoconfigure.lifecycle.CorrosionOpener;
+import dev.corrosion.spring.autoconfigure.settings.CorrosionProperties;
+import dev.corrosion.spring.autoconfigure.opening.DefaultOpener;
+import dev.corrosion.spring.autoconfigure.opening.DevelopmentMode;
+import dev.corrosion.spring.autoconfigure.readiness.GatedAvailability;
+import dev.corrosion.spring.autoconfigure.lifecycle.NodeOpener;
+import dev.corrosion.spring.autoconfigure.readiness.NodeReadiness;
+import dev.corrosion.spring.autoconfigure.lifecycle.NodeSupervisor;
+import dev.corrosion.spring.autoconfigure.readiness.ReadinessGate;
+import dev.corrosion.spring.autoconfigure.settings.TrainingRun;
 import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.CorrosionOptions;

@@ -1,5 +1,6 @@
 package dev.corrosion.spring.autoconfigure;
 
+import dev.corrosion.spring.autoconfigure.settings.CorrosionProperties;
 import dev.corrosion.Corrosion;
 import dev.corrosion.Internal;
 import dev.corrosion.spring.CorrosionJdbc;

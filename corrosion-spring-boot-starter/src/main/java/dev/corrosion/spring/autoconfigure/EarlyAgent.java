@@ -1,5 +1,6 @@
 package dev.corrosion.spring.autoconfigure;
 
+import dev.corrosion.spring.autoconfigure.settings.AgentProperties;
 import dev.corrosion.Internal;
 import dev.corrosion.Row;
 import dev.corrosion.Statement;

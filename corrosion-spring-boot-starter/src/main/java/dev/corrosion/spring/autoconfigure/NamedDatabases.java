@@ -1,5 +1,10 @@
 package dev.corrosion.spring.autoconfigure;
 
+import dev.corrosion.spring.autoconfigure.settings.BundlePasswords;
+import dev.corrosion.spring.autoconfigure.lifecycle.CorrosionOpener;
+import dev.corrosion.spring.autoconfigure.settings.CorrosionProperties;
+import dev.corrosion.spring.autoconfigure.readiness.ReadinessGate;
+import dev.corrosion.spring.autoconfigure.settings.TrainingRun;
 import dev.corrosion.CertificateSource;
 import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionOptions;

@@ -1,5 +1,6 @@
 package dev.corrosion.spring.autoconfigure;
 
+import dev.corrosion.spring.autoconfigure.settings.TrainingRun;
 import dev.corrosion.Internal;
 import dev.corrosion.internal.OpeningException;
 import org.springframework.boot.autoconfigure.condition.ConditionMessage;

@@ -1,5 +1,8 @@
 package dev.corrosion.spring.autoconfigure;
 
+import dev.corrosion.spring.autoconfigure.settings.CorrosionProperties;
+import dev.corrosion.spring.autoconfigure.opening.DataDirectories;
+import dev.corrosion.spring.autoconfigure.settings.TrainingRun;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.CorrosionOptions;
 import dev.corrosion.DurationRange;

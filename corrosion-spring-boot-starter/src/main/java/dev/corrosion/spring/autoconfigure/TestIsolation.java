@@ -1,5 +1,7 @@
 package dev.corrosion.spring.autoconfigure;
 
+import dev.corrosion.spring.autoconfigure.settings.CorrosionProperties;
+import dev.corrosion.spring.autoconfigure.opening.DevelopmentMode;
 import dev.corrosion.Internal;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -78,7 +80,7 @@ public final class TestIsolation {
     private volatile @Nullable Path database;
 
     /** Adds the property source. Only dynamic properties take precedence. */
-    TestIsolation(ConfigurableEnvironment environment, Class<?> test) {
+    public TestIsolation(ConfigurableEnvironment environment, Class<?> test) {
         MergedAnnotations annotations = MergedAnnotations.search(MergedAnnotations.SearchStrategy.TYPE_HIERARCHY)
                 .withEnclosingClasses(TestContextAnnotationUtils::searchEnclosingClass)
                 .from(test);
@@ -116,7 +118,7 @@ public final class TestIsolation {
         return found.filter(TestIsolation::isEnabled);
     }
 
-    static Optional<TestIsolation> find(Binder binder) {
+    public static Optional<TestIsolation> find(Binder binder) {
         return binder.bind(SELF, Object.class).orElse(null) instanceof TestIsolation test
                 ? Optional.of(test)
                 : Optional.empty();
@@ -163,7 +165,7 @@ public final class TestIsolation {
     }
 
     /** Returns false for the environment of a child context, which has inherited the source with the lowest precedence. */
-    boolean belongsTo(ConfigurableEnvironment other) {
+    public boolean belongsTo(ConfigurableEnvironment other) {
         return beforeSystemProperties(other).anyMatch(source -> source.getName().equals(SOURCE));
     }
 
@@ -182,7 +184,7 @@ public final class TestIsolation {
     }
 
     /** Decides anew, with the property sources that were added meanwhile. */
-    synchronized void update() {
+    public synchronized void update() {
         Map<String, Object> values = new HashMap<>(Map.of(SELF, this));
         ignored.clear();
         if (isEnabled()) {
@@ -324,7 +326,7 @@ public final class TestIsolation {
     }
 
     /** Adds the sources of the test to the environment of a refresh, which has only those of the application. */
-    void applyTo(ConfigurableEnvironment refreshed) {
+    public void applyTo(ConfigurableEnvironment refreshed) {
         List<PropertySource<?>> sources = new ArrayList<>(environment.getPropertySources().stream()
                 .filter(source -> ofTest.contains(source)
                         || Set.of(SOURCE, DYNAMIC_SOURCE).contains(source.getName()))
@@ -334,7 +336,7 @@ public final class TestIsolation {
         sources.forEach(refreshed.getPropertySources()::addFirst);
     }
 
-    void deleteFiles() throws IOException {
+    public void deleteFiles() throws IOException {
         FileSystemUtils.deleteRecursively(directory);
     }
 

@@ -1,5 +1,6 @@
 package dev.corrosion.spring.autoconfigure;
 
+import dev.corrosion.spring.autoconfigure.settings.CorrosionProperties;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.corrosion.Corrosion;

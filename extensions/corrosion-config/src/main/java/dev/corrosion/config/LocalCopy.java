@@ -6,7 +6,7 @@ import dev.corrosion.Row;
 import dev.corrosion.internal.DataDirectory;
 import dev.corrosion.internal.access.Caller;
 import dev.corrosion.spring.autoconfigure.EarlyAgent;
-import dev.corrosion.spring.autoconfigure.EarlyDatabase;
+import dev.corrosion.spring.autoconfigure.opening.EarlyDatabase;
 import dev.corrosion.spring.autoconfigure.EarlyOptions;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.corrosion.CorrosionOptions;
 import dev.corrosion.Statement;
-import dev.corrosion.spring.autoconfigure.CorrosionProperties;
+import dev.corrosion.spring.autoconfigure.settings.CorrosionProperties;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;

@@ -11,7 +11,7 @@ import dev.corrosion.SubscriptionLostException;
 import dev.corrosion.SubscriptionOptions;
 import dev.corrosion.SubscriptionPlan;
 import dev.corrosion.internal.Pool;
-import dev.corrosion.internal.ResultHandover;
+import dev.corrosion.internal.LastResultListener;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -42,20 +42,20 @@ public final class ContinuedSubscription {
     /** Returns the events until this node closes. Those of the node before must have ended. */
     public Flux<SubscriptionEvent> on(Corrosion node) {
         if (!begun) {
-            ResultHandover handover = rows -> handedOver = rows;
+            LastResultListener handover = rows -> handedOver = rows;
             return node.subscribe(statement, options)
                     .doOnNext(this::note)
-                    .contextWrite(context -> context.put(ResultHandover.class, handover));
+                    .contextWrite(context -> context.put(LastResultListener.class, handover));
         }
         KnownResult rows = known();
         SubscriptionPlan plan = node.explain(statement);
         List<Integer> key = plan.key() == null ? null : plan.key().columns();
-        ResultHandover onlyWholeSteps = last -> {};
+        LastResultListener onlyWholeSteps = last -> {};
         arriving.clear();
         return node.subscribe(statement, new SubscriptionOptions(options.onLag(), null, null, options.isDurable()))
                 .concatMapIterable(event -> translate(event, rows, key), PREFETCH)
                 .publishOn(Pool.elastic(), PREFETCH) // demand may come from an event loop
-                .contextWrite(context -> context.put(ResultHandover.class, onlyWholeSteps));
+                .contextWrite(context -> context.put(LastResultListener.class, onlyWholeSteps));
     }
 
     private void note(SubscriptionEvent event) {

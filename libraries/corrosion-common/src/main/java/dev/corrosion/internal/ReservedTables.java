@@ -3,25 +3,34 @@ package dev.corrosion.internal;
 import dev.corrosion.Row;
 import dev.corrosion.Statement;
 import java.util.List;
-import java.util.ServiceLoader;
 import java.util.function.Function;
 
 /**
- * Tables with reserved names that a library of this product owns. They are the memory of the cluster, so they stay when an
- * application does not declare them for a while. Found by {@link ServiceLoader}, since a node also keeps them for others.
+ * The tables of shared listeners. They are the memory of the cluster, so they stay when an application does not declare them for a
+ * while. Each node knows them, also one without listeners, since it keeps them for others.
  */
-public interface ReservedTables {
+public final class ReservedTables {
 
-    List<ReservedTables> ALL = ServiceLoader.load(ReservedTables.class, ReservedTables.class.getClassLoader()).stream()
-            .map(ServiceLoader.Provider::get)
-            .toList();
+    public static final List<String> NAMES = List.of("corrosion_deliveries", "corrosion_failed_deliveries", "corrosion_listeners", "corrosion_listener_queries", "corrosion_scheduled_runs");
 
-    static boolean contains(String table) {
-        return ALL.stream().anyMatch(owner -> owner.names().contains(table));
+    private static final String FAILED = "corrosion_failed_deliveries";
+
+    private static final Statement GIVEN_UP = Statement.of(
+            "SELECT listener, count(*) AS n FROM " + FAILED + " WHERE retry = 0 GROUP BY listener LIMIT 10");
+
+    private ReservedTables() {}
+
+    public static boolean contains(String table) {
+        return NAMES.contains(table);
     }
 
-    List<String> names();
-
-    /** Returns what the rows mean for the status of a node that has these tables and runs these queries. */
-    List<String> warnings(List<String> tables, Function<Statement, List<Row>> query);
+    /** Returns the warnings of a node that has these tables and runs these queries. */
+    public static List<String> warnings(List<String> tables, Function<Statement, List<Row>> query) {
+        List<Row> failed = tables.contains(FAILED) ? query.apply(GIVEN_UP) : List.of();
+        return failed.stream()
+                .map(row -> "changes that listener " + row.get("listener") + " has given up after failures: "
+                        + row.getLong("n") + ". See the console, 'corrosion listeners' or the table "
+                        + FAILED + ", where retry = 1 delivers them again")
+                .toList();
+    }
 }

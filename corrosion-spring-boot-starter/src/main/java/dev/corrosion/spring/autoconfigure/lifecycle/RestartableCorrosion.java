@@ -34,7 +34,7 @@ import dev.corrosion.internal.SpooledRows;
 import dev.corrosion.internal.TransactionHook;
 import dev.corrosion.internal.WithoutLocalNode;
 import dev.corrosion.spring.LiveStreams;
-import dev.corrosion.spring.internal.BoundTransaction;
+import dev.corrosion.spring.transaction.BoundTransaction;
 import dev.corrosion.spring.internal.ConcurrencyFailures;
 import dev.corrosion.spring.internal.SubscriberErrors;
 import java.net.InetAddress;
@@ -75,8 +75,7 @@ import reactor.core.publisher.Mono;
  * continue with the next one. Subscriptions and updates publish individual changes. They continue too if {@link
  * LiveStreams} ends them. Otherwise they complete when the node is closed, or fail if that is for a new actor ID.
  */
-public final class RestartableCorrosion
-        implements Corrosion, NodeInternals, SmartLifecycle, SmartInitializingSingleton {
+public final class RestartableCorrosion extends ForwardingInternals implements Corrosion, SmartLifecycle, SmartInitializingSingleton {
 
     private static final Logger log = LoggerFactory.getLogger(RestartableCorrosion.class);
 
@@ -136,11 +135,6 @@ public final class RestartableCorrosion
     @Override
     public Backup backup(Path target, BackupProgress progress) {
         return current().backup(target, progress);
-    }
-
-    @Override
-    public List<String> examineBackups(List<Path> backups) {
-        return ofOpenNode().examineBackups(backups);
     }
 
     @Override
@@ -246,16 +240,6 @@ public final class RestartableCorrosion
     }
 
     @Override
-    public boolean hasDiskFailure() {
-        return ofOpenNode().hasDiskFailure();
-    }
-
-    @Override
-    public boolean hasDamagedRows() {
-        return ofOpenNode().hasDamagedRows();
-    }
-
-    @Override
     public synchronized void stop() {
         if (!endsForGood.getAsBoolean()) {
             named.forEach(RestartableCorrosion::stop);
@@ -311,41 +295,6 @@ public final class RestartableCorrosion
         return (mayGiveUp ? ofOpenNode() : new WithoutLocalNode(this)).unlessDiskStalls(wait, work);
     }
 
-    @Override
-    public Optional<InetAddress> advertisedHost() {
-        return ofOpenNode().advertisedHost();
-    }
-
-    @Override
-    public void moveTo(InetAddress address) {
-        ofOpenNode().moveTo(address);
-    }
-
-    @Override
-    public boolean requiresData() {
-        return ofOpenNode().requiresData();
-    }
-
-    @Override
-    public boolean isOnlySeed() {
-        return ofOpenNode().isOnlySeed();
-    }
-
-    @Override
-    public CompletableFuture<Boolean> noMemberHasMissingVersions() {
-        return ofOpenNode().noMemberHasMissingVersions();
-    }
-
-    @Override
-    public boolean mayStopLast() {
-        return ofOpenNode().mayStopLast();
-    }
-
-    @Override
-    public void reportIncident(String subject, String text) {
-        ofOpenNode().reportIncident(subject, text);
-    }
-
     private void closeNode() {
         Corrosion open = node;
         if (open != null) {
@@ -375,19 +324,10 @@ public final class RestartableCorrosion
         return open;
     }
 
-    private NodeInternals ofOpenNode() {
+    @Override
+    NodeInternals ofOpenNode() {
         Corrosion open = node;
         return open == null ? new WithoutLocalNode(this) : NodeInternals.of(open);
-    }
-
-    @Override
-    public boolean isLocal() {
-        return true;
-    }
-
-    @Override
-    public Optional<AgentSession> agent() {
-        return Optional.empty();
     }
 
     @Override
@@ -412,28 +352,8 @@ public final class RestartableCorrosion
     }
 
     @Override
-    public @Nullable OpenTransaction transaction(DataSource source, Supplier<Connection> connection) {
-        return ofOpenNode().transaction(source, connection);
-    }
-
-    @Override
-    public boolean callerHasTransaction() {
-        return ofOpenNode().callerHasTransaction();
-    }
-
-    @Override
-    public @Nullable List<QueryReport> subscribedQueries() {
-        return ofOpenNode().subscribedQueries();
-    }
-
-    @Override
     public Flux<Void> followPeers(PeerRowsReader reader) {
         return streams.acrossRestarts(open -> NodeInternals.of(open).followPeers(reader));
-    }
-
-    @Override
-    public boolean hasPriority(List<Statement> statements) {
-        return ofOpenNode().hasPriority(statements);
     }
 
     @Override

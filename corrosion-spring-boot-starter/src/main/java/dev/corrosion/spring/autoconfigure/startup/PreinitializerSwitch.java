@@ -1,6 +1,6 @@
 package dev.corrosion.spring.autoconfigure.startup;
 
-import dev.corrosion.spring.autoconfigure.EarlyDatabase;
+import dev.corrosion.spring.autoconfigure.opening.EarlyDatabase;
 import dev.corrosion.spring.autoconfigure.OnLocalNodeCondition;
 import dev.corrosion.spring.autoconfigure.TestIsolation;
 import org.springframework.boot.EnvironmentPostProcessor;

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionOptions;
 import dev.corrosion.Statement;
-import dev.corrosion.spring.autoconfigure.EarlyDatabase;
+import dev.corrosion.spring.autoconfigure.opening.EarlyDatabase;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,7 +2,7 @@ package dev.corrosion.spring.autoconfigure.startup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.corrosion.spring.autoconfigure.CorrosionProperties;
+import dev.corrosion.spring.autoconfigure.settings.CorrosionProperties;
 import dev.corrosion.spring.autoconfigure.settings.PropertyNames;
 import java.util.LinkedHashMap;
 import java.util.Locale;

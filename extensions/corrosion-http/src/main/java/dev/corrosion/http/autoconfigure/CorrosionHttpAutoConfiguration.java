@@ -8,7 +8,7 @@ import dev.corrosion.http.HttpApi;
 import dev.corrosion.http.HttpApiOptions;
 import dev.corrosion.spring.CorrosionDatabases;
 import dev.corrosion.spring.SchemaReloader;
-import dev.corrosion.spring.autoconfigure.BundlePasswords;
+import dev.corrosion.spring.autoconfigure.settings.BundlePasswords;
 import dev.corrosion.spring.autoconfigure.ConditionalOnLocalNode;
 import dev.corrosion.spring.autoconfigure.CorrosionAutoConfiguration;
 import dev.corrosion.spring.internal.ConditionalOnSetting;

@@ -3,7 +3,7 @@ package dev.corrosion.postgres.autoconfigure;
 import dev.corrosion.Corrosion;
 import dev.corrosion.postgres.server.TlsUpgrade;
 import dev.corrosion.spring.CorrosionDatabases;
-import dev.corrosion.spring.autoconfigure.BundlePasswords;
+import dev.corrosion.spring.autoconfigure.settings.BundlePasswords;
 import dev.corrosion.spring.autoconfigure.ConditionalOnLocalNode;
 import dev.corrosion.spring.autoconfigure.CorrosionAutoConfiguration;
 import dev.corrosion.spring.internal.Databases;

@@ -4,7 +4,7 @@ import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionOptions;
 import dev.corrosion.internal.DatabaseNames;
 import dev.corrosion.internal.SeedRegistry;
-import dev.corrosion.spring.autoconfigure.CorrosionOpener;
+import dev.corrosion.spring.autoconfigure.lifecycle.CorrosionOpener;
 import dev.corrosion.test.TestCluster;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
