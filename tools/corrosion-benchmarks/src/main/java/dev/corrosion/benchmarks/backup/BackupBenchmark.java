@@ -3,10 +3,9 @@ package dev.corrosion.benchmarks.backup;
 import dev.corrosion.Backup;
 import dev.corrosion.Corrosion;
 import dev.corrosion.Statement;
-import dev.corrosion.benchmarks.support.Arguments;
+import dev.corrosion.benchmarks.support.Benchmark;
 import dev.corrosion.benchmarks.support.Latencies;
 import dev.corrosion.benchmarks.support.Nodes;
-import dev.corrosion.benchmarks.support.Report;
 import dev.corrosion.benchmarks.support.Target;
 import dev.corrosion.benchmarks.support.TemporaryDirectory;
 import java.io.IOException;
@@ -18,19 +17,16 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 
 /** Writes to a node at a fixed rate, with and without a backup at the same time. */
-public final class BackupBenchmark {
-
-    public static final String HELP = """
-            backup: measures writes to a node during a backup, and without one.
-
-              --megabytes N    size of the database (default 1000)
-              --rate N         writes per second, of one row each (default 200)
-              --rounds N       number of backups (default 5)
-
-            ratio: 99th percentile of the writes during all backups, divided by that between them.
-            """;
+@Command(name = "backup", description = """
+        Measures writes to a node during a backup, and without one.
+        """, footer = """
+        ratio: 99th percentile of the writes during all backups, divided by that between them.
+        """)
+public final class BackupBenchmark extends Benchmark {
 
     private static final String SCHEMA =
             "CREATE TABLE item (id INTEGER NOT NULL PRIMARY KEY, name TEXT, count INTEGER, data TEXT)";
@@ -42,19 +38,18 @@ public final class BackupBenchmark {
 
     private static final List<Target> TARGETS = List.of(Target.atMost("ratio", 2, "%.2f"));
 
-    private final int megabytes;
-    private final int rate;
-    private final int rounds;
-    private final Report report;
+    @Option(names = "--megabytes", paramLabel = "1..100000", description = "size of the database")
+    private int megabytes = 1000;
+
+    @Option(names = "--rate", paramLabel = "1..10000", description = "writes per second, of one row each")
+    private int rate = 200;
+
+    @Option(names = "--rounds", paramLabel = "1..1000", description = "number of backups")
+    private int rounds = 5;
+
     private long rows;
 
-    public BackupBenchmark(Arguments given, Report report) {
-        this.megabytes = given.number("--megabytes", 1000, 1, 100_000);
-        this.rate = given.number("--rate", 200, 1, 10_000);
-        this.rounds = given.number("--rounds", 5, 1, 1000);
-        this.report = report;
-    }
-
+    @Override
     public void run() throws IOException {
         report.environment();
         try (TemporaryDirectory directory = TemporaryDirectory.create("corrosion-backup");

@@ -2,12 +2,11 @@ package dev.corrosion.benchmarks.calls;
 
 import dev.corrosion.benchmarks.discovery.ConsulApiLoad;
 import dev.corrosion.benchmarks.discovery.ConsulApiNode;
-import dev.corrosion.benchmarks.support.Arguments;
+import dev.corrosion.benchmarks.support.Benchmark;
 import dev.corrosion.benchmarks.support.HttpConnection;
 import dev.corrosion.benchmarks.support.Nodes;
 import dev.corrosion.benchmarks.support.ProcessGroup;
 import dev.corrosion.benchmarks.support.Programs;
-import dev.corrosion.benchmarks.support.Report;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -20,21 +19,17 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 
 /** Counts the calls that fail while one of five instances misbehaves and stays registered. */
-public final class CallsBenchmark {
-
-    public static final String HELP = """
-            calls: calls five instances 100 times a second through a Spring application, while one of them misbehaves.
-
-              --clients "..."    some of: rest web (default both, RestClient and WebClient)
-              --scenarios "..."  some of: healthy refused errors slow silent reset all-fail recovers (default all)
-              --seconds N        duration of each scenario (default 20)
-              --haproxy PATH     HAProxy's program, which then gets the same calls
-
-            failed: calls without status 200 within 1 s. repeated: requests beyond the first of a call that reached an instance.
-            late-share: the faulty instance's share of the requests in the last quarter; an equal share is 0.20.
-            """;
+@Command(name = "calls", description = """
+        Calls five instances 100 times a second through a Spring application, while one of them misbehaves.
+        """, footer = """
+        failed: calls without status 200 within 1 s. repeated: requests beyond the first of a call that reached an instance.
+        late-share: the faulty instance's share of the requests in the last quarter; an equal share is 0.20.
+        """)
+public final class CallsBenchmark extends Benchmark {
 
     static final int INSTANCES = 5;
     static final Duration DEADLINE = Duration.ofSeconds(1);
@@ -66,22 +61,25 @@ public final class CallsBenchmark {
         int serve(String service, List<Instance> instances) throws IOException, InterruptedException;
     }
 
-    private final List<String> clients;
-    private final List<Scenario> scenarios;
-    private final int calls;
-    private final Optional<Path> haproxy;
-    private final Report report;
+    @Option(names = "--clients", description = "some of rest (RestClient) and web (WebClient)")
+    private String clientNames = "rest web";
+
+    @Option(names = "--scenarios", description = "some of the scenarios")
+    private String scenarioNames = all(Scenario.values());
+
+    @Option(names = "--seconds", paramLabel = "1..3600", description = "duration of each scenario")
+    private int seconds = 20;
+
+    @Option(names = "--haproxy", description = "HAProxy's program, which then gets the same calls")
+    private Optional<Path> haproxy = Optional.empty();
+
     private final ExecutorService threads = Executors.newCachedThreadPool();
+    private List<Scenario> scenarios = List.of();
 
-    public CallsBenchmark(Arguments given, Report report) {
-        this.clients = given.choices("--clients", List.of("rest", "web"));
-        this.scenarios = given.choices("--scenarios", List.of(Scenario.values()));
-        this.calls = RATE * given.number("--seconds", 20, 1, 3600);
-        this.haproxy = given.path("--haproxy");
-        this.report = report;
-    }
-
+    @Override
     public void run() throws IOException, InterruptedException {
+        List<String> clients = choices("--clients", clientNames, "rest", "web");
+        scenarios = choices("--scenarios", scenarioNames, Scenario.values());
         report.environment();
         report.load();
         try {
@@ -153,6 +151,7 @@ public final class CallsBenchmark {
                 throw new IOException("No call of " + path + " succeeded, although all instances are healthy");
             }
         }
+        int calls = RATE * seconds;
         int warmUpCalls = scenario == scenarios.get(0) ? calls : calls / 4;
         send(port, scenario.method, path + "/warm-", warmUpCalls).forEach(CompletableFuture::join);
         for (Instance instance : instances.subList(0, scenario.faultyInstances)) {
@@ -179,7 +178,7 @@ public final class CallsBenchmark {
                 .filter(request -> request.path().contains("/measured-"))
                 .toList();
         long distinct = requests.stream().map(Instance.Request::path).distinct().count();
-        report.line(name + ".requests", "%.2f a call", (double) requests.size() / calls);
+        report.line(name + ".requests", "%.2f a call", (double) requests.size() / (RATE * seconds));
         report.line(name + ".repeated", "%d", requests.size() - distinct);
         Predicate<Instance.Request> late = request -> request.nanoTime() - lastQuarter > 0;
         long lateAtFirst = instances.get(0).requests().filter(late).count();

@@ -1,9 +1,8 @@
 package dev.corrosion.benchmarks.clients;
 
 import dev.corrosion.Statement;
-import dev.corrosion.benchmarks.support.Arguments;
+import dev.corrosion.benchmarks.support.Benchmark;
 import dev.corrosion.benchmarks.support.Latencies;
-import dev.corrosion.benchmarks.support.Report;
 import dev.corrosion.benchmarks.support.Target;
 import dev.corrosion.benchmarks.support.Usage;
 import dev.corrosion.client.ClientOptions;
@@ -13,41 +12,36 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 
 /** Connects many clients to an agent and measures how soon they receive changes. */
-public final class ClientsBenchmark {
-
-    public static final String HELP = """
-            clients: measures an agent whose clients each register an instance and watch one service, which changes every second.
-
-              --agent URL      HTTP API of a running agent (default http://127.0.0.1:8788)
-              --process ID     process of the agent
-              --clients N      number of clients (default 1000)
-              --seconds N      duration (default 60)
-
-            write-to-event: time from the call of write() until a client has received the event, over all clients.
-            memory: growth of the agent's resident memory per client.
-            """;
+@Command(name = "clients", description = """
+        Measures an agent whose clients each register an instance and watch one service, which changes every second.
+        """, footer = """
+        write-to-event: time from the call of write() until a client has received the event, over all clients.
+        memory: growth of the agent's resident memory per client.
+        """)
+public final class ClientsBenchmark extends Benchmark {
 
     private static final int WARM_UP = 5;
 
     private static final List<Target> TARGETS = List.of(
             Target.atMost("write-to-event p99", 50, "%.1f ms"), Target.atMost("memory per client", 50, "%.0f KB"));
 
-    private final String agent;
-    private final long process;
-    private final int clientCount;
-    private final int seconds;
-    private final Report report;
+    @Option(names = "--agent", paramLabel = "URL", description = "HTTP API of a running agent")
+    private String agent = "http://127.0.0.1:8788";
 
-    public ClientsBenchmark(Arguments given, Report report) {
-        this.agent = given.value("--agent", "http://127.0.0.1:8788", text -> text);
-        this.process = given.longNumber("--process", 0);
-        this.clientCount = given.number("--clients", 1000, 1, 20_000);
-        this.seconds = given.number("--seconds", 60, 1, 86_400);
-        this.report = report;
-    }
+    @Option(names = "--process", paramLabel = "ID", description = "process of the agent")
+    private long process;
 
+    @Option(names = "--clients", paramLabel = "1..20000", description = "number of clients")
+    private int clientCount = 1000;
+
+    @Option(names = "--seconds", paramLabel = "1..86400", description = "duration")
+    private int seconds = 60;
+
+    @Override
     public void run() throws IOException, InterruptedException {
         report.environment();
         long before = memory();

@@ -1,5 +1,6 @@
 package dev.corrosion.benchmarks.cost;
 
+import dev.corrosion.benchmarks.support.Benchmark;
 import dev.corrosion.benchmarks.support.NodeProcess;
 import dev.corrosion.benchmarks.support.Report;
 import dev.corrosion.benchmarks.support.Target;
@@ -11,9 +12,17 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 
 /** Measures small clusters of this build, and of another one by turns. */
-public record CostBenchmark(CostOptions options, Report report) {
+@Command(name = "cost", description = """
+        Measures what the nodes of a small cluster cost.
+        """, footer = """
+        idle: CPU time of a node without writes, in percent of a core.
+        writer, receiver: CPU time for each write, without that of an idle node.
+        """)
+public final class CostBenchmark extends Benchmark {
 
     private static final List<Target> TARGETS = List.of(
             Target.atMost("20/s receiver ms", 0.3, "%.2f"),
@@ -23,15 +32,19 @@ public record CostBenchmark(CostOptions options, Report report) {
             Target.atMost("idle %", 0.5, "%.2f"),
             Target.atMost("join from listener s", 2, "%.1f"));
 
+    @Mixin
+    private CostOptions options = new CostOptions();
+
+    @Override
     public void run() throws IOException, InterruptedException {
         report.environment();
         report.load();
         Map<String, List<Double>> here = new TreeMap<>();
         Map<String, List<Double>> there = new TreeMap<>();
         try (ClassPath classes = ClassPath.ofThisProgram()) {
-            for (int round = 0; round < options.rounds(); round++) {
-                if (!options.baseline().isEmpty()) {
-                    measure(classes, Path.of(options.baseline()), there);
+            for (int round = 0; round < options.rounds; round++) {
+                if (!options.baseline.isEmpty()) {
+                    measure(classes, Path.of(options.baseline), there);
                 }
                 measure(classes, null, here);
             }

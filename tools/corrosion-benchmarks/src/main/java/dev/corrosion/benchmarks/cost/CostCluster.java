@@ -1,5 +1,6 @@
 package dev.corrosion.benchmarks.cost;
 
+import dev.corrosion.benchmarks.support.Benchmark;
 import dev.corrosion.benchmarks.support.ProcessGroup;
 import dev.corrosion.benchmarks.support.Usage;
 import java.io.IOException;
@@ -25,7 +26,7 @@ final class CostCluster extends ProcessGroup {
     private long rows;
 
     CostCluster(CostOptions options, List<String> program) throws IOException {
-        super("corrosion-cost", options.jvm(), PATIENCE);
+        super("corrosion-cost", Benchmark.words(options.jvm), PATIENCE);
         this.options = options;
         this.program = program;
     }
@@ -42,15 +43,15 @@ final class CostCluster extends ProcessGroup {
             results.merge("start ms", Double.parseDouble(answer) / NANOS_PER_MILLI / NODES, Double::sum);
         }
         askInTurn("members " + (NODES - 1));
-        TimeUnit.SECONDS.sleep(options.seconds() / 2);
+        TimeUnit.SECONDS.sleep(options.seconds / 2);
         results.put("memory idle MiB", resident());
         measureCpu("young, ");
-        if (options.warmUp() > 0) {
-            write(WARM_UP_RATE, WARM_UP_RATE * options.warmUp());
-            TimeUnit.SECONDS.sleep(options.seconds() / 2); // the compiler is still busy
+        if (options.warmUp > 0) {
+            write(WARM_UP_RATE, WARM_UP_RATE * options.warmUp);
+            TimeUnit.SECONDS.sleep(options.seconds / 2); // the compiler is still busy
             measureCpu("");
         }
-        if (options.rows() > 0) {
+        if (options.rows > 0) {
             bulk();
             join();
         }
@@ -61,7 +62,7 @@ final class CostCluster extends ProcessGroup {
     private void measureCpu(String state) throws InterruptedException {
         double idle = idle();
         results.put(state + "idle %", idle * 100);
-        for (String rate : options.rates()) {
+        for (String rate : Benchmark.words(options.rates)) {
             paced(state, Long.parseLong(rate), idle);
         }
     }
@@ -73,7 +74,7 @@ final class CostCluster extends ProcessGroup {
     /** Returns the cores that a node uses. */
     private double idle() throws InterruptedException {
         List<Usage> before = usage();
-        TimeUnit.SECONDS.sleep(options.seconds());
+        TimeUnit.SECONDS.sleep(options.seconds);
         List<Usage> after = usage();
         double cores = 0;
         for (int i = 0; i < NODES; i++) {
@@ -90,7 +91,7 @@ final class CostCluster extends ProcessGroup {
     }
 
     private void paced(String state, long rate, double idle) {
-        long count = rate * options.seconds();
+        long count = rate * options.seconds;
         List<Usage> before = usage();
         write(rate, count);
         List<Usage> after = usage();
@@ -106,8 +107,8 @@ final class CostCluster extends ProcessGroup {
 
     private void bulk() {
         long begun = System.nanoTime();
-        double written = Double.parseDouble(ask(0, "bulk " + options.rows()));
-        rows += options.rows();
+        double written = Double.parseDouble(ask(0, "bulk " + options.rows));
+        rows += options.rows;
         double arrived = askInTurn("rows " + rows).stream()
                 .mapToDouble(Double::parseDouble)
                 .max()

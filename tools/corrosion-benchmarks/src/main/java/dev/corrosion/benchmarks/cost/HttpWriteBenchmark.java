@@ -1,12 +1,11 @@
 package dev.corrosion.benchmarks.cost;
 
-import dev.corrosion.benchmarks.support.Arguments;
+import dev.corrosion.benchmarks.support.Benchmark;
 import dev.corrosion.benchmarks.support.BenchmarkException;
 import dev.corrosion.benchmarks.support.Latencies;
 import dev.corrosion.benchmarks.support.ProcessGroup;
 import dev.corrosion.benchmarks.support.Program;
 import dev.corrosion.benchmarks.support.Programs;
-import dev.corrosion.benchmarks.support.Report;
 import dev.corrosion.internal.Threads;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -29,20 +28,18 @@ import java.util.function.LongSupplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 
 /** Measures a write from its HTTP request to the subscribers of two other nodes, in processes that have just started. */
-public final class HttpWriteBenchmark {
-
-    public static final String HELP = """
-            http-write: writes rows by HTTP to one of three young processes; each of the others has a durable subscriber.
-              --seconds N      duration of each measurement (default 20)
-              --rates "N ..."  writes per second (default "20 200")
-              --jvm "..."      options of the JVMs (default "-Xmx256m -XX:+UseSerialGC -XX:TieredStopAtLevel=1")
-              --program "..."  command of an agent or application, with absolute paths, to measure instead of bare nodes
-              cpu: CPU time of all three processes for each write, with what they would use without writes.
-              write: from the request to its response. event: from the request to the line at a subscriber.
-              response-to-event: from the response to that line; negative if the line comes first.
-            """;
+@Command(name = "http-write", description = """
+        Writes rows by HTTP to one of three young processes; each of the others has a durable subscriber.
+        """, footer = """
+        cpu: CPU time of all three processes for each write, with what they would use without writes.
+        write: from the request to its response. event: from the request to the line at a subscriber.
+        response-to-event: from the response to that line; negative if the line comes first.
+        """)
+public final class HttpWriteBenchmark extends Benchmark {
 
     private static final Duration PATIENCE = Duration.ofMinutes(2);
     private static final int NODES = 3;
@@ -53,11 +50,20 @@ public final class HttpWriteBenchmark {
     /** Arrival of a row at a subscriber. */
     private record Arrival(long row, long nanoTime) {}
 
-    private final int seconds;
-    private final List<String> rates;
-    private final List<String> jvm;
-    private final List<String> program;
-    private final Report report;
+    @Option(names = "--seconds", paramLabel = "1..3600", description = "duration of each measurement")
+    private int seconds = 20;
+
+    @Option(names = "--rates", description = "writes per second, separated by spaces")
+    private String rates = "20 200";
+
+    @Option(names = "--jvm", description = "JVM options of the processes, separated by spaces")
+    private String jvm = "-Xmx256m -XX:+UseSerialGC -XX:TieredStopAtLevel=1";
+
+    @Option(
+            names = "--program",
+            description = "command of an agent or application, with absolute paths, to measure instead of bare nodes")
+    private String program = "";
+
     private final HttpClient client =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     private final List<String> ports = new ArrayList<>();
@@ -75,18 +81,11 @@ public final class HttpWriteBenchmark {
 
     private long rows;
 
-    public HttpWriteBenchmark(Arguments given, Report report) {
-        this.seconds = given.number("--seconds", 20, 1, 3600);
-        this.rates = given.words("--rates", List.of("20", "200"));
-        this.jvm = given.words("--jvm", List.of("-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
-        this.program = given.words("--program", List.of());
-        this.report = report;
-    }
-
+    @Override
     public void run() throws IOException, InterruptedException {
         report.environment();
         report.load();
-        if (program.isEmpty()) {
+        if (program.isBlank()) {
             measureBareNodes();
         } else {
             measurePrograms();
@@ -99,7 +98,7 @@ public final class HttpWriteBenchmark {
             List<Program> nodes = new ArrayList<>();
             for (int i = 0; i < NODES; i++) {
                 Program node = programs.node(
-                        program,
+                        words(program),
                         schema,
                         "--spring.application.name=items",
                         "--server.address=127.0.0.1",
@@ -113,7 +112,7 @@ public final class HttpWriteBenchmark {
     }
 
     private void measureBareNodes() throws IOException, InterruptedException {
-        try (ProcessGroup processes = new ProcessGroup("corrosion-http-write", jvm, PATIENCE)) {
+        try (ProcessGroup processes = new ProcessGroup("corrosion-http-write", words(jvm), PATIENCE)) {
             for (int i = 0; i < NODES; i++) {
                 processes.join(CostNode.COMMAND);
                 ports.add(processes.ask(i, "serve"));
@@ -130,7 +129,7 @@ public final class HttpWriteBenchmark {
         awaitEvents(1);
         write(WARM_UP_RATE, WARM_UP_WRITES);
         awaitEvents(WARM_UP_WRITES);
-        for (String rate : rates) {
+        for (String rate : words(rates)) {
             measure(cpuNanos, Integer.parseInt(rate));
         }
     }

@@ -2,14 +2,12 @@ package dev.corrosion.benchmarks.crowd;
 
 import static dev.corrosion.benchmarks.crowd.Crowd.SECOND;
 
-import dev.corrosion.benchmarks.support.Arguments;
+import dev.corrosion.benchmarks.support.Benchmark;
 import dev.corrosion.benchmarks.support.Nodes;
 import dev.corrosion.benchmarks.support.ProcessGroup;
 import dev.corrosion.benchmarks.support.Program;
 import dev.corrosion.benchmarks.support.Programs;
-import dev.corrosion.benchmarks.support.Report;
 import dev.corrosion.benchmarks.support.Usage;
-import dev.corrosion.benchmarks.support.UsageException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,34 +24,28 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.springframework.util.StringUtils;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 /** Starts many real nodes in a few processes, writes to them, and lets some of them fail. */
-public final class CrowdBenchmark {
-
-    public static final String HELP = """
-            crowd: measures many nodes with QUIC on loopback: their start, idle cost and writes, and the death of some of them.
-
-              --nodes N        number of nodes, a multiple of 4; above 1000, more than four processes share them if they can be divided (default 48)
-              --regions N      regions, with round trips of up to 266 ms between them; more than one needs Linux (default 1)
-              --slow N         factor by which all clocks run slower, so that the cores carry more nodes; needs Linux and cc (default 1)
-              --phases "..."   what follows the start (default "idle writes quarter"):
-                                 idle     nothing happens
-                                 writes   one write a second
-                                 load     10 writes a second
-                                 rush     50 writes a second
-                                 outage   a third of the regions are cut off until they are down, and return
-                                 crash    one node is cut off
-                                 region   one region is cut off
-                                 quarter  a quarter of the processes is killed and replaced
-              --writes N       writes in the phase "writes" and after the replacement; load has 4 and rush 20 times as many (default 60)
-              --idle N         seconds of the idle measurement, and of the pause before it (default 20)
-              --jvm OPTIONS    options of the processes (default -Xmx4g -XX:+UseSerialGC -XX:TieredStopAtLevel=1)
-              --consul PATH    Consul's program, to measure the start and idle cost of as many of its agents
-
-            CPU time, links and packets are those of one node. A link counts at both of its ends. The cost of the start includes
-            half of --idle after the cluster has formed. Packets are all that pass Linux's loopback, also those of other programs.
-            With --slow, CPU time is real, and all other times are those of the slow clocks. Views are nearly whole at 99.9 %.
-            """;
+@Command(name = "crowd", description = """
+        Measures many nodes with QUIC on loopback: their start, idle cost and writes, and the death of some of them. Phases:
+          idle     nothing happens
+          writes   one write a second
+          load     10 writes a second
+          rush     50 writes a second
+          outage   a third of the regions are cut off until they are down, and return
+          crash    one node is cut off
+          region   one region is cut off
+          quarter  a quarter of the processes is killed and replaced
+        """, footer = """
+        CPU time, links and packets are those of one node. A link counts at both of its ends. The cost of the start includes
+        half of --idle after the cluster has formed. Packets are all that pass Linux's loopback, also those of other programs.
+        With --slow, CPU time is real, and all other times are those of the slow clocks. Views are nearly whole at 99.9 %%.
+        """)
+public final class CrowdBenchmark extends Benchmark {
 
     private static final List<String> PHASES =
             List.of("idle", "writes", "load", "rush", "outage", "crash", "region", "quarter");
@@ -66,52 +58,70 @@ public final class CrowdBenchmark {
 
     private static final int CONSUL_SERVERS = 3;
 
-    private final int nodes;
-    private final int regions;
-    private final int slow;
-    private final List<String> phases;
-    private final int writes;
-    private final int idleSeconds;
-    private final List<String> jvm;
-    private final Optional<Path> consul;
-    private final Report report;
+    @Option(
+            names = "--nodes",
+            paramLabel = Crowd.QUARTERS * Crowd.SEED_NODES + "..4000",
+            description = "nodes, a multiple of 4; above 1000, more than four processes share them if they can be divided")
+    private int nodes = 48;
+
+    @Option(
+            names = "--regions",
+            paramLabel = "1..250",
+            description = "regions, with round trips of up to 266 ms between them; more than one needs Linux")
+    private int regions = 1;
+
+    @Option(
+            names = "--slow",
+            paramLabel = "1..100",
+            description =
+                    "factor by which all clocks run slower, so that the cores carry more nodes; needs Linux and cc")
+    private int slow = 1;
+
+    @Option(names = "--phases", description = "what follows the start")
+    private String phases = "idle writes quarter";
+
+    @Option(
+            names = "--writes",
+            paramLabel = "1..3600",
+            description = "writes in the phase writes and after the replacement; load has 4 and rush 20 times as many")
+    private int writes = 60;
+
+    @Option(
+            names = "--idle",
+            paramLabel = "1..3600",
+            description = "seconds of the idle measurement, and of the pause before it")
+    private int idleSeconds = 20;
+
+    @Option(names = "--jvm", description = "JVM options of the processes, separated by spaces")
+    private String jvm = "-Xmx4g -XX:+UseSerialGC -XX:TieredStopAtLevel=1";
+
+    @Option(
+            names = "--consul",
+            description = "Consul's program, to measure the start and idle cost of as many of its agents")
+    private Optional<Path> consul = Optional.empty();
+
+    @Spec
+    private CommandSpec spec = CommandSpec.create();
+
     private final Set<Integer> crashed = new HashSet<>();
 
-    public CrowdBenchmark(Arguments given, Report report) {
-        this.nodes = given.number("--nodes", 48, Crowd.QUARTERS * Crowd.SEED_NODES, 4000);
-        this.regions = given.number("--regions", 1, 1, 250);
-        this.slow = given.number("--slow", 1, 1, 100);
-        this.phases = given.words("--phases", List.of("idle", "writes", "quarter"));
-        this.writes = given.number("--writes", 60, 1, 3600);
-        this.idleSeconds = given.number("--idle", 20, 1, 3600);
-        this.jvm = given.words("--jvm", List.of("-Xmx4g", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
-        this.consul = given.path("--consul");
-        this.report = report;
+    private boolean hasAny(String... wanted) {
+        return !Collections.disjoint(words(phases), List.of(wanted));
+    }
+
+    @Override
+    public void run() throws IOException, InterruptedException {
         require(nodes % Crowd.QUARTERS == 0, "--nodes must be a multiple of " + Crowd.QUARTERS);
-        require(PHASES.containsAll(phases), "--phases must be some of " + String.join(" ", PHASES));
+        require(PHASES.containsAll(words(phases)), "--phases must be some of " + String.join(" ", PHASES));
         require(regions > 1 || !hasAny("outage", "crash", "region"), "outage, crash and region need several --regions");
         require(!hasAny("quarter") || !hasAny("crash", "region"), "quarter cannot follow crash or region");
         require(slow == 1 || consul.isEmpty(), "--slow does not reach the clocks of Consul; leave out --consul");
-    }
-
-    private static void require(boolean condition, String otherwise) {
-        if (!condition) {
-            throw new UsageException(otherwise);
-        }
-    }
-
-    private boolean hasAny(String... wanted) {
-        return !Collections.disjoint(phases, List.of(wanted));
-    }
-
-    /** Runs the benchmark. The command line is needed to repeat it on slow clocks. */
-    public void run(List<String> commandLine) throws IOException, InterruptedException {
         if (slow > 1 && !SlowClocks.areOn()) {
-            SlowClocks.run(slow, commandLine, report);
+            SlowClocks.run(slow, spec.commandLine().getParent().getParseResult().originalArgs(), report);
             return;
         }
         report.environment();
-        try (ProcessGroup group = new ProcessGroup("crowd", jvm, Crowd.PATIENCE)) {
+        try (ProcessGroup group = new ProcessGroup("crowd", words(jvm), Crowd.PATIENCE)) {
             measureNodes(new Crowd(group, nodes, regions, report), group::usage);
         }
         if (consul.isPresent()) {

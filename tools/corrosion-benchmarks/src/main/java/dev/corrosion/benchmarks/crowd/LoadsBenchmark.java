@@ -1,52 +1,50 @@
 package dev.corrosion.benchmarks.crowd;
 
-import dev.corrosion.benchmarks.support.Arguments;
+import dev.corrosion.benchmarks.support.Benchmark;
 import dev.corrosion.benchmarks.support.Latencies;
 import dev.corrosion.benchmarks.support.ProcessGroup;
-import dev.corrosion.benchmarks.support.Report;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.IntStream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 
 /** Measures how old the data of a far node is while another node writes steadily. */
-public final class LoadsBenchmark {
-
-    public static final String HELP = """
-            loads: measures the time from a commit until a subscriber in another region has it or a later one. Needs Linux.
-
-              --only LOADS      some of: updates document queue refresh heartbeats files (default all)
-              --round-trip N    milliseconds between the two near nodes and the far one (default 100)
-              --seconds N       duration of each load (default 30)
-              --warm-up N       seconds of the load before that, which are not measured (default 5)
-              --jvm OPTIONS     options of the three processes (default -Xmx256m -XX:+UseSerialGC -XX:TieredStopAtLevel=1)
-            """;
+@Command(name = "loads", description = """
+        Measures the time from a commit until a subscriber in another region has it or a later one. Needs Linux.
+        """)
+public final class LoadsBenchmark extends Benchmark {
 
     private static final int NODES = 3;
     private static final int FAR_NODE = 2;
     private static final Duration PATIENCE = Duration.ofMinutes(15);
 
-    private final List<Load> loads;
-    private final int roundTripMillis;
-    private final Duration duration;
-    private final Duration warmUp;
-    private final List<String> jvm;
-    private final Report report;
+    @Option(names = "--only", description = "some of the loads")
+    private String only = all(Load.values());
 
-    public LoadsBenchmark(Arguments given, Report report) {
-        this.loads = given.choices("--only", List.of(Load.values()));
-        this.roundTripMillis = given.number("--round-trip", 100, 0, 2000);
-        this.duration = Duration.ofSeconds(given.number("--seconds", 30, 2, 600));
-        this.warmUp = Duration.ofSeconds(given.number("--warm-up", 5, 0, 60));
-        this.jvm = given.words("--jvm", List.of("-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
-        this.report = report;
-    }
+    @Option(
+            names = "--round-trip",
+            paramLabel = "0..2000",
+            description = "milliseconds between the two near nodes and the far one")
+    private int roundTripMillis = 100;
 
+    @Option(names = "--seconds", paramLabel = "2..600", description = "duration of each load")
+    private int seconds = 30;
+
+    @Option(names = "--warm-up", paramLabel = "0..60", description = "unmeasured seconds of the load before that")
+    private int warmUpSeconds = 5;
+
+    @Option(names = "--jvm", description = "JVM options of the processes, separated by spaces")
+    private String jvm = "-Xmx256m -XX:+UseSerialGC -XX:TieredStopAtLevel=1";
+
+    @Override
     public void run() throws IOException {
+        List<Load> loads = choices("--only", only, Load.values());
         report.environment();
         for (Load load : loads) {
-            try (ProcessGroup group = new ProcessGroup("loads", jvm, PATIENCE)) {
+            try (ProcessGroup group = new ProcessGroup("loads", words(jvm), PATIENCE)) {
                 start(group);
                 measure(load, group);
             }
@@ -63,8 +61,8 @@ public final class LoadsBenchmark {
     }
 
     private void measure(Load load, ProcessGroup group) {
-        int first = (int) warmUp.dividedBy(load.interval());
-        int count = first + (int) duration.dividedBy(load.interval());
+        int first = (int) Duration.ofSeconds(warmUpSeconds).dividedBy(load.interval());
+        int count = first + (int) Duration.ofSeconds(seconds).dividedBy(load.interval());
         long[] committed = times(group.ask(0, "write " + count + " " + load.name()));
         long[] seen = times(group.ask(FAR_NODE, "seen " + count));
         long[] ages = IntStream.range(first, count)

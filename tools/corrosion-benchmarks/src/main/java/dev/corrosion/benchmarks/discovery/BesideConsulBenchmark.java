@@ -4,13 +4,12 @@ import static dev.corrosion.benchmarks.discovery.ConsulApiLoad.ASKED;
 import static dev.corrosion.benchmarks.discovery.ConsulApiLoad.INSTANCES_OF_SERVICE;
 import static dev.corrosion.benchmarks.discovery.ConsulApiLoad.NODES;
 
-import dev.corrosion.benchmarks.support.Arguments;
+import dev.corrosion.benchmarks.support.Benchmark;
 import dev.corrosion.benchmarks.support.BenchmarkException;
 import dev.corrosion.benchmarks.support.HttpConnection;
 import dev.corrosion.benchmarks.support.Program;
 import dev.corrosion.benchmarks.support.Programs;
 import dev.corrosion.benchmarks.support.Rates;
-import dev.corrosion.benchmarks.support.Report;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -21,21 +20,17 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.springframework.util.StringUtils;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 
 /** Sends the same requests to three agents of a distribution, and then to three servers of Consul. */
-public final class BesideConsulBenchmark {
-
-    public static final String HELP = """
-            beside-consul: measures three agents by Consul's API and DNS. Needs wrk and dnsperf.
-
-              --corrosion PATH   bin/corrosion of an unpacked distribution (required)
-              --consul PATH      Consul's program, of which three servers then get the same requests
-              --registrations N  instances that are registered at once, beside 200 that are watched (default 2400)
-              --seconds N        duration of each measurement of lookups; the nodes idle four times as long (default 5)
-
-            register.cpu: CPU time of all three nodes for each registration. idle: averages of the nodes.
-            watch: from a registration to the answer of a blocking query at another node, which for Consul is a follower.
-            """;
+@Command(name = "beside-consul", description = """
+        Measures three agents by Consul's API and DNS. Needs wrk and dnsperf.
+        """, footer = """
+        register.cpu: CPU time of all three nodes for each registration. idle: averages of the nodes, in four times --seconds.
+        watch: from a registration to the answer of a blocking query at another node, which for Consul is a follower.
+        """)
+public final class BesideConsulBenchmark extends Benchmark {
 
     /** Index for Consul's leader, so that the election does not decide whether the leader is asked or killed. */
     private static final int LEADER = 1;
@@ -46,21 +41,24 @@ public final class BesideConsulBenchmark {
         Program start(Programs programs, int dnsPort) throws IOException;
     }
 
-    private final List<String> agent;
-    private final Optional<Path> consul;
-    private final int registrations;
-    private final int seconds;
-    private final Report report;
+    @Option(names = "--corrosion", required = true, description = "bin/corrosion of an unpacked distribution")
+    private Path corrosion = Path.of("");
 
-    public BesideConsulBenchmark(Arguments given, Report report) {
-        this.agent = List.of(given.requiredPath("--corrosion").toString(), "agent");
-        this.consul = given.path("--consul");
-        this.registrations = given.number("--registrations", 2400, INSTANCES_OF_SERVICE, 2700);
-        this.seconds = given.number("--seconds", 5, 1, 3600);
-        this.report = report;
-    }
+    @Option(names = "--consul", description = "Consul's program, of which three servers then get the same requests")
+    private Optional<Path> consul = Optional.empty();
 
+    @Option(
+            names = "--registrations",
+            paramLabel = INSTANCES_OF_SERVICE + "..2700",
+            description = "instances that are registered at once, beside 200 that are watched")
+    private int registrations = 2400;
+
+    @Option(names = "--seconds", paramLabel = "1..3600", description = "duration of each measurement of lookups")
+    private int seconds = 5;
+
+    @Override
     public void run() throws IOException, InterruptedException {
+        List<String> agent = List.of(corrosion.toString(), "agent");
         report.environment();
         report.load();
         measure(

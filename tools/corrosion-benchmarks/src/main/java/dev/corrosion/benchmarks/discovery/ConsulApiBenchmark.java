@@ -4,57 +4,58 @@ import static dev.corrosion.benchmarks.discovery.ConsulApiLoad.ASKED;
 import static dev.corrosion.benchmarks.discovery.ConsulApiLoad.NODES;
 import static dev.corrosion.benchmarks.discovery.ConsulApiLoad.WATCHED;
 
-import dev.corrosion.benchmarks.support.Arguments;
+import dev.corrosion.benchmarks.support.Benchmark;
 import dev.corrosion.benchmarks.support.HttpConnection;
 import dev.corrosion.benchmarks.support.Parallel;
 import dev.corrosion.benchmarks.support.ProcessGroup;
-import dev.corrosion.benchmarks.support.Report;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 
 /** Measures registrations, lookups and blocking queries of Consul's API, in processes that have just started. */
-public final class ConsulApiBenchmark {
-
-    public static final String HELP = """
-            consul-api: registers instances, ten of a service, with three young processes by Consul's API, and looks them up.
-              --instances N      size of the catalogue (default 2600)
-              --registrations N  how many of them are registered by the API, the others by SQL (default 2400)
-              --watches N        blocking queries that wait meanwhile at the node that is asked (default 0)
-              --seconds N        duration of each measurement of lookups (default 5)
-              --jvm "..."        options of the JVMs (default "-Xmx256m -XX:+UseSerialGC -XX:TieredStopAtLevel=1")
-              register.cpu: CPU time of all three processes for each registration.
-              watch: from a registration to the answer of a blocking query at another node.
-            """;
+@Command(name = "consul-api", description = """
+        Registers instances, ten of a service, with three young processes by Consul's API, and looks them up.
+        """, footer = """
+        register.cpu: CPU time of all three processes for each registration.
+        watch: from a registration to the answer of a blocking query at another node.
+        """)
+public final class ConsulApiBenchmark extends Benchmark {
 
     private static final Duration PATIENCE = Duration.ofMinutes(2);
     private static final int READERS = 8;
 
-    private final int catalogSize;
-    private final int registrations;
-    private final int watchCount;
-    private final int seconds;
-    private final List<String> jvm;
-    private final Report report;
+    @Option(names = "--instances", paramLabel = "10..1000000", description = "size of the catalogue")
+    private int catalogSize = 2600;
+
+    @Option(names = "--registrations", paramLabel = "10..2700", description = "those by the API, the others by SQL")
+    private int registrations = 2400;
+
+    @Option(
+            names = "--watches",
+            paramLabel = "0..999",
+            description = "blocking queries that wait meanwhile at the node that is asked")
+    private int watchCount;
+
+    @Option(names = "--seconds", paramLabel = "1..3600", description = "duration of each measurement of lookups")
+    private int seconds = 5;
+
+    @Option(names = "--jvm", description = "JVM options of the processes, separated by spaces")
+    private String jvm = "-Xmx256m -XX:+UseSerialGC -XX:TieredStopAtLevel=1";
+
     private final List<Integer> ports = new ArrayList<>();
 
-    public ConsulApiBenchmark(Arguments given, Report report) {
-        this.registrations = given.number("--registrations", 2400, 10, 2700);
-        this.catalogSize = given.number("--instances", 2600, registrations, 1_000_000);
-        this.watchCount = given.number("--watches", 0, 0, 999);
-        this.seconds = given.number("--seconds", 5, 1, 3600);
-        this.jvm = given.words("--jvm", List.of("-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
-        this.report = report;
-    }
-
+    @Override
     public void run() throws IOException, InterruptedException {
+        require(catalogSize >= registrations, "--instances must be at least --registrations");
         report.environment();
         report.load();
         List<HttpConnection> watches = new ArrayList<>();
-        try (ProcessGroup processes = new ProcessGroup("corrosion-consul-api", jvm, PATIENCE)) {
+        try (ProcessGroup processes = new ProcessGroup("corrosion-consul-api", words(jvm), PATIENCE)) {
             ConsulApiLoad load = start(processes);
             for (int i = 0; i < watchCount; i++) {
                 HttpConnection watch = new HttpConnection(ports.get(ASKED));

@@ -1,8 +1,8 @@
 package dev.corrosion.benchmarks.discovery;
 
+import dev.corrosion.benchmarks.support.Benchmark;
 import dev.corrosion.benchmarks.support.DiskFlush;
 import dev.corrosion.benchmarks.support.Latencies;
-import dev.corrosion.benchmarks.support.Report;
 import dev.corrosion.benchmarks.support.Target;
 import dev.corrosion.benchmarks.support.Usage;
 import java.io.IOException;
@@ -10,11 +10,22 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 
 /**
  * Measures how soon instances appear on and disappear from the other nodes of a cluster of processes, and the cost of a catalogue.
  */
-public record DiscoveryBenchmark(DiscoveryBenchmarkOptions options, Report report) {
+@Command(name = "discovery", description = """
+        Measures how soon instances appear in and disappear from the catalogue of other nodes, and the cost of a
+        catalogue. Starts Spring Boot applications with corrosion-discovery in separate processes, on loopback.
+        """, footer = """
+        registration-to-visible: time from the call of ServiceRegistry.register until DiscoveryClient returns the instance on
+        each other node. stop-to-invisible: the same for deregister, with which a shutdown begins. kill-to-invisible: time
+        from kill -9. lookup: getInstances in a single thread that queries all services in turn, compared with Spring's
+        SimpleDiscoveryClient. All processes share the clock of System.nanoTime.
+        """)
+public final class DiscoveryBenchmark extends Benchmark {
 
     /** For five processes on one machine. */
     static final List<Target> TARGETS = List.of(
@@ -27,15 +38,38 @@ public record DiscoveryBenchmark(DiscoveryBenchmarkOptions options, Report repor
 
     private static final double KIB = 1024;
 
+    @Option(names = "--nodes", paramLabel = "2..50", description = "number of processes")
+    private int nodes = 5;
+
+    @Option(names = "--rounds", paramLabel = "1..100000", description = "registrations and deregistrations")
+    private int rounds = 200;
+
+    @Option(names = "--kills", paramLabel = "0..100000", description = "processes killed and restarted in turn")
+    private int kills = 20;
+
+    @Option(names = "--instances", paramLabel = "2..100000", description = "size of the catalogue of 100 services")
+    private int instances = 10_000;
+
+    @Option(
+            names = "--idle",
+            paramLabel = "1..100000",
+            description = "seconds without changes, during which writes are counted")
+    private int idleSeconds = 30;
+
+    @Option(names = "--jvm", description = "JVM options of the processes, separated by spaces")
+    private String jvm = "-Xmx256m -XX:TieredStopAtLevel=1";
+
+    @Override
     public void run() throws IOException, InterruptedException {
+        require(instances >= nodes, "--instances must be at least --nodes");
         report.environment();
         report.load();
-        report.line("nodes", "%d applications, %s", options.nodes(), String.join(" ", options.jvm()));
+        report.line("nodes", "%d applications, %s", nodes, jvm);
         DiskFlush.measure().print("disk.flush", report);
-        try (DiscoveryCluster cluster = new DiscoveryCluster(options.jvm())) {
-            cluster.connect(options.nodes());
-            comeAndGo(cluster, Math.min(options.rounds(), 20), false);
-            comeAndGo(cluster, options.rounds(), true);
+        try (DiscoveryCluster cluster = new DiscoveryCluster(words(jvm))) {
+            cluster.connect(nodes);
+            comeAndGo(cluster, Math.min(rounds, 20), false);
+            comeAndGo(cluster, rounds, true);
             kill(cluster);
             catalogue(cluster);
         }
@@ -63,7 +97,7 @@ public record DiscoveryBenchmark(DiscoveryBenchmarkOptions options, Report repor
 
     private void kill(DiscoveryCluster cluster) throws IOException {
         List<Long> invisible = new ArrayList<>();
-        for (int round = 0; round < options.kills(); round++) {
+        for (int round = 0; round < kills; round++) {
             int node = round % cluster.size();
             String id = "killed-" + round;
             cluster.ask(node, "register " + id);
@@ -72,14 +106,14 @@ public record DiscoveryBenchmark(DiscoveryBenchmarkOptions options, Report repor
             invisible.addAll(since(killed, cluster.askOthers(node, other -> "await-removed " + id)));
             cluster.restart(node);
         }
-        if (options.kills() > 0) {
+        if (kills > 0) {
             print("kill-to-invisible", invisible);
         }
     }
 
     private void catalogue(DiscoveryCluster cluster) throws InterruptedException {
         List<String> empty = cluster.askAll("heap");
-        int each = options.instances() / cluster.size();
+        int each = instances / cluster.size();
         int all = each * cluster.size();
         long start = System.nanoTime();
         cluster.askAll(node -> "bulk node-" + node + " " + each, DiscoveryCluster.PATIENCE);
@@ -118,7 +152,7 @@ public record DiscoveryBenchmark(DiscoveryBenchmarkOptions options, Report repor
     private void idle(DiscoveryCluster cluster) throws InterruptedException {
         List<String> headsBefore = cluster.askAll("head");
         List<Usage> before = cluster.usage();
-        TimeUnit.SECONDS.sleep(options.idleSeconds());
+        TimeUnit.SECONDS.sleep(idleSeconds);
         List<Usage> after = cluster.usage();
         List<String> headsAfter = cluster.askAll("head");
         long writes = IntStream.range(0, cluster.size())
@@ -128,7 +162,7 @@ public record DiscoveryBenchmark(DiscoveryBenchmarkOptions options, Report repor
                 .mapToDouble(node -> after.get(node).cpuPercentSince(before.get(node)))
                 .max()
                 .orElse(Double.NaN);
-        report.line("idle.writes", "%d transactions of all nodes in %d s", writes, options.idleSeconds());
+        report.line("idle.writes", "%d transactions of all nodes in %d s", writes, idleSeconds);
         report.line("idle.cpu", "%.2f %% of a core (worst node)", cpu);
         report.result("idle.writes", (double) writes);
     }

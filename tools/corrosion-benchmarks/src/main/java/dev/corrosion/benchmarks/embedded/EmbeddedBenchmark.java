@@ -1,6 +1,6 @@
 package dev.corrosion.benchmarks.embedded;
 
-import dev.corrosion.benchmarks.support.Arguments;
+import dev.corrosion.benchmarks.support.Benchmark;
 import dev.corrosion.benchmarks.support.DiskFlush;
 import dev.corrosion.benchmarks.support.Latencies;
 import dev.corrosion.benchmarks.support.ProcessGroup;
@@ -10,37 +10,36 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 
 /** Measures one writer and two listeners, in three processes, with Corrosion and with Hazelcast by turns. */
-public final class EmbeddedBenchmark {
-
-    public static final String HELP = """
-            embedded: the way of a write to the listeners of two other processes, beside Hazelcast's ReplicatedMap
-              --rate N         writes per second (200)
-              --warm-up N      seconds at that rate, after a tenth of them at full speed (100)
-              --rounds N       rounds of each product (3)
-              --seconds N      length of a round (5)
-            """;
+@Command(name = "embedded", description = """
+        Measures the way of a write to the listeners of two other processes, beside Hazelcast's ReplicatedMap.
+        """)
+public final class EmbeddedBenchmark extends Benchmark {
 
     private static final int MEMBERS = 3;
     private static final int WRITER = 0;
     private static final int THREADS = 16;
     private static final double NANOS_PER_MILLI = 1e6;
 
-    private final Report report;
-    private final int rate;
-    private final int warmUp;
-    private final int rounds;
-    private final int seconds;
+    @Option(names = "--rate", paramLabel = "1..1000", description = "writes per second")
+    private int rate = 200;
 
-    public EmbeddedBenchmark(Arguments given, Report report) {
-        this.report = report;
-        this.rate = given.number("--rate", 200, 1, 1000);
-        this.warmUp = given.number("--warm-up", 100, 1, 600);
-        this.rounds = given.number("--rounds", 3, 1, 100);
-        this.seconds = given.number("--seconds", 5, 1, 600);
-    }
+    @Option(
+            names = "--warm-up",
+            paramLabel = "1..600",
+            description = "seconds at that rate, after a tenth of them at full speed")
+    private int warmUp = 100;
 
+    @Option(names = "--rounds", paramLabel = "1..100", description = "rounds of each product")
+    private int rounds = 3;
+
+    @Option(names = "--seconds", paramLabel = "1..600", description = "length of a round")
+    private int seconds = 5;
+
+    @Override
     public void run() throws IOException {
         report.environment();
         report.load();

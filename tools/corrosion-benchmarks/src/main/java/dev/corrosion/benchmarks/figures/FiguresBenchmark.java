@@ -1,6 +1,6 @@
 package dev.corrosion.benchmarks.figures;
 
-import dev.corrosion.benchmarks.support.Arguments;
+import dev.corrosion.benchmarks.support.Benchmark;
 import dev.corrosion.benchmarks.support.BenchmarkException;
 import java.io.ByteArrayOutputStream;
 import java.io.File;
@@ -18,40 +18,45 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 
 /** Runs the benchmarks of {@code tables.md} one after the other, and prints its tables with their results. */
-public final class FiguresBenchmark {
-
-    public static final String HELP = """
-            figures: measures the figures of the README and of docs/reference/performance.md, and prints them as tables.
-            Needs Linux, wrk and dnsperf. Also measures consul and haproxy if they are on the PATH.
-
-              --corrosion PATH  bin/corrosion of an unpacked distribution (required)
-              --jars DIRECTORY  builds of src/application (required)
-              --eureka JAR      a Eureka server
-              --only "..."      some of: discovery calls start cost subscriptions crowd beside-consul (default all)
-
-            The whole output of each benchmark goes to standard error.
-            """;
+@Command(name = "figures", description = """
+        Measures the figures of the README and of docs/reference/performance.md, and prints them as tables.
+        Needs Linux, wrk and dnsperf. Also measures consul and haproxy if they are on the PATH.
+        """, footer = """
+        The whole output of each benchmark goes to standard error.
+        """)
+public final class FiguresBenchmark extends Benchmark {
 
     /** The command line of the benchmarks. */
     public interface CommandLine {
         int run(List<String> arguments, PrintStream out, PrintStream err) throws Exception;
     }
 
-    private final Map<String, Path> programs = new HashMap<>();
-    private final List<FigureTable> tables = new ArrayList<>(tables());
+    @Option(names = "--corrosion", required = true, description = "bin/corrosion of an unpacked distribution")
+    private Path corrosion = Path.of("");
 
-    public FiguresBenchmark(Arguments given) {
-        programs.put("corrosion", given.requiredPath("--corrosion"));
-        programs.put("jars", given.requiredPath("--jars"));
-        given.path("--eureka").ifPresent(path -> programs.put("eureka", path));
-        for (String name : List.of("consul", "haproxy")) {
-            installed(name).ifPresent(path -> programs.put(name, path));
-        }
-        List<String> chosen = given.choices(
-                "--only", tables.stream().map(FigureTable::benchmark).distinct().toList());
-        tables.removeIf(table -> !chosen.contains(table.benchmark()));
+    @Option(names = "--jars", required = true, description = "builds of src/application")
+    private Path jars = Path.of("");
+
+    @Option(names = "--eureka", description = "jar of a Eureka server")
+    private Optional<Path> eureka = Optional.empty();
+
+    @Option(names = "--only", description = "some of the benchmarks")
+    private String only = all(names());
+
+    private final CommandLine benchmarks;
+    private final PrintStream err;
+
+    public FiguresBenchmark(CommandLine benchmarks, PrintStream err) {
+        this.benchmarks = benchmarks;
+        this.err = err;
+    }
+
+    private static Object[] names() {
+        return tables().stream().map(FigureTable::benchmark).distinct().toArray();
     }
 
     static List<FigureTable> tables() {
@@ -70,14 +75,24 @@ public final class FiguresBenchmark {
     }
 
     /** Runs all benchmarks, also after one has failed, since a run takes long. */
-    public void run(CommandLine benchmarks, PrintStream out, PrintStream err) throws Exception {
+    @Override
+    public void run() throws Exception {
+        List<Object> chosen = choices("--only", only, names());
+        List<FigureTable> tables = tables().stream()
+                .filter(table -> chosen.contains(table.benchmark()))
+                .toList();
+        Map<String, Path> programs = new HashMap<>(Map.of("corrosion", corrosion, "jars", jars));
+        eureka.ifPresent(path -> programs.put("eureka", path));
+        for (String name : List.of("consul", "haproxy")) {
+            installed(name).ifPresent(path -> programs.put(name, path));
+        }
         List<String> failed = new ArrayList<>();
         for (FigureTable table : tables) {
             ByteArrayOutputStream output = new ByteArrayOutputStream();
-            out.println("$ " + table.command());
+            report.copy("$ " + table.command());
             try (PrintStream captured = new PrintStream(output, true, StandardCharsets.UTF_8)) {
                 if (benchmarks.run(table.arguments(programs), captured, err) == 0) {
-                    out.println(table.fill(output.toString(StandardCharsets.UTF_8), programs.keySet()) + "\n");
+                    report.copy(table.fill(output.toString(StandardCharsets.UTF_8), programs.keySet()) + "\n");
                 } else {
                     failed.add(table.benchmark());
                 }

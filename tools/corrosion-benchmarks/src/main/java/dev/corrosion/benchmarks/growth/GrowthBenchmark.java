@@ -2,28 +2,25 @@ package dev.corrosion.benchmarks.growth;
 
 import dev.corrosion.CorrosionException;
 import dev.corrosion.Statement;
-import dev.corrosion.benchmarks.support.Arguments;
+import dev.corrosion.benchmarks.support.Benchmark;
 import dev.corrosion.benchmarks.support.BenchmarkException;
 import dev.corrosion.benchmarks.support.Programs;
-import dev.corrosion.benchmarks.support.Report;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 
 /** Fills a table of a cluster of agents, adds an agent, and changes many rows with one statement. */
-public final class GrowthBenchmark {
-
-    public static final String HELP = """
-            growth: imports rows of 500 bytes with random keys into two agents, adds a third, deletes 1000 rows and 5000,
-            updates 200000 and deletes them, and makes a backup. No statement changes more than a fifth of the rows.
-
-              --corrosion PATH  bin/corrosion of an unpacked distribution (required)
-              --rows N          rows, which are imported in transactions of 1000 (default 100000)
-
-            Each step lasts until all agents have its result. Meanwhile each running agent makes five small writes a second to another table.
-            longest write: the longest of these calls. oldest write: the longest time from such a call's end until a subscriber of another agent has it.
-            """;
+@Command(name = "growth", description = """
+        Imports rows of 500 bytes with random keys into two agents, adds a third, deletes 1000 rows and 5000,
+        updates 200000 and deletes them, and makes a backup. No statement changes more than a fifth of the rows.
+        """, footer = """
+        Each step lasts until all agents have its result. Meanwhile each running agent makes five small writes a second to another table.
+        longest write: the longest of these calls. oldest write: the longest time from such a call's end until a subscriber of another agent has it.
+        """)
+public final class GrowthBenchmark extends Benchmark {
 
     private static final int BATCH = 1000;
 
@@ -44,16 +41,14 @@ public final class GrowthBenchmark {
     }
 
     private final List<Agent> agents = new ArrayList<>();
-    private final Path corrosion;
-    private final int rows;
-    private final Report report;
 
-    public GrowthBenchmark(Arguments given, Report report) {
-        this.corrosion = given.requiredPath("--corrosion");
-        this.rows = given.number("--rows", 100_000, 5, 100_000_000);
-        this.report = report;
-    }
+    @Option(names = "--corrosion", required = true, description = "bin/corrosion of an unpacked distribution")
+    private Path corrosion = Path.of("");
 
+    @Option(names = "--rows", paramLabel = "5..100000000", description = "rows, imported in transactions of 1000")
+    private int rows = 100_000;
+
+    @Override
     public void run() throws IOException, InterruptedException {
         report.environment();
         report.load();

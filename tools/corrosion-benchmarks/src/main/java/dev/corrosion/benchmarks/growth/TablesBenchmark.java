@@ -1,10 +1,9 @@
 package dev.corrosion.benchmarks.growth;
 
 import dev.corrosion.Statement;
-import dev.corrosion.benchmarks.support.Arguments;
+import dev.corrosion.benchmarks.support.Benchmark;
 import dev.corrosion.benchmarks.support.Parallel;
 import dev.corrosion.benchmarks.support.Programs;
-import dev.corrosion.benchmarks.support.Report;
 import dev.corrosion.benchmarks.support.Usage;
 import dev.corrosion.client.CorrosionClient;
 import java.io.IOException;
@@ -13,19 +12,16 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 
 /** Measures what the tables of a large fleet cost an agent. */
-public final class TablesBenchmark {
-
-    public static final String HELP = """
-            tables: starts an agent that declares empty tables of 15 columns, runs 24 queries at once, and adds an agent that declares none.
-
-              --corrosion PATH  bin/corrosion of an unpacked distribution (required)
-              --tables N        tables (default 300)
-              --idle N          seconds without queries before the second agent joins (default 25)
-
-            Each line has the resident memory of the agent, and its CPU time since its start.
-            """;
+@Command(name = "tables", description = """
+        Starts an agent that declares empty tables of 15 columns, runs 24 queries at once, and adds an agent that declares none.
+        """, footer = """
+        Each line has the resident memory of the agent, and its CPU time since its start.
+        """)
+public final class TablesBenchmark extends Benchmark {
 
     private static final int OTHER_COLUMNS = 14;
     private static final int CLIENTS = 24;
@@ -36,18 +32,19 @@ public final class TablesBenchmark {
             SELECT count(*), (SELECT count(*) FROM t0) FROM numbers
             """;
 
-    private final Path corrosion;
-    private final int tables;
-    private final int idleSeconds;
-    private final Report report;
+    @Option(names = "--corrosion", required = true, description = "bin/corrosion of an unpacked distribution")
+    private Path corrosion = Path.of("");
 
-    public TablesBenchmark(Arguments given, Report report) {
-        this.corrosion = given.requiredPath("--corrosion");
-        this.tables = given.number("--tables", 300, 1, 10_000);
-        this.idleSeconds = given.number("--idle", 25, 0, 3600);
-        this.report = report;
-    }
+    @Option(names = "--tables", paramLabel = "1..10000", description = "number of tables")
+    private int tables = 300;
 
+    @Option(
+            names = "--idle",
+            paramLabel = "0..3600",
+            description = "seconds without queries before the second agent joins")
+    private int idleSeconds = 25;
+
+    @Override
     public void run() throws IOException, InterruptedException {
         report.environment();
         report.load();

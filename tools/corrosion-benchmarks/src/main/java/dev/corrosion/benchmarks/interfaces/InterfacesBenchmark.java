@@ -1,12 +1,11 @@
 package dev.corrosion.benchmarks.interfaces;
 
 import dev.corrosion.benchmarks.interfaces.Databases.Interface;
-import dev.corrosion.benchmarks.support.Arguments;
+import dev.corrosion.benchmarks.support.Benchmark;
 import dev.corrosion.benchmarks.support.BenchmarkException;
 import dev.corrosion.benchmarks.support.Latencies;
 import dev.corrosion.benchmarks.support.Report;
 import dev.corrosion.benchmarks.support.Target;
-import dev.corrosion.benchmarks.support.UsageException;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
 import java.util.ArrayDeque;
@@ -21,29 +20,22 @@ import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 
 /**
  * Times operations through each interface and with each size of database. All take short turns, so that a change in the speed of the
  * machine affects them alike.
  */
-public final class InterfacesBenchmark {
-
-    public static final String HELP = """
-            interfaces: times six operations through each interface of a node without peers, beside plain sqlite-jdbc that also flushes each commit.
-
-              --interfaces "..."  of: sqlite core template jdbc jpa client http postgres (default all; sqlite always runs)
-              --operations "..."  of: read page write batch update subscribe (default all)
-              --tables "N ..."    tables in the database (default "3 300")
-              --rows "N ..."      rows in the table that is used (default "1000 100000")
-              --rounds N          turns of each measurement (default 20)
-              --warm-up N         reads through each interface before the turns, a hundredth as many batches, and a tenth of the rest (default 20000)
-              --millis N          duration of a turn (default 20)
-
-              read: a row by its key. page: 100 rows from a key. write: an UPDATE of a row. batch: 100 of them in a transaction.
-              subscribe: the first result of a new live query of 20 rows. update: from the start of a write until such a query has it.
-              sqlite, jdbc and jpa have no live queries, and run the query instead. The servers and their clients share this process.
-              Each line has the median time, its ratio to sqlite, and the CPU time of all threads but the JVM's own.
-            """;
+@Command(name = "interfaces", description = """
+        Times six operations through each interface of a node without peers, beside plain sqlite-jdbc that also flushes each commit.
+        """, footer = """
+        read: a row by its key. page: 100 rows from a key. write: an UPDATE of a row. batch: 100 of them in a transaction.
+        subscribe: the first result of a new live query of 20 rows. update: from the start of a write until such a query has it.
+        sqlite, jdbc and jpa have no live queries, and run the query instead. The servers and their clients share this process.
+        Each line has the median time, its ratio to sqlite, and the CPU time of all threads but the JVM's own.
+        """)
+public final class InterfacesBenchmark extends Benchmark {
 
     /** The last leaves queries behind, which the node keeps up to date for a while. */
     private enum Operation {
@@ -75,48 +67,57 @@ public final class InterfacesBenchmark {
 
     private static final Target TABLES = Target.atMost("most tables to fewest, worst ratio", 1.2, "%.2f");
 
-    private final List<Interface> interfaces;
-    private final List<Operation> operations;
-    private final List<Integer> tableCounts;
-    private final List<Integer> rowCounts;
-    private final int rounds;
-    private final int warmUp;
-    private final int millis;
-    private final Report report;
+    @Option(names = "--interfaces", description = "some of the interfaces; sqlite always runs")
+    private String interfaceNames = all(Interface.values());
+
+    @Option(names = "--operations", description = "some of the operations")
+    private String operationNames = all(Operation.values());
+
+    @Option(names = "--tables", description = "numbers of tables in the database")
+    private String tableList = "3 300";
+
+    @Option(names = "--rows", description = "numbers of rows in the table that is used")
+    private String rowList = "1000 100000";
+
+    @Option(names = "--rounds", paramLabel = "1..1000", description = "turns of each measurement")
+    private int rounds = 20;
+
+    @Option(
+            names = "--warm-up",
+            paramLabel = "0..10000000",
+            description =
+                    "reads through each interface before the turns, a hundredth as many batches, and a tenth of the rest")
+    private int warmUp = 20_000;
+
+    @Option(names = "--millis", paramLabel = "1..60000", description = "duration of a turn")
+    private int millis = 20;
+
     private final Random random = new Random(1);
+    private List<Interface> interfaces = List.of();
+    private List<Integer> tableCounts = List.of();
+    private List<Integer> rowCounts = List.of();
 
     /** Makes each price and each live query a new one. */
     private long serial = 1;
 
     private double worstOfTables;
 
-    public InterfacesBenchmark(Arguments given, Report report) {
-        this.interfaces = new ArrayList<>(given.choices("--interfaces", List.of(Interface.values())));
-        interfaces.remove(Interface.SQLITE);
-        interfaces.add(0, Interface.SQLITE);
-        this.operations = given.choices("--operations", List.of(Operation.values()));
-        this.tableCounts = numbers(given, "--tables", List.of(3, 300), 1);
-        this.rowCounts = numbers(given, "--rows", List.of(1000, 100_000), 2 * Access.PAGE_ROWS);
-        this.rounds = given.number("--rounds", 20, 1, 1000);
-        this.warmUp = given.number("--warm-up", 20_000, 0, 10_000_000);
-        this.millis = given.number("--millis", 20, 1, 60_000);
-        this.report = report;
-    }
-
-    private static List<Integer> numbers(Arguments given, String name, List<Integer> ifAbsent, int least) {
+    private static List<Integer> numbers(String option, String text, int least) {
+        require(text.matches("\\s*(\\d{1,9}(\\s+|$))+"), option + " must be numbers, separated by spaces");
         List<Integer> numbers =
-                given.value(name, ifAbsent, text -> List.of(text.trim().split("\\s+")).stream()
-                        .map(Integer::valueOf)
-                        .sorted()
-                        .distinct()
-                        .toList());
-        if (numbers.get(0) < least) {
-            throw new UsageException(name + " must be at least " + least);
-        }
+                words(text).stream().map(Integer::valueOf).sorted().distinct().toList();
+        require(numbers.get(0) >= least, option + " must be at least " + least);
         return numbers;
     }
 
+    @Override
     public void run() throws Exception {
+        interfaces = new ArrayList<>(choices("--interfaces", interfaceNames, Interface.values()));
+        interfaces.remove(Interface.SQLITE);
+        interfaces.add(0, Interface.SQLITE);
+        List<Operation> operations = choices("--operations", operationNames, Operation.values());
+        tableCounts = numbers("--tables", tableList, 1);
+        rowCounts = numbers("--rows", rowList, 2 * Access.PAGE_ROWS);
         report.environment();
         report.load();
         Deque<AutoCloseable> opened = new ArrayDeque<>();

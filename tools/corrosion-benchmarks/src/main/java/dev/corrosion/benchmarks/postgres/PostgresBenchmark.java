@@ -2,10 +2,9 @@ package dev.corrosion.benchmarks.postgres;
 
 import dev.corrosion.Corrosion;
 import dev.corrosion.Statement;
-import dev.corrosion.benchmarks.support.Arguments;
+import dev.corrosion.benchmarks.support.Benchmark;
 import dev.corrosion.benchmarks.support.Latencies;
 import dev.corrosion.benchmarks.support.Nodes;
-import dev.corrosion.benchmarks.support.Report;
 import dev.corrosion.benchmarks.support.Target;
 import dev.corrosion.benchmarks.support.TemporaryDirectory;
 import dev.corrosion.postgres.server.PostgresOptions;
@@ -13,17 +12,14 @@ import dev.corrosion.postgres.server.PostgresServer;
 import java.io.IOException;
 import java.sql.SQLException;
 import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 
 /** Compares queries over PostgreSQL's protocol with those of SQLite's JDBC driver in the process. */
-public final class PostgresBenchmark {
-
-    public static final String HELP = """
-            postgres: measures queries by PostgreSQL's JDBC driver on loopback, beside the same queries of SQLite's driver in the process.
-
-              --rows N           rows in the table (default 1000000)
-              --seconds N        duration of each measurement (default 10)
-              --connections N    connections that query at the same time (default 8)
-            """;
+@Command(name = "postgres", description = """
+        Measures queries by PostgreSQL's JDBC driver on loopback, beside the same queries of SQLite's driver in the process.
+        """)
+public final class PostgresBenchmark extends Benchmark {
 
     private static final String SCHEMA =
             "CREATE TABLE item (id INTEGER NOT NULL PRIMARY KEY, name TEXT NOT NULL DEFAULT '', price REAL)";
@@ -35,18 +31,16 @@ public final class PostgresBenchmark {
             Target.atLeast("one row, queries/s", 20_000, "%.0f"),
             Target.atLeast("whole table, rows/s", 500_000, "%.0f"));
 
-    private final int tableRows;
-    private final int seconds;
-    private final int connections;
-    private final Report report;
+    @Option(names = "--rows", paramLabel = "1..100000000", description = "rows in the table")
+    private int tableRows = 1_000_000;
 
-    public PostgresBenchmark(Arguments given, Report report) {
-        this.tableRows = given.number("--rows", 1_000_000, 1, 100_000_000);
-        this.seconds = given.number("--seconds", 10, 1, 3600);
-        this.connections = given.number("--connections", 8, 1, 100);
-        this.report = report;
-    }
+    @Option(names = "--seconds", paramLabel = "1..3600", description = "duration of each measurement")
+    private int seconds = 10;
 
+    @Option(names = "--connections", paramLabel = "1..100", description = "connections that query at the same time")
+    private int connections = 8;
+
+    @Override
     public void run() throws IOException, SQLException {
         report.environment();
         report.load();

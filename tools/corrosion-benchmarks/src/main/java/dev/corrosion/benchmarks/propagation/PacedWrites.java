@@ -21,7 +21,7 @@ final class PacedWrites {
     private static final Duration ARRIVAL = Duration.ofMinutes(1);
 
     private final PropagationCluster cluster;
-    private final PropagationOptions options;
+    private final int rate;
 
     /** Start and return times of the calls, by node and write. */
     private long[][] called = {};
@@ -33,9 +33,14 @@ final class PacedWrites {
 
     private long[][][] pushed = {};
 
-    PacedWrites(PropagationCluster cluster, PropagationOptions options) {
+    PacedWrites(PropagationCluster cluster, int rate) {
         this.cluster = cluster;
-        this.options = options;
+        this.rate = rate;
+    }
+
+    /** Returns the number of writes of a node. If they cannot be divided evenly, the first nodes have one more. */
+    private int writesOf(int node, int all) {
+        return all / cluster.size() + (node < all % cluster.size() ? 1 : 0);
     }
 
     void run(int writes) {
@@ -44,7 +49,7 @@ final class PacedWrites {
                 .toList();
         String follow = IntStream.range(0, cluster.size())
                 .mapToObj(node -> cluster.actor(node) + "=" + (positions.get(node)[0] + 1) + ":"
-                        + positions.get(node)[1] + ":" + options.writesOf(node, writes))
+                        + positions.get(node)[1] + ":" + writesOf(node, writes))
                 .collect(Collectors.joining(" ", "record ", ""));
         cluster.askAll(follow);
         List<long[]> answers = write(writes);
@@ -60,13 +65,13 @@ final class PacedWrites {
     }
 
     List<long[]> write(int writes) {
-        long period = TimeUnit.SECONDS.toNanos(1) / options.rate();
+        long period = TimeUnit.SECONDS.toNanos(1) / rate;
         long start = System.nanoTime() + LEAD.toNanos();
         Duration length = LEAD.plusNanos(period * writes).plus(PropagationCluster.PATIENCE);
         return cluster
                 .askAll(
                         node -> "paced " + (start + node * period) + " " + period * cluster.size() + " "
-                                + options.writesOf(node, writes),
+                                + writesOf(node, writes),
                         length)
                 .stream()
                 .map(PropagationNode::numbers)
@@ -96,7 +101,7 @@ final class PacedWrites {
             long[] all = PropagationNode.numbers(answers.get(at));
             int next = 0;
             for (int origin = 0; origin < cluster.size(); origin++) {
-                int count = options.writesOf(origin, writes);
+                int count = writesOf(origin, writes);
                 readable[at][origin] = Arrays.copyOfRange(all, next, next + count);
                 pushed[at][origin] = Arrays.copyOfRange(all, next + count, next + 2 * count);
                 next += 2 * count;

@@ -1,5 +1,6 @@
 package dev.corrosion.benchmarks.propagation;
 
+import dev.corrosion.benchmarks.support.Benchmark;
 import dev.corrosion.benchmarks.support.DiskFlush;
 import dev.corrosion.benchmarks.support.Report;
 import dev.corrosion.benchmarks.support.Target;
@@ -11,9 +12,23 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.IntStream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 
 /** Measures how soon commits are visible on the other nodes of a cluster of processes, and what the nodes consume. */
-public record PropagationBenchmark(PropagationOptions options, Report report) {
+@Command(name = "propagation", description = """
+        Measures how soon a commit is visible in other processes, and the resources that a node uses. Starts
+        processes with separate databases, which connect over QUIC on loopback. Measures writes at a constant rate, idle
+        nodes, and writes at full speed, one after the other.
+        """, footer = """
+        A write is readable on another node when await() has returned there for its version, so that queries see it. It is
+        pushed when a subscriber of live() has received it. Latencies are measured from the return of write(), "everywhere"
+        until the last node. All processes share the clock of System.nanoTime. Temporary files are created in java.io.tmpdir
+        (-Djava.io.tmpdir=DIR). Commits are sent to other nodes after they have been flushed to disk, so disk.flush is part
+        of every latency. TieredStopAtLevel=1 disables the optimizing compiler, which would otherwise compete with the nodes
+        for the processor cores for minutes, though it reduces their CPU usage in the long run.
+        """)
+public final class PropagationBenchmark extends Benchmark {
 
     /** For five nodes on one machine and a total of 100 writes per second. */
     static final List<Target> TARGETS = List.of(
@@ -24,17 +39,46 @@ public record PropagationBenchmark(PropagationOptions options, Report report) {
 
     private static final double MIB = 1024 * 1024;
 
+    @Option(names = "--nodes", paramLabel = "2..100", description = "number of processes")
+    private int nodes = 5;
+
+    @Option(
+            names = "--writes",
+            paramLabel = "2..1000000",
+            description = "writes at a constant rate, on all nodes in turn")
+    private int writeCount = 5000;
+
+    @Option(names = "--rate", paramLabel = "1..100000", description = "total writes per second")
+    private int rate = 100;
+
+    @Option(names = "--warm-up", paramLabel = "0..3600", description = "seconds of writes before the measurement")
+    private int warmUpSeconds = 10;
+
+    @Option(names = "--idle", paramLabel = "1..3600", description = "seconds without writes")
+    private int idleSeconds = 20;
+
+    @Option(names = "--saturation", paramLabel = "0..3600", description = "seconds at full speed; 0 to skip")
+    private int saturationSeconds = 5;
+
+    @Option(names = "--writers", paramLabel = "1..100", description = "writer threads per node at full speed")
+    private int writers = 4;
+
+    @Option(names = "--jvm", description = "JVM options of the processes, separated by spaces")
+    private String jvm = "-Xmx128m -XX:TieredStopAtLevel=1";
+
+    @Override
     public void run() throws IOException, InterruptedException {
+        require(writeCount >= nodes, "--writes must be at least --nodes");
         report.environment();
         report.load();
-        report.line("nodes", "%d processes, %s", options.nodes(), String.join(" ", options.jvm()));
+        report.line("nodes", "%d processes, %s", nodes, jvm);
         DiskFlush.measure().print("disk.flush", report);
-        try (PropagationCluster cluster = new PropagationCluster(options.jvm())) {
-            cluster.connect(options.nodes());
+        try (PropagationCluster cluster = new PropagationCluster(words(jvm))) {
+            cluster.connect(nodes);
             report.line("clock", "System.nanoTime, one for all processes");
             paced(cluster);
             idle(cluster);
-            if (options.saturationSeconds() > 0) {
+            if (saturationSeconds > 0) {
                 saturation(cluster);
             }
         }
@@ -42,14 +86,14 @@ public record PropagationBenchmark(PropagationOptions options, Report report) {
     }
 
     private void paced(PropagationCluster cluster) {
-        PacedWrites writes = new PacedWrites(cluster, options);
-        if (options.warmUpSeconds() > 0) {
+        PacedWrites writes = new PacedWrites(cluster, rate);
+        if (warmUpSeconds > 0) {
             // Warms up at full speed first: at a constant rate, JIT compilation would take many minutes.
-            Saturation.run(cluster, options.writers(), Duration.ofSeconds(options.warmUpSeconds()));
-            writes.write(options.warmUpSeconds() * options.rate());
+            Saturation.run(cluster, writers, Duration.ofSeconds(warmUpSeconds));
+            writes.write(warmUpSeconds * rate);
         }
         List<Usage> before = cluster.usage();
-        writes.run(options.writes());
+        writes.run(writeCount);
         List<Usage> after = cluster.usage();
         writes.print(report);
         cost("paced", cluster, before, after);
@@ -58,7 +102,7 @@ public record PropagationBenchmark(PropagationOptions options, Report report) {
     private void idle(PropagationCluster cluster) throws InterruptedException {
         cluster.askAll("heap");
         List<Usage> before = cluster.usage();
-        TimeUnit.SECONDS.sleep(options.idleSeconds());
+        TimeUnit.SECONDS.sleep(idleSeconds);
         List<Usage> after = cluster.usage();
         report.result("idle.cpu", cost("idle", cluster, before, after));
     }
@@ -114,7 +158,7 @@ public record PropagationBenchmark(PropagationOptions options, Report report) {
 
     private void saturation(PropagationCluster cluster) {
         List<Usage> before = cluster.usage();
-        Saturation burst = Saturation.run(cluster, options.writers(), Duration.ofSeconds(options.saturationSeconds()));
+        Saturation burst = Saturation.run(cluster, writers, Duration.ofSeconds(saturationSeconds));
         List<Usage> after = cluster.usage();
         burst.print(report);
         cost("saturation", cluster, before, after);

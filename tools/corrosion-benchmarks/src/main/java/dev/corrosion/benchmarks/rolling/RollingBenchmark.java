@@ -1,6 +1,6 @@
 package dev.corrosion.benchmarks.rolling;
 
-import dev.corrosion.benchmarks.support.Report;
+import dev.corrosion.benchmarks.support.Benchmark;
 import dev.corrosion.benchmarks.support.Target;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
@@ -8,9 +8,20 @@ import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 
 /** Measures how restarts and crashes of servers affect clients that call them through Spring Cloud LoadBalancer. */
-public final class RollingBenchmark {
+@Command(name = "rolling", description = """
+        Measures how restarts and crashes of servers affect their clients. Starts web applications with
+        corrosion-discovery, and applications that call them through Spring Cloud LoadBalancer, in separate processes.
+        """, footer = """
+        Servers respond after 20 ms. restart: number of POST requests that failed while servers were restarted one after
+        the other. kill.get, kill.post: number of calls that failed while a server was killed. after-detection: number of those
+        that were started after the client's DiscoveryClient had removed the killed instance. Latencies are those of successful
+        calls, measured from their scheduled time.
+        """)
+public final class RollingBenchmark extends Benchmark {
 
     /** Numbers of failed calls, for 500 calls per second to three servers. */
     static final List<Target> TARGETS = List.of(
@@ -27,27 +38,41 @@ public final class RollingBenchmark {
     private static final long SETTLE_MILLIS = 1000;
     private static final double NANOS_PER_SECOND = 1e9;
 
-    private final RollingOptions options;
-    private final Report report;
-
     /** Servers are stopped in turn, since one that has just started does not get its full share of calls yet. */
     private int stopped;
 
-    public RollingBenchmark(RollingOptions options, Report report) {
-        this.options = options;
-        this.report = report;
-    }
+    @Option(names = "--callers", description = "types of HTTP clients, separated by commas")
+    private String callers = RollingClient.Kind.names();
 
+    @Option(names = "--rate", paramLabel = "1..10000", description = "calls per second, even with pending responses")
+    private int rate = 500;
+
+    @Option(names = "--servers", paramLabel = "2..20", description = "servers, with Tomcat and Netty by turns")
+    private int servers = 3;
+
+    @Option(names = "--restarts", paramLabel = "0..10000", description = "servers stopped with SIGTERM and restarted")
+    private int restarts = 3;
+
+    @Option(names = "--kills", paramLabel = "0..10000", description = "servers killed with SIGKILL and restarted")
+    private int kills = 1;
+
+    @Option(names = "--steady", paramLabel = "1..10000", description = "seconds of calls before the first restart")
+    private int steadySeconds = 10;
+
+    @Option(names = "--jvm", description = "JVM options of the processes, separated by spaces")
+    private String jvm = "-Xmx256m -XX:TieredStopAtLevel=1";
+
+    @Override
     public void run() throws IOException, InterruptedException {
+        List<RollingClient.Kind> kinds = RollingClient.Kind.parse(callers);
         report.environment();
-        report.line(
-                "servers", "%d, %d calls/s, %s", options.servers(), options.rate(), String.join(" ", options.jvm()));
-        try (RollingCluster cluster = new RollingCluster(options)) {
-            cluster.connect();
-            for (RollingClient.Kind kind : options.callers()) {
+        report.line("servers", "%d, %d calls/s, %s", servers, rate, jvm);
+        try (RollingCluster cluster = new RollingCluster(words(jvm))) {
+            cluster.connect(servers);
+            for (RollingClient.Kind kind : kinds) {
                 steady(cluster, kind);
                 restarts(cluster, kind);
-                if (options.kills() > 0) {
+                if (kills > 0) {
                     kills(cluster, kind, "GET");
                     kills(cluster, kind, "POST");
                 }
@@ -60,7 +85,7 @@ public final class RollingBenchmark {
     private void steady(RollingCluster cluster, RollingClient.Kind kind) throws InterruptedException {
         for (String phase : List.of(".warm-up", ".steady")) {
             begin(cluster, kind, "GET");
-            TimeUnit.SECONDS.sleep(options.steadySeconds());
+            TimeUnit.SECONDS.sleep(steadySeconds);
             print(kind.title() + phase, end(cluster));
         }
     }
@@ -71,8 +96,8 @@ public final class RollingBenchmark {
      */
     private void restarts(RollingCluster cluster, RollingClient.Kind kind) throws IOException, InterruptedException {
         begin(cluster, kind, "POST");
-        for (int i = 0; i < options.restarts(); i++) {
-            int server = stopped++ % options.servers();
+        for (int i = 0; i < restarts; i++) {
+            int server = stopped++ % servers;
             TimeUnit.MILLISECONDS.sleep(SETTLE_MILLIS);
             cluster.ask("reset-changes");
             cluster.server(server).terminate();
@@ -82,7 +107,7 @@ public final class RollingBenchmark {
         }
         TimeUnit.MILLISECONDS.sleep(SETTLE_MILLIS);
         RollingResult result = end(cluster);
-        if (options.restarts() > 0) {
+        if (restarts > 0) {
             print(kind.title() + ".restart", result);
             report.result(kind.title() + ".restart", result.failures().size());
         }
@@ -93,8 +118,8 @@ public final class RollingBenchmark {
         String name = kind.title() + ".kill." + method.toLowerCase(Locale.ROOT);
         long failed = 0;
         long late = 0;
-        for (int i = 0; i < options.kills(); i++) {
-            int server = stopped++ % options.servers();
+        for (int i = 0; i < kills; i++) {
+            int server = stopped++ % servers;
             begin(cluster, kind, method);
             TimeUnit.MILLISECONDS.sleep(SETTLE_MILLIS);
             cluster.ask("reset-changes");
@@ -130,7 +155,7 @@ public final class RollingBenchmark {
     }
 
     private void begin(RollingCluster cluster, RollingClient.Kind kind, String method) {
-        cluster.ask("begin " + kind.title() + " " + method + " " + options.rate());
+        cluster.ask("begin " + kind.title() + " " + method + " " + rate);
     }
 
     private static RollingResult end(RollingCluster cluster) {

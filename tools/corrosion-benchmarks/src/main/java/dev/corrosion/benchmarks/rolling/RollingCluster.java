@@ -17,26 +17,24 @@ final class RollingCluster extends ProcessGroup {
     /** HTTP port and instance ID of a server. */
     private record Place(int port, String instance) {}
 
-    private final RollingOptions options;
     private final List<NodeProcess> servers = new ArrayList<>();
     private final List<Place> places = new ArrayList<>();
     private @Nullable NodeProcess caller;
     private String bootstrap = "";
 
-    RollingCluster(RollingOptions options) throws IOException {
-        super("corrosion-rolling-benchmark", options.jvm(), PATIENCE);
-        this.options = options;
+    RollingCluster(List<String> jvm) throws IOException {
+        super("corrosion-rolling-benchmark", jvm, PATIENCE);
     }
 
     /** Starts the processes and waits until the client knows all servers. */
-    void connect() throws IOException {
+    void connect(int count) throws IOException {
         caller = process("caller", 0, RollingCaller.COMMAND);
         bootstrap = ask("open " + secret());
-        for (int i = 0; i < options.servers(); i++) {
+        for (int i = 0; i < count; i++) {
             servers.add(process("server-" + i, i, RollingServer.COMMAND));
             places.add(openServer(i, 0));
         }
-        ask("await-instances " + options.servers());
+        ask("await-instances " + count);
     }
 
     private NodeProcess process(String name, int index, String command) throws IOException {

@@ -4,7 +4,6 @@ import dev.corrosion.Corrosion;
 import dev.corrosion.benchmarks.support.Answers;
 import dev.corrosion.benchmarks.support.Nodes;
 import dev.corrosion.discovery.registration.CorrosionRegistration;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -55,12 +54,11 @@ public final class RollingServer {
         }
     }
 
-    public static void run(List<String> arguments) throws IOException {
-        Path directory = Path.of(arguments.get(0));
-        Answers.give((question, words) -> switch (question) {
+    public static Answers.Answerer in(Path directory) {
+        return (question, words) -> switch (question) {
             case "open" -> open(directory, words);
             default -> throw new IllegalArgumentException("unknown request");
-        });
+        };
     }
 
     /**

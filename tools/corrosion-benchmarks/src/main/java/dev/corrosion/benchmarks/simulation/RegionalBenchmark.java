@@ -6,20 +6,19 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import picocli.CommandLine.Command;
 
 /** Simulates a global database beside one for each region. Links have no limit of bandwidth, so the databases do not compete. */
-public final class RegionalBenchmark {
-
-    public static final String HELP = """
-            regional: like simulate, with a named database in each region as well. Regions write 10, 100 or 1000 times a second.
-            """;
+@Command(name = "regional", description = """
+        Like simulate, with a named database in each region as well. Regions write 10, 100 or 1000 times a second.
+        """)
+public final class RegionalBenchmark extends SimulateBenchmark {
 
     private static final List<Integer> RATES = List.of(10, 100, 1000);
 
-    private RegionalBenchmark() {}
-
-    public static void run(SimulateOptions options, Report report) {
-        SimulatedCluster global = new SimulatedCluster(options, BroadcastOptions.DEFAULT);
+    @Override
+    public void run() {
+        SimulatedCluster global = new SimulatedCluster(options(), BroadcastOptions.DEFAULT);
         DeliveryRecord catalogue = global.run();
         report.line("regions", "%s", global.regions());
         report.line("global database", "%s", describe(SimulatedCluster.COMMITS_PER_SECOND, List.of(catalogue)));

@@ -1,32 +1,77 @@
 package dev.corrosion.benchmarks.simulation;
 
-import dev.corrosion.benchmarks.support.Report;
+import dev.corrosion.benchmarks.support.Benchmark;
 import dev.corrosion.broadcast.BroadcastOptions;
 import java.lang.management.ManagementFactory;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 
 /** Simulates a cluster and reports how changes are disseminated. */
-public record SimulateBenchmark(SimulateOptions options, Report report) {
+@Command(name = "simulate", description = """
+        Simulates how changes are disseminated in a worldwide cluster. Runs the dissemination protocol of the nodes
+        in virtual time. Every node commits one change, 200 per second in total. Membership is not simulated: other nodes
+        notice a crash or restart after 2 to 8 s.
+        """)
+public class SimulateBenchmark extends Benchmark {
 
     /** Number of nodes from which on the nodes remember fewer versions, to limit the heap of the simulation. */
     private static final int LARGE = 4000;
 
     private static final int VERSIONS_OF_LARGE = 512;
+    private static final long LABELLED = -1;
 
+    @Option(names = "--nodes", paramLabel = "2..65000", description = "number of nodes")
+    private int nodes = 2000;
+
+    @Option(names = "--regions", description = "19, 40, or a file with lines of name,latitude,longitude,weight")
+    private String regions = "19";
+
+    @Option(names = "--loss", description = "probability of losing a message")
+    private double loss;
+
+    @Option(names = "--crashes", paramLabel = "0..65000", description = "nodes that crash during the run")
+    private int crashes;
+
+    @Option(names = "--restarts", paramLabel = "0..65000", description = "nodes that crash during the run and restart")
+    private int restarts;
+
+    @Option(names = "--seed", description = "seed of the random number generator")
+    private long seed = 42;
+
+    @Option(
+            names = "--changes",
+            paramLabel = "1..65000",
+            description = "nodes that commit a change (default: all); fewer shorten the run")
+    private @Nullable Integer changes;
+
+    @Option(
+            names = "--radius",
+            description =
+                    "do not configure regions: nodes first detect them by round-trip times for 15 minutes, with this"
+                            + " maximum radius in ms (nodes use 5), or have none if it is 0; -1: configured regions")
+    private long radius = LABELLED;
+
+    final SimulateOptions options() {
+        require(loss >= 0 && loss < 1, "--loss must be at least 0 and less than 1");
+        require(radius >= LABELLED && radius <= 1000, "--radius must be from 0 to 1000 ms");
+        require(crashes + restarts < nodes, "--crashes and --restarts must add up to less than --nodes");
+        int committers = changes == null ? nodes : changes;
+        require(committers <= nodes, "--changes must be at most --nodes");
+        return new SimulateOptions(nodes, regions, loss, crashes, restarts, seed, committers, radius);
+    }
+
+    @Override
     public void run() {
+        long cpuBefore = ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime();
         long began = System.nanoTime();
-        SimulatedCluster cluster = new SimulatedCluster(options, broadcast());
+        SimulatedCluster cluster = new SimulatedCluster(options(), broadcast());
         DeliveryRecord record = cluster.run();
-        report.line("nodes", "%d", options.nodes());
+        report.line("nodes", "%d", nodes);
         report.line("regions", "%s", cluster.regions());
         cluster.found().ifPresent(this::found);
-        report.line(
-                "faults",
-                "loss %s, %d crashes, %d restarts, seed %d",
-                options.loss(),
-                options.crashes(),
-                options.restarts(),
-                options.seed());
+        report.line("faults", "loss %s, %d crashes, %d restarts, seed %d", loss, crashes, restarts, seed);
         report.line("changes", "%d", record.changes());
         report.line("payload sends per change", "%.1f", record.payloadSendsPerChange());
         report.line("rmr", "%.4f", record.redundancy());
@@ -52,7 +97,7 @@ public record SimulateBenchmark(SimulateOptions options, Report report) {
         report.line("control bytes per node and second", "%.0f", record.controlBytesPerNodeAndSecond());
         report.line("messages per node and second", "%.1f", record.messagesPerNodeAndSecond());
         report.line("bytes per node and second", "%.0f", record.bytesPerNodeAndSecond());
-        long cpu = ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime();
+        long cpu = ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime() - cpuBefore;
         report.line("cpu time s", "%.1f", cpu / (double) SimulatedCluster.SECOND);
         report.line("wall time s", "%.1f", (System.nanoTime() - began) / (double) SimulatedCluster.SECOND);
     }
@@ -80,7 +125,7 @@ public record SimulateBenchmark(SimulateOptions options, Report report) {
 
     private BroadcastOptions broadcast() {
         BroadcastOptions usual = BroadcastOptions.DEFAULT;
-        return options.nodes() < LARGE ? usual : usual.withRecentVersions(VERSIONS_OF_LARGE);
+        return nodes < LARGE ? usual : usual.withRecentVersions(VERSIONS_OF_LARGE);
     }
 
     /** Returns a quantile of all changes by the nearest-rank method. Changes that did not reach all nodes count as infinite. */

@@ -1,13 +1,12 @@
 package dev.corrosion.benchmarks.start;
 
-import dev.corrosion.benchmarks.support.Arguments;
+import dev.corrosion.benchmarks.support.Benchmark;
 import dev.corrosion.benchmarks.support.BenchmarkException;
 import dev.corrosion.benchmarks.support.Program;
 import dev.corrosion.benchmarks.support.Programs;
 import dev.corrosion.benchmarks.support.Report;
 import dev.corrosion.benchmarks.support.TemporaryDirectory;
 import dev.corrosion.benchmarks.support.Usage;
-import dev.corrosion.benchmarks.support.UsageException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,27 +18,19 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 
 /** Starts the application of {@code src/application}, built with each starter, by turns beside a service that already runs. */
-public final class StartBenchmark {
-
-    public static final String HELP = """
-            start: measures an application that joins a running fleet on an empty directory, with each starter for discovery.
-
-              --jars DIRECTORY  builds of src/application, of which static.jar and node.jar need no server (required)
-              --corrosion PATH  bin/corrosion of an unpacked distribution, to measure client.jar
-              --eureka JAR      a Eureka server, to measure eureka.jar
-              --consul PATH     Consul's program, to measure consul.jar
-              --only "..."      some of: static node client eureka consul (default all that have their server)
-              --rounds N        starts of each application, by turns (default 10)
-              --cache JAVA      bin/java of Java 25 or later, to measure node.jar and eureka.jar with its ahead-of-time cache too
-              --idle N          seconds of the idle measurement, and of the pause before it (default 10)
-              --jvm OPTIONS     options of the JVMs (default -Xmx256m -XX:+UseSerialGC)
-
-            serves, cpu: medians of the rounds; cpu is the CPU time until the application's first call.
-            found, idle, resident: of one further start; found is the time until the other application lists it.
-            Further builds with a node, named node-*.jar, take their turns too.
-            """;
+@Command(name = "start", description = """
+        Measures an application that joins a running fleet on an empty directory, with each starter for discovery.
+        """, footer = """
+        serves, cpu: medians of the rounds; cpu is the CPU time until the application's first call.
+        found, idle, resident: of one further start; found is the time until the other application lists it.
+        Further builds with a node, named node-*.jar, take their turns too.
+        """)
+public final class StartBenchmark extends Benchmark {
 
     private static final String STATIC = "static";
     private static final String NODE = "node";
@@ -63,37 +54,64 @@ public final class StartBenchmark {
     /** The seconds of each round. */
     private record Timing(Variant variant, List<Double> serves, List<Double> cpu) {}
 
-    private final Map<String, Starter> starters = new LinkedHashMap<>();
-    private final Path jars;
-    private final int rounds;
-    private final Optional<Path> cachingJava;
-    private final int idleSeconds;
-    private final List<String> jvm;
-    private final Report report;
+    @Option(
+            names = "--jars",
+            required = true,
+            description = "builds of src/application, of which static.jar and node.jar need no server")
+    private Path jars = Path.of("");
 
-    public StartBenchmark(Arguments given, Report report) {
-        this.jars = given.requiredPath("--jars");
-        this.rounds = given.number("--rounds", 10, 1, 1000);
-        this.cachingJava = given.path("--cache");
-        this.idleSeconds = given.number("--idle", 10, 1, 3600);
-        this.jvm = given.words("--jvm", List.of("-Xmx256m", "-XX:+UseSerialGC"));
-        this.report = report;
+    @Option(names = "--corrosion", description = "bin/corrosion of an unpacked distribution, to measure client.jar")
+    private Optional<Path> corrosion = Optional.empty();
+
+    @Option(names = "--eureka", description = "jar of a Eureka server, to measure eureka.jar")
+    private Optional<Path> eureka = Optional.empty();
+
+    @Option(names = "--consul", description = "Consul's program, to measure consul.jar")
+    private Optional<Path> consul = Optional.empty();
+
+    @Option(
+            names = "--only",
+            description = "some of: static node client eureka consul (default: all that have their server)")
+    private @Nullable String only;
+
+    @Option(names = "--rounds", paramLabel = "1..1000", description = "starts of each application, by turns")
+    private int rounds = 10;
+
+    @Option(
+            names = "--cache",
+            description =
+                    "bin/java of Java 25 or later, to measure node.jar and eureka.jar with its ahead-of-time cache too")
+    private Optional<Path> cachingJava = Optional.empty();
+
+    @Option(
+            names = "--idle",
+            paramLabel = "1..3600",
+            description = "seconds of the idle measurement, and of the pause before it")
+    private int idleSeconds = 10;
+
+    @Option(names = "--jvm", description = "JVM options of the processes, separated by spaces")
+    private String jvm = "-Xmx256m -XX:+UseSerialGC";
+
+    private Map<String, Starter> starters() {
+        Map<String, Starter> starters = new LinkedHashMap<>();
         starters.put(STATIC, (programs, stockPort) -> staticList(stockPort));
         starters.put(NODE, (programs, stockPort) -> programs::memberProperties);
-        given.path("--corrosion")
-                .ifPresent(path -> starters.put("client", (programs, stockPort) -> agent(programs, path)));
-        given.path("--eureka").ifPresent(path -> starters.put(EUREKA, (programs, stockPort) -> eureka(programs, path)));
-        given.path("--consul")
-                .ifPresent(path -> starters.put("consul", (programs, stockPort) -> consul(programs, path)));
-        starters.keySet().retainAll(given.choices("--only", List.copyOf(starters.keySet())));
-        for (String name : starters.keySet()) {
-            if (!Files.exists(jar(name))) {
-                throw new UsageException(jar(name) + " does not exist: build src/application with -P" + name);
-            }
+        corrosion.ifPresent(path -> starters.put("client", (programs, stockPort) -> agent(programs, path)));
+        eureka.ifPresent(path -> starters.put(EUREKA, (programs, stockPort) -> eureka(programs, path)));
+        consul.ifPresent(path -> starters.put("consul", (programs, stockPort) -> consul(programs, path)));
+        if (only != null) {
+            starters.keySet()
+                    .retainAll(choices("--only", only, starters.keySet().toArray()));
         }
+        for (String name : starters.keySet()) {
+            require(Files.exists(jar(name)), jar(name) + " does not exist: build src/application with -P" + name);
+        }
+        return starters;
     }
 
+    @Override
     public void run() throws IOException, InterruptedException {
+        Map<String, Starter> starters = starters();
         report.environment();
         report.load();
         List<Programs> fleets = new ArrayList<>();
@@ -259,7 +277,7 @@ public final class StartBenchmark {
     private List<String> command(String java, Path jar, String... options) {
         // A killed application leaves its temporary files, so they go into its own directory.
         List<String> command = new ArrayList<>(List.of(java, "-Djava.io.tmpdir=."));
-        command.addAll(jvm);
+        command.addAll(words(jvm));
         command.addAll(List.of(options));
         command.addAll(List.of("-jar", jar.toString()));
         return command;

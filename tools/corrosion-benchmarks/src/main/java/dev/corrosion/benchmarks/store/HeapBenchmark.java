@@ -20,8 +20,8 @@ record HeapBenchmark(StoreOptions options, Subjects subjects) {
     private static final double MIB = 1024 * 1024;
 
     void run(Report report) throws SQLException {
-        Rows rows = new Rows(Math.min(Workload.MANY, options.rows()));
-        long perStep = (long) options.rows() * CHANGES_PER_ROW / STEPS;
+        Rows rows = new Rows(Math.min(Workload.MANY, options.rows));
+        long perStep = (long) options.rows * CHANGES_PER_ROW / STEPS;
         double first = 0;
         double last = 0;
         try (CorrosionSubject writer = subjects.corrosion();

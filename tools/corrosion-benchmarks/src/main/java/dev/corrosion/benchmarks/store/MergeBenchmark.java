@@ -26,7 +26,7 @@ final class MergeBenchmark {
     MergeBenchmark(StoreOptions options, Subjects subjects) {
         this.options = options;
         this.subjects = subjects;
-        this.rows = new Rows(Math.max(1, options.rows() / CHANGES_PER_ROW));
+        this.rows = new Rows(Math.max(1, options.rows / CHANGES_PER_ROW));
     }
 
     static List<String> names() {
@@ -43,7 +43,7 @@ final class MergeBenchmark {
                     sources.put(kind, new Source<>(kind, subjects.crSqlite(), subjects::crSqlite));
                 }
             }
-            for (int round = -StoreOptions.WARM_UP_ROUNDS; round < options.rounds(); round++) {
+            for (int round = -StoreOptions.WARM_UP_ROUNDS; round < options.rounds; round++) {
                 for (Kind kind : subjects.kinds(round)) {
                     Source<?> source = sources.get(kind);
                     if (source != null) {

@@ -1,17 +1,37 @@
 package dev.corrosion.benchmarks.store;
 
-import dev.corrosion.benchmarks.support.Report;
+import dev.corrosion.benchmarks.support.Benchmark;
 import dev.corrosion.benchmarks.support.Target;
 import dev.corrosion.benchmarks.support.UsageException;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 
 /** Measures the cost of replication in the store. */
-public record StoreBenchmark(StoreOptions options, Report report) {
+@Command(name = "store", description = """
+        Measures the cost of a replicated table services(id TEXT PRIMARY KEY, name, addr, port, meta) relative to a
+        plain SQLite table. Thread CPU time and ratios are medians of rounds that alternate between the two.
+          writes    insert-1, insert-1000, update-1, update-1000, upsert-1000 (only the name changes), delete-1000 and
+                    file-size, with 1 or 1000 rows per transaction. Updates are in random order, inserts and deletes in
+                    the order of the primary key; update-1000-ordered and delete-1000-shuffled are the opposite.
+                    delete-1000 and delete-1000-shuffled delete rows that were never updated, delete-1000-updated rows
+                    that were updated
+          reads     select-point, select-scan: queries of the user table
+          merge     merge-new, merge-again, merge-winning, read-changes: cost per change
+          writers   16 threads and 1 thread with transactions of one row on a whole node; the ratio is the rate of
+                    synchronous=FULL to that of NORMAL
+          heap      heap usage while 100 times --rows changes are written and merged; only run if specified by --only
+        """, footer = """
+        CPU time per row varies less than rates, and ratios less than either. Run on an otherwise idle machine. Temporary
+        files are created in java.io.tmpdir (-Djava.io.tmpdir=DIR), which should be on a disk.
+        """)
+public final class StoreBenchmark extends Benchmark {
 
     static final List<Target> TARGETS = List.of(
             Target.atMost("insert-1.ratio", 1.8, "%.2f"),
@@ -51,12 +71,19 @@ public record StoreBenchmark(StoreOptions options, Report report) {
                 .collect(Collectors.toSet());
     }
 
+    @Mixin
+    private StoreOptions options = new StoreOptions();
+
+    @Override
     public void run() throws IOException, SQLException {
+        require(options.crSqlite.stream().allMatch(Files::isRegularFile), "--crsqlite must be a file");
+        options.only =
+                options.only.stream().flatMap(name -> named(name).stream()).toList();
         report.environment();
-        report.line("rows", "%d", options.rows());
-        report.line("rounds", "%d", options.rounds());
-        report.line("wal-pages", "%d", options.walPages());
-        try (Subjects subjects = new Subjects(options.walPages(), options.crSqlite())) {
+        report.line("rows", "%d", options.rows);
+        report.line("rounds", "%d", options.rounds);
+        report.line("wal-pages", "%d", options.walPages);
+        try (Subjects subjects = new Subjects(options.walPages, options.crSqlite)) {
             if (options.wantsAny(TableBenchmark.writes()) || options.wantsAny(TableBenchmark.reads())) {
                 new TableBenchmark(options, subjects).run(report);
             }

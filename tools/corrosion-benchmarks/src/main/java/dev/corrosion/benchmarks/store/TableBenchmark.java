@@ -41,7 +41,7 @@ final class TableBenchmark {
     TableBenchmark(StoreOptions options, Subjects subjects) {
         this.options = options;
         this.subjects = subjects;
-        this.rows = new Rows(options.rows());
+        this.rows = new Rows(options.rows);
         this.firstHalf = rows.part(0, rows.size() / 2);
         this.secondHalf = rows.part(rows.size() / 2, rows.size());
         this.singles = new Rows(options.singles());
@@ -61,7 +61,7 @@ final class TableBenchmark {
     }
 
     void run(Report report) throws SQLException {
-        for (round = -StoreOptions.WARM_UP_ROUNDS; round < options.rounds(); round++) {
+        for (round = -StoreOptions.WARM_UP_ROUNDS; round < options.rounds; round++) {
             if (SMALL.stream().anyMatch(this::wants)) {
                 session(this::smallTransactions);
             }

@@ -37,7 +37,7 @@ final class WritersBenchmark {
     WritersBenchmark(StoreOptions options, Subjects subjects) {
         this.options = options;
         this.subjects = subjects;
-        this.rows = new Rows(Math.max(MANY, options.rows() / TURN_PART));
+        this.rows = new Rows(Math.max(MANY, options.rows / TURN_PART));
     }
 
     void run(Report report) {
@@ -63,7 +63,7 @@ final class WritersBenchmark {
         List<Double> ofNormal = new ArrayList<>();
         List<Double> ratios = new ArrayList<>();
         for (int turn = -StoreOptions.WARM_UP_ROUNDS * TURNS_PER_ROUND;
-                turn < options.rounds() * TURNS_PER_ROUND;
+                turn < options.rounds * TURNS_PER_ROUND;
                 turn++) {
             boolean fullBegins = turn % 2 == 0;
             double first = rate(fullBegins ? full : normal, threads, writes);

@@ -1,10 +1,10 @@
 package dev.corrosion.benchmarks.subscription;
 
 import dev.corrosion.Statement;
+import dev.corrosion.benchmarks.support.Benchmark;
 import dev.corrosion.benchmarks.support.BenchmarkException;
 import dev.corrosion.benchmarks.support.Latencies;
 import dev.corrosion.benchmarks.support.Parallel;
-import dev.corrosion.benchmarks.support.Report;
 import dev.corrosion.benchmarks.support.Target;
 import dev.corrosion.benchmarks.support.TemporaryDirectory;
 import dev.corrosion.benchmarks.support.Usage;
@@ -15,10 +15,25 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 import reactor.core.Disposable;
 
 /** Measures the latency and memory of subscriptions, and their cost for writes that do not match any of them. */
-public final class SubscriptionBenchmark {
+@Command(name = "subscriptions", description = """
+        Measures the cost of subscribed queries. Runs one node with a table of services, with subscriptions to
+        SELECT id, address, port FROM services WHERE service = ?, each for a different service.
+        """, footer = """
+        commit-to-event: time from the return of write() until a subscriber receives the event; 0 if it received it before.
+        durable: the same with durable subscriptions, whose events are written to disk first.
+        write-to-event: time from the call of write(). among-others: the same after 20 unmatched writes each.
+        matchless: additional time of an unmatched write, compared with a second node without subscriptions; the two nodes
+        alternate. matchless.cpu: additional CPU time of all threads, and by group of threads. The values in parentheses are
+        the 95 %% confidence interval of the median difference. pairs: median of each pair of nodes. control: the same
+        measurement before there are subscriptions, which shows its accuracy. If idle cores take long to wake up, as on some
+        virtual machines, keep them busy with a loop of the lowest priority on each of them (chrt -i 0).
+        """)
+public final class SubscriptionBenchmark extends Benchmark {
 
     static final List<Target> TARGETS = List.of(
             Target.atMost("subscriptions-1.commit-to-event.p99", 5, "%.2f ms"),
@@ -29,29 +44,43 @@ public final class SubscriptionBenchmark {
     /** Number of unmatched writes before each matching one. Evaluation pauses after unmatched writes. */
     private static final int OTHERS = 20;
 
+    /** Each subscription is to a different service. */
+    static final int MAX_SUBSCRIPTIONS = 20_000;
+
     private static final int TIMEOUT_SECONDS = 120;
 
-    private final SubscriptionOptions options;
-    private final Report report;
     private final Random random = new Random(1);
 
-    public SubscriptionBenchmark(SubscriptionOptions options, Report report) {
-        this.options = options;
-        this.report = report;
-    }
+    @Option(names = "--rows", paramLabel = "1..*", description = "rows in the table")
+    private int rows = 100_000;
 
+    @Option(names = "--counts", split = ",", paramLabel = "N", description = "numbers of subscriptions")
+    private List<Integer> counts = List.of(1, 1000, 10_000);
+
+    @Option(names = "--writes", paramLabel = "1..*", description = "matching writes per measurement")
+    private int matchingWrites = 2000;
+
+    @Option(
+            names = "--rounds",
+            paramLabel = "1..500",
+            description = "rounds of four blocks of 100 unmatched writes, for each of four pairs of nodes")
+    private int rounds = 60;
+
+    @Override
     public void run() throws IOException, InterruptedException {
+        require(
+                counts.stream().allMatch(count -> count >= 1 && count <= MAX_SUBSCRIPTIONS),
+                "choose --counts from 1 to " + MAX_SUBSCRIPTIONS);
         try (TemporaryDirectory temporary = TemporaryDirectory.create("corrosion-subscriptions")) {
             Path directory = temporary.path();
-            try (SubscriptionNode node =
-                    new SubscriptionNode(Files.createTempDirectory(directory, "node"), options.rows())) {
-                for (int count : options.counts()) {
+            try (SubscriptionNode node = new SubscriptionNode(Files.createTempDirectory(directory, "node"), rows)) {
+                for (int count : counts) {
                     measure(node, count, name(count));
                     measureDurable(node, count, name(count) + ".durable");
                 }
             }
-            for (int count : options.counts()) {
-                new SubscriptionWriteCost(options, directory, count).measure(name(count) + ".matchless", report);
+            for (int count : counts) {
+                new SubscriptionWriteCost(rows, rounds, directory, count).measure(name(count) + ".matchless", report);
             }
         }
         report.targets(TARGETS);
@@ -93,7 +122,7 @@ public final class SubscriptionBenchmark {
      */
     private Latencies latency(SubscriptionNode node, int count, int others, Sight sight, String name)
             throws InterruptedException {
-        int writes = Math.max(1, options.writes() / (1 + others / 2));
+        int writes = Math.max(1, matchingWrites / (1 + others / 2));
         long[] sinceCommit = new long[writes];
         long[] sinceCall = new long[writes];
         for (int i = -writes / 10; i < writes; i++) {
@@ -119,11 +148,11 @@ public final class SubscriptionBenchmark {
     /** Measures the throughput of four writer threads. */
     private void throughput(SubscriptionNode node, int count, Sight sight, String name) throws InterruptedException {
         int writers = 4;
-        long expected = sight.events.get() + (long) options.writes() * writers;
+        long expected = sight.events.get() + (long) matchingWrites * writers;
         long began = System.nanoTime();
         Parallel.run(writers, writer -> {
             Random chosen = new Random(writer);
-            for (int i = 0; i < options.writes(); i++) {
+            for (int i = 0; i < matchingWrites; i++) {
                 // The address differs in each write, since equal values would be no change.
                 node.write(Statement.of(
                         "UPDATE services SET port = port + 1, address = ? WHERE id = ?",
@@ -135,13 +164,13 @@ public final class SubscriptionBenchmark {
         // Several commits to one row may be evaluated together, so there may be fewer events than writes.
         sight.awaitQuiet(expected);
         double seconds = (sight.last - began) / 1e9;
-        report.line(name + ".writes", "%.0f/s", options.writes() * writers / ((written - began) / 1e9));
+        report.line(name + ".writes", "%.0f/s", matchingWrites * writers / ((written - began) / 1e9));
         report.line(
                 name + ".events",
                 "%.0f/s, %d events for %d writes",
-                (sight.events.get() - expected + (long) options.writes() * writers) / seconds,
-                sight.events.get() - expected + (long) options.writes() * writers,
-                options.writes() * writers);
+                (sight.events.get() - expected + (long) matchingWrites * writers) / seconds,
+                sight.events.get() - expected + (long) matchingWrites * writers,
+                matchingWrites * writers);
     }
 
     /** Counts the events that subscribers have received. */

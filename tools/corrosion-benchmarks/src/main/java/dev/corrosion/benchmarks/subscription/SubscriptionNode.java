@@ -3,6 +3,7 @@ package dev.corrosion.benchmarks.subscription;
 import dev.corrosion.Corrosion;
 import dev.corrosion.Statement;
 import dev.corrosion.SubscriptionEvent;
+import dev.corrosion.SubscriptionOptions;
 import dev.corrosion.benchmarks.support.BenchmarkException;
 import dev.corrosion.benchmarks.support.Nodes;
 import java.nio.file.Path;
@@ -18,7 +19,7 @@ import reactor.core.Disposable;
 final class SubscriptionNode implements AutoCloseable {
 
     /** One more than the maximum number of subscriptions, so that the last service never has one. */
-    private static final int SERVICES = SubscriptionOptions.MAX_SUBSCRIPTIONS + 1;
+    private static final int SERVICES = SubscriptionBenchmark.MAX_SUBSCRIPTIONS + 1;
 
     private static final String SCHEMA =
             "CREATE TABLE services (id INTEGER PRIMARY KEY NOT NULL, service TEXT, address TEXT,"
@@ -62,9 +63,7 @@ final class SubscriptionNode implements AutoCloseable {
     /** Subscribes to each of the first services and waits until all subscriptions have received their rows. */
     List<Disposable> subscribe(int services, boolean durable, Consumer<SubscriptionEvent.RowChange> changes)
             throws InterruptedException {
-        dev.corrosion.SubscriptionOptions options = durable
-                ? dev.corrosion.SubscriptionOptions.DEFAULT.durable()
-                : dev.corrosion.SubscriptionOptions.DEFAULT;
+        SubscriptionOptions options = durable ? SubscriptionOptions.DEFAULT.durable() : SubscriptionOptions.DEFAULT;
         CountDownLatch begun = new CountDownLatch(services);
         List<Disposable> subscriptions = new ArrayList<>(services);
         for (int i = 0; i < services; i++) {

@@ -35,7 +35,8 @@ final class SubscriptionWriteCost {
 
     private static final int NANOS_PER_MICRO = 1000;
 
-    private final SubscriptionOptions options;
+    private final int rows;
+    private final int rounds;
     private final Path directory;
     private final int count;
     private final SubscriptionThreads threads = new SubscriptionThreads();
@@ -98,8 +99,9 @@ final class SubscriptionWriteCost {
     }
 
     /** @param directory directory for the databases, which the caller deletes */
-    SubscriptionWriteCost(SubscriptionOptions options, Path directory, int count) {
-        this.options = options;
+    SubscriptionWriteCost(int rows, int rounds, Path directory, int count) {
+        this.rows = rows;
+        this.rounds = rounds;
         this.directory = directory;
         this.count = count;
     }
@@ -133,11 +135,11 @@ final class SubscriptionWriteCost {
     }
 
     private SubscriptionNode open() throws IOException {
-        return new SubscriptionNode(Files.createTempDirectory(directory, "node"), options.rows());
+        return new SubscriptionNode(Files.createTempDirectory(directory, "node"), rows);
     }
 
     private void compare(SubscriptionNode without, SubscriptionNode with, Random random, Findings findings) {
-        for (int i = 0; i < options.rounds(); i++) {
+        for (int i = 0; i < rounds; i++) {
             Turns a = new Turns();
             Turns b = new Turns();
             long seed = random.nextLong();

@@ -1,47 +1,42 @@
 package dev.corrosion.benchmarks.users;
 
-import dev.corrosion.benchmarks.support.Arguments;
+import dev.corrosion.benchmarks.support.Benchmark;
 import dev.corrosion.benchmarks.support.ProcessGroup;
-import dev.corrosion.benchmarks.support.Report;
 import java.io.IOException;
 import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 
 /** Measures the heap that a stream to a browser takes on each web stack, and how long it stays after its client has left. */
-public final class StreamHeapBenchmark {
-
-    public static final String HELP = """
-            stream-heap: measures the application of "webflux" with ServerSentEvents, on WebFlux with Netty and on Web MVC with Tomcat.
-            Each client has its own connection and its own query.
-
-              --clients N      number of clients; both processes need as many file descriptors (default 2000)
-              --only NAMES     webflux, webmvc
-              --jvm OPTIONS    options of the processes (default: as for "users")
-
-            base: heap of the application before the clients connect.
-            heap: its growth for each open stream, with the query.
-            freed: time from the closing of all connections until the application has ended their subscriptions.
-            """;
+@Command(name = "stream-heap", description = """
+        Measures the application of "webflux" with ServerSentEvents, on WebFlux with Netty and on Web MVC with Tomcat.
+        Each client has its own connection and its own query. Both processes need a file descriptor for each client.
+        """, footer = """
+        base: heap of the application before the clients connect.
+        heap: its growth for each open stream, with the query.
+        freed: time from the closing of all connections until the application has ended their subscriptions.
+        """)
+public final class StreamHeapBenchmark extends Benchmark {
 
     private static final int CLIENTS = 0;
     private static final int APPLICATION = 1;
 
-    private final int clients;
-    private final List<String> stacks;
-    private final List<String> jvm;
-    private final Report report;
+    @Option(names = "--clients", paramLabel = "1..8000", description = "number of clients")
+    private int clients = 2000;
 
-    public StreamHeapBenchmark(Arguments given, Report report) {
-        this.clients = given.number("--clients", 2000, 1, 8000);
-        this.stacks = given.choices("--only", List.of("webflux", "webmvc"));
-        this.jvm = given.words("--jvm", UsersBenchmark.JVM);
-        this.report = report;
-    }
+    @Option(names = "--only", description = "some of the stacks")
+    private String only = "webflux webmvc";
 
+    @Option(names = "--jvm", description = "JVM options of the processes, separated by spaces")
+    private String jvm = UsersBenchmark.JVM;
+
+    @Override
     public void run() throws IOException {
+        List<String> stacks = choices("--only", only, "webflux", "webmvc");
         report.environment();
         report.load();
         for (String stack : stacks) {
-            try (ProcessGroup group = new ProcessGroup("stream-heap", jvm, UsersBenchmark.PATIENCE)) {
+            try (ProcessGroup group = new ProcessGroup("stream-heap", words(jvm), UsersBenchmark.PATIENCE)) {
                 measure(group, stack);
             }
         }

@@ -1,55 +1,55 @@
 package dev.corrosion.benchmarks.users;
 
-import dev.corrosion.benchmarks.support.Arguments;
+import dev.corrosion.benchmarks.support.Benchmark;
 import dev.corrosion.benchmarks.support.ProcessGroup;
-import dev.corrosion.benchmarks.support.Report;
 import dev.corrosion.benchmarks.support.Target;
 import java.io.IOException;
 import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 
 /** Measures live queries from a write on one node to the clients of a WebFlux application on another. */
-public final class WebFluxBenchmark {
-
-    public static final String HELP = """
-            webflux: measures an application that sends the query "latest" of the benchmark "users" as server-sent events.
-            A second process has the clients, each with its own connection, and the node that writes.
-
-              --clients N      number of clients; both processes need as many file descriptors (default 5000)
-              --only NAMES     shared: all clients watch one room, with one write a second; own: each watches another
-              --rate N         writes a second for "own" (default 50)
-              --seconds N      duration of each case, after a warm-up of half that time (default 20)
-              --jvm OPTIONS    options of the processes (default: as for "users")
-
-            connect: time until all clients, which begin at once, have their first result.
-            reconnect: the same when all close their connections and open new ones.
-            cpu, heap: of the application.
-            p50, p99: time from the call of write() until a client has the event, over all clients that it concerns.
-            The benchmark fails if a stream ends, or if a client's last event differs from the data of the writing node.
-            """;
+@Command(name = "webflux", description = """
+        Measures an application that sends the query "latest" of the benchmark "users" as server-sent events.
+        A second process has the clients, each with its own connection, and the node that writes.
+        Both processes need a file descriptor for each client.
+        shared: all clients watch one room, with one write a second. own: each watches another.
+        """, footer = """
+        connect: time until all clients, which begin at once, have their first result.
+        reconnect: the same when all close their connections and open new ones.
+        cpu, heap: of the application.
+        p50, p99: time from the call of write() until a client has the event, over all clients that it concerns.
+        The benchmark fails if a stream ends, or if a client's last event differs from the data of the writing node.
+        """)
+public final class WebFluxBenchmark extends Benchmark {
 
     private static final int CLIENTS = 0;
     private static final int APPLICATION = 1;
 
-    private final int clients;
-    private final List<String> cases;
-    private final int rate;
-    private final int seconds;
-    private final List<String> jvm;
-    private final Report report;
+    @Option(names = "--clients", paramLabel = "1..20000", description = "number of clients")
+    private int clients = 5000;
 
-    public WebFluxBenchmark(Arguments given, Report report) {
-        this.clients = given.number("--clients", 5000, 1, 20_000);
-        this.cases = given.choices("--only", List.of("shared", "own"));
-        this.rate = given.number("--rate", 50, 1, 10_000);
-        this.seconds = given.number("--seconds", 20, 1, 300);
-        this.jvm = given.words("--jvm", UsersBenchmark.JVM);
-        this.report = report;
-    }
+    @Option(names = "--only", description = "some of the cases")
+    private String only = "shared own";
 
+    @Option(names = "--rate", paramLabel = "1..10000", description = "writes a second in the case own")
+    private int rate = 50;
+
+    @Option(
+            names = "--seconds",
+            paramLabel = "1..300",
+            description = "duration of each case, after a warm-up of half that time")
+    private int seconds = 20;
+
+    @Option(names = "--jvm", description = "JVM options of the processes, separated by spaces")
+    private String jvm = UsersBenchmark.JVM;
+
+    @Override
     public void run() throws IOException {
+        List<String> cases = choices("--only", only, "shared", "own");
         report.environment();
         report.load();
-        try (ProcessGroup group = new ProcessGroup("webflux", jvm, UsersBenchmark.PATIENCE)) {
+        try (ProcessGroup group = new ProcessGroup("webflux", words(jvm), UsersBenchmark.PATIENCE)) {
             group.join(WebFluxClients.COMMAND);
             group.ask(CLIENTS, "fill " + clients);
             String port = group.join(WebFluxApplication.COMMAND)[1];

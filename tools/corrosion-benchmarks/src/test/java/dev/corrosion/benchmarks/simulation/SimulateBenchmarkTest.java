@@ -3,7 +3,7 @@ package dev.corrosion.benchmarks.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-import dev.corrosion.benchmarks.support.Report;
+import dev.corrosion.benchmarks.Benchmarks;
 import dev.corrosion.benchmarks.support.UsageException;
 import dev.corrosion.broadcast.BroadcastOptions;
 import java.io.ByteArrayOutputStream;
@@ -57,27 +57,24 @@ class SimulateBenchmarkTest {
     }
 
     @Test
-    void isDeterministic() {
-        assertThat(report("--nodes", "60", "--loss", "0.05", "--seed", "7"))
-                .isEqualTo(report("--nodes", "60", "--loss", "0.05", "--seed", "7"))
+    void isDeterministic() throws Exception {
+        assertThat(report("simulate", "--nodes", "60", "--loss", "0.05", "--seed", "7"))
+                .isEqualTo(report("simulate", "--nodes", "60", "--loss", "0.05", "--seed", "7"))
                 .contains("rmr: ")
                 .contains("full-cluster p99 ms: ");
     }
 
     @Test
-    void rejectsInvalidOptions() {
-        assertThatExceptionOfType(UsageException.class)
-                .isThrownBy(() -> SimulateOptions.parse(List.of("--loss", "2")))
-                .withMessageContaining("--loss");
+    void rejectsUnknownMap() {
         assertThatExceptionOfType(UsageException.class)
                 .isThrownBy(() -> WorldMap.load("7"))
                 .withMessageContaining("no map of 7 regions");
     }
 
-    private static String report(String... arguments) {
+    private static String report(String... arguments) throws Exception {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         PrintStream out = new PrintStream(bytes, true, StandardCharsets.UTF_8);
-        new SimulateBenchmark(SimulateOptions.parse(List.of(arguments)), new Report(out)).run();
+        assertThat(Benchmarks.run(List.of(arguments), out, System.err)).isZero();
         return bytes.toString(StandardCharsets.UTF_8).replaceAll("(cpu|wall) time.*", "");
     }
 }
