@@ -82,6 +82,6 @@ class BenchmarksTest {
     }
 
     private static Benchmark parse(String... arguments) {
-        return Benchmarks.parse(List.of(arguments), System.err);
+        return Commands.parse(List.of(arguments), System.err);
     }
 }

@@ -61,7 +61,8 @@ public final class CrowdBenchmark extends Benchmark {
     @Option(
             names = "--nodes",
             paramLabel = Crowd.QUARTERS * Crowd.SEED_NODES + "..4000",
-            description = "nodes, a multiple of 4; above 1000, more than four processes share them if they can be divided")
+            description =
+                    "nodes, a multiple of 4; above 1000, more than four processes share them if they can be divided")
     private int nodes = 48;
 
     @Option(

@@ -66,8 +66,9 @@ public final class BesideConsulBenchmark extends Benchmark {
                 (programs, dnsPort) ->
                         programs.node(agent, "--corrosion.dns.port=" + dnsPort, "--corrosion.dns.domain=consul"));
         if (consul.isPresent()) {
-            report.line("consul.version", "%s", Programs.version(consul.get().toString()));
-            measure("consul", (programs, dnsPort) -> programs.consul(consul.get(), NODES, dnsPort));
+            Path program = consul.get();
+            report.line("consul.version", "%s", Programs.version(program.toString()));
+            measure("consul", (programs, dnsPort) -> programs.consul(program, NODES, dnsPort));
         }
     }
 
