@@ -10,7 +10,10 @@ class DeliveryTablesTest {
 
     @Test
     void nodesReserveExactlyTheseTables() {
-        assertThat(Pattern.compile("CREATE TABLE (\\w+)").matcher(DeliveryTables.SCHEMA).results().map(table -> table.group(1)))
+        assertThat(Pattern.compile("CREATE TABLE (\\w+)")
+                        .matcher(DeliveryTables.SCHEMA)
+                        .results()
+                        .map(table -> table.group(1)))
                 .containsExactlyInAnyOrderElementsOf(ReservedTables.NAMES);
     }
 }

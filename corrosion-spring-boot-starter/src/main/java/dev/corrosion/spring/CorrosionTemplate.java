@@ -1,8 +1,5 @@
 package dev.corrosion.spring;
 
-import dev.corrosion.spring.transaction.BlockedChain;
-import dev.corrosion.spring.transaction.TimedBlock;
-import dev.corrosion.spring.transaction.TransactionParticipation;
 import dev.corrosion.AcknowledgedWrite;
 import dev.corrosion.Acknowledgement;
 import dev.corrosion.ActorId;
@@ -20,12 +17,15 @@ import dev.corrosion.internal.Errors;
 import dev.corrosion.internal.Pool;
 import dev.corrosion.internal.Resumption;
 import dev.corrosion.internal.Threads;
-import dev.corrosion.spring.transaction.TransactionParticipation.Joined;
-import dev.corrosion.spring.transaction.BoundTransaction;
 import dev.corrosion.spring.internal.ConcurrencyFailures;
 import dev.corrosion.spring.internal.SubscriberErrors;
 import dev.corrosion.spring.observation.CorrosionObservation;
 import dev.corrosion.spring.observation.StatementObservations;
+import dev.corrosion.spring.transaction.BlockedChain;
+import dev.corrosion.spring.transaction.BoundTransaction;
+import dev.corrosion.spring.transaction.TimedBlock;
+import dev.corrosion.spring.transaction.TransactionParticipation;
+import dev.corrosion.spring.transaction.TransactionParticipation.Joined;
 import dev.corrosion.sql.ParameterBinder;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -71,8 +71,8 @@ import reactor.util.context.ContextView;
  */
 public final class CorrosionTemplate implements AutoCloseable {
 
-    private static final int MAX_QUEUED_CALLS =
-            (int) Math.min(Integer.MAX_VALUE, (long) TimedBlock.MAX_THREADS * Schedulers.DEFAULT_BOUNDED_ELASTIC_QUEUESIZE);
+    private static final int MAX_QUEUED_CALLS = (int)
+            Math.min(Integer.MAX_VALUE, (long) TimedBlock.MAX_THREADS * Schedulers.DEFAULT_BOUNDED_ELASTIC_QUEUESIZE);
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(10);
 
     /**

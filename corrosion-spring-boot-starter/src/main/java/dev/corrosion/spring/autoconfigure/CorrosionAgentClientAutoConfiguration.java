@@ -1,8 +1,5 @@
 package dev.corrosion.spring.autoconfigure;
 
-import dev.corrosion.spring.autoconfigure.settings.AgentProperties;
-import dev.corrosion.spring.autoconfigure.settings.CorrosionProperties;
-import dev.corrosion.spring.autoconfigure.settings.TrainingRun;
 import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.Internal;
@@ -10,9 +7,12 @@ import dev.corrosion.client.ClientOptions;
 import dev.corrosion.client.CorrosionClient;
 import dev.corrosion.spring.autoconfigure.databases.DatabaseProperties;
 import dev.corrosion.spring.autoconfigure.databases.OnNamedDatabaseCondition;
+import dev.corrosion.spring.autoconfigure.settings.AgentProperties;
+import dev.corrosion.spring.autoconfigure.settings.CorrosionProperties;
 import dev.corrosion.spring.autoconfigure.settings.PropertyCheck;
 import dev.corrosion.spring.autoconfigure.settings.PropertyNames;
 import dev.corrosion.spring.autoconfigure.settings.SchemaFiles;
+import dev.corrosion.spring.autoconfigure.settings.TrainingRun;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import javax.net.ssl.SSLContext;

@@ -1,9 +1,9 @@
 package dev.corrosion.spring.autoconfigure;
 
-import dev.corrosion.spring.autoconfigure.settings.CorrosionProperties;
 import dev.corrosion.Corrosion;
 import dev.corrosion.Internal;
 import dev.corrosion.spring.CorrosionJdbc;
+import dev.corrosion.spring.autoconfigure.settings.CorrosionProperties;
 import javax.sql.DataSource;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

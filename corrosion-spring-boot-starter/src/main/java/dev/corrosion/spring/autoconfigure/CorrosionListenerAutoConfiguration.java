@@ -1,11 +1,11 @@
 package dev.corrosion.spring.autoconfigure;
 
-import dev.corrosion.spring.autoconfigure.settings.CorrosionProperties;
 import dev.corrosion.Internal;
 import dev.corrosion.delivery.DeliveryTables;
 import dev.corrosion.internal.BuiltInSchemas;
 import dev.corrosion.spring.CorrosionSchema;
 import dev.corrosion.spring.CorrosionTemplate;
+import dev.corrosion.spring.autoconfigure.settings.CorrosionProperties;
 import dev.corrosion.spring.listener.CorrosionListenerPostProcessor;
 import dev.corrosion.spring.listener.CorrosionListeners;
 import dev.corrosion.spring.listener.ScheduledJobPostProcessor;

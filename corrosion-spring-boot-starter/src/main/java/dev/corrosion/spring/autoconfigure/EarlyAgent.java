@@ -1,12 +1,12 @@
 package dev.corrosion.spring.autoconfigure;
 
-import dev.corrosion.spring.autoconfigure.settings.AgentProperties;
 import dev.corrosion.Internal;
 import dev.corrosion.Row;
 import dev.corrosion.Statement;
 import dev.corrosion.client.CorrosionClient;
 import dev.corrosion.client.catalog.CatalogViews;
 import dev.corrosion.internal.ModuleSql;
+import dev.corrosion.spring.autoconfigure.settings.AgentProperties;
 import java.util.List;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;

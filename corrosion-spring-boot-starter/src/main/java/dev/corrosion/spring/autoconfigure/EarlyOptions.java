@@ -1,13 +1,13 @@
 package dev.corrosion.spring.autoconfigure;
 
-import dev.corrosion.spring.autoconfigure.settings.BundlePasswords;
-import dev.corrosion.spring.autoconfigure.settings.CorrosionProperties;
-import dev.corrosion.spring.autoconfigure.opening.DevelopmentMode;
-import dev.corrosion.spring.autoconfigure.opening.EarlyDatabase;
 import dev.corrosion.CorrosionOptions;
 import dev.corrosion.Internal;
 import dev.corrosion.spring.CorrosionSchema;
 import dev.corrosion.spring.autoconfigure.databases.DatabaseProperties;
+import dev.corrosion.spring.autoconfigure.opening.DevelopmentMode;
+import dev.corrosion.spring.autoconfigure.opening.EarlyDatabase;
+import dev.corrosion.spring.autoconfigure.settings.BundlePasswords;
+import dev.corrosion.spring.autoconfigure.settings.CorrosionProperties;
 import dev.corrosion.spring.autoconfigure.settings.SchemaFiles;
 import java.nio.file.Path;
 import java.util.List;

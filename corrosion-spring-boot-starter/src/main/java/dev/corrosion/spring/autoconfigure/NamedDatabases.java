@@ -1,10 +1,5 @@
 package dev.corrosion.spring.autoconfigure;
 
-import dev.corrosion.spring.autoconfigure.settings.BundlePasswords;
-import dev.corrosion.spring.autoconfigure.lifecycle.CorrosionOpener;
-import dev.corrosion.spring.autoconfigure.settings.CorrosionProperties;
-import dev.corrosion.spring.autoconfigure.readiness.ReadinessGate;
-import dev.corrosion.spring.autoconfigure.settings.TrainingRun;
 import dev.corrosion.CertificateSource;
 import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionOptions;
@@ -18,8 +13,13 @@ import dev.corrosion.named.NamedNode;
 import dev.corrosion.spring.CorrosionDatabases;
 import dev.corrosion.spring.CorrosionTemplate;
 import dev.corrosion.spring.autoconfigure.databases.DatabaseProperties;
+import dev.corrosion.spring.autoconfigure.lifecycle.CorrosionOpener;
 import dev.corrosion.spring.autoconfigure.lifecycle.RestartableCorrosion;
+import dev.corrosion.spring.autoconfigure.readiness.ReadinessGate;
 import dev.corrosion.spring.autoconfigure.settings.BundleCertificates;
+import dev.corrosion.spring.autoconfigure.settings.BundlePasswords;
+import dev.corrosion.spring.autoconfigure.settings.CorrosionProperties;
+import dev.corrosion.spring.autoconfigure.settings.TrainingRun;
 import java.security.SecureRandom;
 import java.util.HashMap;
 import java.util.LinkedHashMap;

@@ -1,8 +1,8 @@
 package dev.corrosion.spring.autoconfigure;
 
-import dev.corrosion.spring.autoconfigure.settings.TrainingRun;
 import dev.corrosion.Internal;
 import dev.corrosion.internal.OpeningException;
+import dev.corrosion.spring.autoconfigure.settings.TrainingRun;
 import org.springframework.boot.autoconfigure.condition.ConditionMessage;
 import org.springframework.boot.autoconfigure.condition.ConditionOutcome;
 import org.springframework.boot.autoconfigure.condition.SpringBootCondition;

@@ -1,8 +1,5 @@
 package dev.corrosion.spring.autoconfigure;
 
-import dev.corrosion.spring.autoconfigure.settings.CorrosionProperties;
-import dev.corrosion.spring.autoconfigure.opening.DataDirectories;
-import dev.corrosion.spring.autoconfigure.settings.TrainingRun;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.CorrosionOptions;
 import dev.corrosion.DurationRange;
@@ -12,10 +9,13 @@ import dev.corrosion.internal.BuiltInSchemas;
 import dev.corrosion.internal.DatabaseNames;
 import dev.corrosion.spring.CorrosionSchema;
 import dev.corrosion.spring.autoconfigure.databases.DatabaseProperties;
+import dev.corrosion.spring.autoconfigure.opening.DataDirectories;
 import dev.corrosion.spring.autoconfigure.settings.BundleCertificates;
+import dev.corrosion.spring.autoconfigure.settings.CorrosionProperties;
 import dev.corrosion.spring.autoconfigure.settings.MissingUnits;
 import dev.corrosion.spring.autoconfigure.settings.PropertyCheck;
 import dev.corrosion.spring.autoconfigure.settings.SchemaFiles;
+import dev.corrosion.spring.autoconfigure.settings.TrainingRun;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Function;

@@ -1,8 +1,8 @@
 package dev.corrosion.spring.autoconfigure;
 
-import dev.corrosion.spring.autoconfigure.settings.CorrosionProperties;
-import dev.corrosion.spring.autoconfigure.opening.DevelopmentMode;
 import dev.corrosion.Internal;
+import dev.corrosion.spring.autoconfigure.opening.DevelopmentMode;
+import dev.corrosion.spring.autoconfigure.settings.CorrosionProperties;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -21,7 +21,8 @@ final class TransactionBinding {
     /** False in {@code afterCompletion}, where nothing can be registered any more. */
     private final boolean synchronizing = TransactionSynchronizationManager.isSynchronizationActive();
 
-    private final TaskSynchronizations handover = synchronizing ? TaskSynchronizations.ofTransaction() : new TaskSynchronizations();
+    private final TaskSynchronizations handover =
+            synchronizing ? TaskSynchronizations.ofTransaction() : new TaskSynchronizations();
     private final Map<Object, Object> resources = Map.copyOf(TransactionSynchronizationManager.getResourceMap());
     private final List<TransactionSynchronization> synchronizations =
             synchronizing ? handover.owners(resources) : List.of();

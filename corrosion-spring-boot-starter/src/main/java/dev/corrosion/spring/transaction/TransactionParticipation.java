@@ -116,7 +116,8 @@ public final class TransactionParticipation {
      *
      * @return null if the blocked thread has no transaction of this node
      */
-    public <T> @Nullable Mono<T> inChain(BlockedChain chain, boolean shared, Function<@Nullable Joined, Callable<T>> call) {
+    public <T> @Nullable Mono<T> inChain(
+            BlockedChain chain, boolean shared, Function<@Nullable Joined, Callable<T>> call) {
         TransactionBinding transaction = chain.transaction();
         if (transaction == null) {
             return null;

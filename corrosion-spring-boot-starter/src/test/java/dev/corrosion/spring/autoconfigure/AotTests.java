@@ -1,6 +1,5 @@
 package dev.corrosion.spring.autoconfigure;
 
-import dev.corrosion.spring.autoconfigure.settings.CorrosionProperties;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.corrosion.Corrosion;
@@ -8,6 +7,7 @@ import dev.corrosion.Statement;
 import dev.corrosion.spring.Change;
 import dev.corrosion.spring.CorrosionSchema;
 import dev.corrosion.spring.CorrosionTemplate;
+import dev.corrosion.spring.autoconfigure.settings.CorrosionProperties;
 import dev.corrosion.spring.listener.CorrosionListener;
 import dev.corrosion.spring.listener.OncePerCluster;
 import java.nio.file.Path;

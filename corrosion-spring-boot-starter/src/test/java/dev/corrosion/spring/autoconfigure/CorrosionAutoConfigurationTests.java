@@ -1,6 +1,5 @@
 package dev.corrosion.spring.autoconfigure;
 
-import dev.corrosion.spring.autoconfigure.settings.CorrosionProperties;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
@@ -20,6 +19,7 @@ import dev.corrosion.spring.StubCorrosion;
 import dev.corrosion.spring.actuate.CorrosionEndpoint;
 import dev.corrosion.spring.actuate.CorrosionHealthIndicator;
 import dev.corrosion.spring.actuate.CorrosionMetrics;
+import dev.corrosion.spring.autoconfigure.settings.CorrosionProperties;
 import dev.corrosion.spring.autoconfigure.settings.SchemaFiles;
 import dev.corrosion.spring.autoconfigure.startup.CorrosionFailureAnalyzer;
 import io.micrometer.core.instrument.binder.MeterBinder;

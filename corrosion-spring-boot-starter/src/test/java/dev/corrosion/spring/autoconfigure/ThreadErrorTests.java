@@ -1,6 +1,5 @@
 package dev.corrosion.spring.autoconfigure;
 
-import dev.corrosion.spring.autoconfigure.lifecycle.CorrosionOpener;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -17,6 +16,7 @@ import dev.corrosion.spring.CorrosionTemplate;
 import dev.corrosion.spring.LiveStreams;
 import dev.corrosion.spring.RowMapper;
 import dev.corrosion.spring.actuate.CorrosionHealthIndicator;
+import dev.corrosion.spring.autoconfigure.lifecycle.CorrosionOpener;
 import dev.corrosion.spring.internal.NodeFollower;
 import dev.corrosion.spring.listener.CorrosionListener;
 import dev.corrosion.spring.streams.OwnJvm;

@@ -11,7 +11,12 @@ import java.util.function.Function;
  */
 public final class ReservedTables {
 
-    public static final List<String> NAMES = List.of("corrosion_deliveries", "corrosion_failed_deliveries", "corrosion_listeners", "corrosion_listener_queries", "corrosion_scheduled_runs");
+    public static final List<String> NAMES = List.of(
+            "corrosion_deliveries",
+            "corrosion_failed_deliveries",
+            "corrosion_listeners",
+            "corrosion_listener_queries",
+            "corrosion_scheduled_runs");
 
     private static final String FAILED = "corrosion_failed_deliveries";
 

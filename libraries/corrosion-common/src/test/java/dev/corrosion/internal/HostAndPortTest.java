@@ -2,10 +2,6 @@ package dev.corrosion.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.corrosion.CorrosionOptions;
-import java.nio.file.Path;
-import java.util.List;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -25,5 +21,4 @@ class HostAndPortTest {
         assertThat(address.host()).isEqualTo(host);
         assertThat(address.port().orElse(0)).isEqualTo(port);
     }
-
 }

@@ -2,7 +2,6 @@ package dev.corrosion.spring.autoconfigure.lifecycle;
 
 import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionOptions;
-import dev.corrosion.Internal;
 import dev.corrosion.internal.SeedRegistry;
 import dev.corrosion.node.NodeProvider;
 

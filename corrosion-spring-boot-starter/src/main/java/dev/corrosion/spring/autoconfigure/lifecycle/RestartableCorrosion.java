@@ -22,24 +22,19 @@ import dev.corrosion.SyncState;
 import dev.corrosion.TableUpdate;
 import dev.corrosion.WriteResult;
 import dev.corrosion.client.ContinuedSubscription;
-import dev.corrosion.internal.AgentSession;
 import dev.corrosion.internal.CallOrigin;
 import dev.corrosion.internal.DiskWait;
 import dev.corrosion.internal.NodeInternals;
-import dev.corrosion.internal.OpenTransaction;
 import dev.corrosion.internal.PeerRowsReader;
 import dev.corrosion.internal.Pool;
-import dev.corrosion.internal.QueryReport;
 import dev.corrosion.internal.SpooledRows;
 import dev.corrosion.internal.TransactionHook;
 import dev.corrosion.internal.WithoutLocalNode;
 import dev.corrosion.spring.LiveStreams;
-import dev.corrosion.spring.transaction.BoundTransaction;
 import dev.corrosion.spring.internal.ConcurrencyFailures;
 import dev.corrosion.spring.internal.SubscriberErrors;
-import java.net.InetAddress;
+import dev.corrosion.spring.transaction.BoundTransaction;
 import java.nio.file.Path;
-import java.sql.Connection;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.LinkedHashSet;
@@ -75,7 +70,8 @@ import reactor.core.publisher.Mono;
  * continue with the next one. Subscriptions and updates publish individual changes. They continue too if {@link
  * LiveStreams} ends them. Otherwise they complete when the node is closed, or fail if that is for a new actor ID.
  */
-public final class RestartableCorrosion extends ForwardingInternals implements Corrosion, SmartLifecycle, SmartInitializingSingleton {
+public final class RestartableCorrosion extends ForwardingInternals
+        implements Corrosion, SmartLifecycle, SmartInitializingSingleton {
 
     private static final Logger log = LoggerFactory.getLogger(RestartableCorrosion.class);
 

@@ -1,11 +1,11 @@
 package dev.corrosion.spring.autoconfigure.opening;
 
-import dev.corrosion.spring.autoconfigure.settings.CorrosionProperties;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.internal.DataDirectory;
 import dev.corrosion.internal.Directories;
 import dev.corrosion.internal.LockFile;
 import dev.corrosion.node.NodeProvider;
+import dev.corrosion.spring.autoconfigure.settings.CorrosionProperties;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,10 +1,10 @@
 package dev.corrosion.spring.autoconfigure.opening;
 
-import dev.corrosion.spring.autoconfigure.lifecycle.CorrosionOpener;
 import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionOptions;
 import dev.corrosion.internal.SeedRegistry;
 import dev.corrosion.node.NodeProvider;
+import dev.corrosion.spring.autoconfigure.lifecycle.CorrosionOpener;
 import java.net.InetSocketAddress;
 import java.util.List;
 

@@ -1,10 +1,10 @@
 package dev.corrosion.spring.autoconfigure.opening;
 
-import dev.corrosion.spring.autoconfigure.settings.CorrosionProperties;
 import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionOptions;
 import dev.corrosion.internal.OwnDirectory;
 import dev.corrosion.node.NodeProvider;
+import dev.corrosion.spring.autoconfigure.settings.CorrosionProperties;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;

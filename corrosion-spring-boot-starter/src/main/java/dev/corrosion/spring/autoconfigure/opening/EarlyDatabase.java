@@ -1,16 +1,15 @@
 package dev.corrosion.spring.autoconfigure.opening;
 
-import dev.corrosion.spring.autoconfigure.readiness.SyncWaits;
-import dev.corrosion.spring.autoconfigure.settings.TrainingRun;
 import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.CorrosionOptions;
-import dev.corrosion.Internal;
 import dev.corrosion.Row;
 import dev.corrosion.Statement;
 import dev.corrosion.SyncState;
 import dev.corrosion.internal.WalFile;
 import dev.corrosion.node.NodeProvider;
+import dev.corrosion.spring.autoconfigure.readiness.SyncWaits;
+import dev.corrosion.spring.autoconfigure.settings.TrainingRun;
 import dev.corrosion.sql.PlainSql;
 import dev.corrosion.store.sqlite.NativeLibrary;
 import java.nio.file.Path;

@@ -1,7 +1,6 @@
 package dev.corrosion.spring.autoconfigure.readiness;
 
 import dev.corrosion.Corrosion;
-import dev.corrosion.Internal;
 import dev.corrosion.SyncState;
 import dev.corrosion.internal.Pool;
 import dev.corrosion.spring.CorrosionDatabases;

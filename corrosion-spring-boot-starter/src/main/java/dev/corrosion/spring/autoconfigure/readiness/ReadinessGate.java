@@ -1,14 +1,14 @@
 package dev.corrosion.spring.autoconfigure.readiness;
 
-import dev.corrosion.spring.autoconfigure.settings.CorrosionProperties;
 import dev.corrosion.Corrosion;
 import dev.corrosion.Member;
 import dev.corrosion.NodeStatus;
 import dev.corrosion.SyncState;
 import dev.corrosion.internal.NodeInternals;
 import dev.corrosion.internal.Pool;
-import dev.corrosion.spring.autoconfigure.settings.CorrosionProperties.Readiness.WaitFor;
 import dev.corrosion.spring.autoconfigure.lifecycle.NotReadyException;
+import dev.corrosion.spring.autoconfigure.settings.CorrosionProperties;
+import dev.corrosion.spring.autoconfigure.settings.CorrosionProperties.Readiness.WaitFor;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.Stream;

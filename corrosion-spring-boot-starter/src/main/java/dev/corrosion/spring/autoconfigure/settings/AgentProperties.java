@@ -1,6 +1,5 @@
 package dev.corrosion.spring.autoconfigure.settings;
 
-import dev.corrosion.Internal;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -1,6 +1,5 @@
 package dev.corrosion.spring.autoconfigure.settings;
 
-import dev.corrosion.Internal;
 import dev.corrosion.Secrets;
 import java.util.List;
 import org.springframework.boot.context.properties.bind.Bindable;

@@ -3,7 +3,6 @@ package dev.corrosion.spring.autoconfigure.settings;
 import dev.corrosion.ActorId;
 import dev.corrosion.DataSourceOptions;
 import dev.corrosion.DurationRange;
-import dev.corrosion.Internal;
 import dev.corrosion.IpNetwork;
 import dev.corrosion.MembershipOptions;
 import dev.corrosion.MembershipPreset;

@@ -1,7 +1,7 @@
 package dev.corrosion.spring.autoconfigure.startup;
 
-import dev.corrosion.spring.autoconfigure.settings.TrainingRun;
 import dev.corrosion.spring.autoconfigure.lifecycle.RestartableCorrosion;
+import dev.corrosion.spring.autoconfigure.settings.TrainingRun;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.support.BeanDefinitionRegistry;
 import org.springframework.beans.factory.support.RootBeanDefinition;

@@ -1,8 +1,8 @@
 package dev.corrosion.spring.autoconfigure.startup;
 
-import dev.corrosion.spring.autoconfigure.opening.EarlyDatabase;
 import dev.corrosion.spring.autoconfigure.OnLocalNodeCondition;
 import dev.corrosion.spring.autoconfigure.TestIsolation;
+import dev.corrosion.spring.autoconfigure.opening.EarlyDatabase;
 import org.springframework.boot.EnvironmentPostProcessor;
 import org.springframework.boot.SpringApplication;
 import org.springframework.core.Ordered;

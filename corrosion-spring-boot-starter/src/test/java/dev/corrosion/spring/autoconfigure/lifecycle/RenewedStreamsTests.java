@@ -1,6 +1,5 @@
-package dev.corrosion.spring.autoconfigure;
+package dev.corrosion.spring.autoconfigure.lifecycle;
 
-import dev.corrosion.spring.autoconfigure.lifecycle.NodeSupervisor;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -16,6 +15,7 @@ import dev.corrosion.spring.CorrosionSchema;
 import dev.corrosion.spring.CorrosionTemplate;
 import dev.corrosion.spring.LiveEvent;
 import dev.corrosion.spring.LiveStreams;
+import dev.corrosion.spring.autoconfigure.CorrosionAutoConfiguration;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

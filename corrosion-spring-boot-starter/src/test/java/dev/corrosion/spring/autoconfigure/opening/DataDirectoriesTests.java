@@ -1,6 +1,5 @@
-package dev.corrosion.spring.autoconfigure;
+package dev.corrosion.spring.autoconfigure.opening;
 
-import dev.corrosion.spring.autoconfigure.opening.DataDirectories;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.corrosion.Corrosion;

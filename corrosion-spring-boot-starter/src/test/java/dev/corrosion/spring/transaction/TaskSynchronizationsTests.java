@@ -1,6 +1,5 @@
-package dev.corrosion.spring;
+package dev.corrosion.spring.transaction;
 
-import dev.corrosion.spring.transaction.TaskSynchronizations;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.AbstractList;

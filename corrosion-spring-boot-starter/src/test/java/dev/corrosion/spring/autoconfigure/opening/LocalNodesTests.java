@@ -1,6 +1,5 @@
-package dev.corrosion.spring.autoconfigure;
+package dev.corrosion.spring.autoconfigure.opening;
 
-import dev.corrosion.spring.autoconfigure.opening.LocalNodes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;

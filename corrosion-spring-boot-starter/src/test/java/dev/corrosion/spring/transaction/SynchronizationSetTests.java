@@ -1,8 +1,5 @@
-package dev.corrosion.spring;
+package dev.corrosion.spring.transaction;
 
-import dev.corrosion.spring.transaction.SynchronizationSet;
-import dev.corrosion.spring.transaction.TaskSynchronizations;
-import dev.corrosion.spring.transaction.TransactionBinding;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
