@@ -76,7 +76,7 @@ final class OptionValues implements Cloneable {
                         "region",
                         region,
                         "must not begin with '" + Member.FOUND_REGION
-                                + "', which is reserved for regions that the nodes find themselves");
+                                + "', which is reserved for regions that the nodes find themselves: choose another name");
         new OptionCheck("corrosion.store.")
                 .within(DurationRange.TIMEOUT, "write-timeout", writeTimeout)
                 .within(DurationRange.TIMEOUT, "query-timeout", queryTimeout)

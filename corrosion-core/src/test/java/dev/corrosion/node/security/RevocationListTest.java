@@ -41,7 +41,7 @@ class RevocationListTest {
             assertThat(read(list, charset).actors()).containsExactly(REVOKED);
         }
         assertThatThrownBy(() -> read("\n# stolen in Z\u00fcrich\n" + REVOKED, "windows-1252"))
-                .hasMessageContaining("revoked, line 2")
+                .hasMessageContaining("revoked is not UTF-8")
                 .hasMessageContaining("save it as UTF-8");
     }
 }

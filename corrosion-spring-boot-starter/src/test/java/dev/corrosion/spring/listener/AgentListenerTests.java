@@ -11,7 +11,6 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.mockito.Mockito;
 
 /** Tests listeners of an application that uses an agent. */
 class AgentListenerTests {
@@ -23,7 +22,7 @@ class AgentListenerTests {
     @ParameterizedTest
     @EnumSource
     void aNameNeedsANodeInTheApplication(Delivery delivery) throws Exception {
-        CorrosionTemplate template = new CorrosionTemplate(Mockito.mock(CorrosionClient.class), new LiveStreams());
+        CorrosionTemplate template = new CorrosionTemplate(CorrosionClient.unconnected(), new LiveStreams());
         try (CorrosionListeners listeners =
                 new CorrosionListeners(template, Duration.ofSeconds(1), Duration.ofSeconds(1), 10, Duration.ZERO)) {
             ListenerMethod method =

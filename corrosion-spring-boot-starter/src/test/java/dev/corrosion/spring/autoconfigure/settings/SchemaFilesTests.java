@@ -91,14 +91,14 @@ class SchemaFilesTests {
     }
 
     @Test
-    void rejectsFileInAnotherEncodingWithLineNumber() throws IOException {
+    void rejectsFileInAnotherEncodingByName() throws IOException {
         String sql = "CREATE TABLE t (\n  city TEXT DEFAULT 'Z\u00fcrich')";
         Path file = classes("a.sql", sql.getBytes(Charset.forName("windows-1252")));
 
         for (List<String> locations : List.of(DEFAULT, List.of("file:" + file))) {
             assertThatThrownBy(() -> read(locations))
                     .isInstanceOf(SchemaException.class)
-                    .hasMessageContaining("a.sql, line 2")
+                    .hasMessageContaining("a.sql is not UTF-8")
                     .hasMessageContaining("save it as UTF-8");
         }
         Files.writeString(file, "\uFEFF" + sql, StandardCharsets.UTF_16LE);
@@ -111,7 +111,7 @@ class SchemaFilesTests {
         classes("a.sql", sql);
         classes("b.sql", sql);
 
-        assertThatThrownBy(() -> read(DEFAULT)).hasMessageContainingAll("a.sql, line 1", "b.sql, line 1");
+        assertThatThrownBy(() -> read(DEFAULT)).hasMessageContainingAll("a.sql is not", "b.sql is not");
     }
 
     private static final String ORDERS = "CREATE TABLE orders (id TEXT NOT NULL PRIMARY KEY, customer TEXT);";
