@@ -79,7 +79,7 @@ class TransportFuzzTest {
                         -3,
                         new InetSocketAddress(InetAddress.getByAddress(address), 8787),
                         cluster,
-                        Software.current())
+                        Software.OLDEST)
                 .encode();
     }
 
