@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Prints a sample of each message, result and enum constant, as the jars on the class path encode it. Each line begins with the
- * name of the type. Run it with the jars of a release, and add the new lines to {@code released-messages.txt}.
+ * name of the type. Run it with the jars of a release, and replace {@code released-messages.txt} by its output.
  */
 final class MessageRecorder {
 
@@ -47,6 +47,7 @@ final class MessageRecorder {
             Map.entry(long.class, 7L),
             Map.entry(Long.class, 7L),
             Map.entry(int.class, 3),
+            Map.entry(Integer.class, 3),
             Map.entry(boolean.class, true),
             Map.entry(double.class, 0.5),
             Map.entry(OptionalLong.class, OptionalLong.of(7)),
