@@ -478,7 +478,11 @@ public final class CorrosionOptions {
             return this;
         }
 
-        /** @throws IllegalArgumentException if a value is invalid */
+        /**
+         * Returns the options.
+         *
+         * @throws IllegalArgumentException if a value is invalid
+         */
         public CorrosionOptions build() {
             return new CorrosionOptions(values.copy());
         }

@@ -12,8 +12,6 @@ public final class OptionCheck {
     /** A value that breaks a rule, which is worded to follow the name of the property. */
     public static final class InvalidOptionException extends IllegalArgumentException {
 
-        private static final long serialVersionUID = 1L;
-
         public final String property;
         public final String value;
         public final String rule;
