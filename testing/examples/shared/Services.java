@@ -28,7 +28,7 @@ public final class Services implements AutoCloseable {
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
     private static final Duration LIMIT = Duration.ofMinutes(4);
-    private static final Pattern REGISTERED = Pattern.compile("Registered .* at (http://127\\.0\\.0\\.1:\\d+)");
+    private static final Pattern REGISTERED = Pattern.compile("Registered .* at (https?://127\\.0\\.0\\.1:\\d+)");
 
     private final Path directory = Files.createTempDirectory(Path.of("target").toAbsolutePath(), "services");
     private final List<Process> processes = new ArrayList<>();
@@ -37,6 +37,11 @@ public final class Services implements AutoCloseable {
 
     public static ConditionFactory eventually() {
         return await().atMost(LIMIT);
+    }
+
+    /** Returns the working directory of the applications. */
+    public Path directory() {
+        return directory;
     }
 
     public Instance start(Class<?> application, String... arguments) throws IOException {

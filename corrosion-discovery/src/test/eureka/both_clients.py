@@ -3,7 +3,7 @@
 
     both_clients.py server.jar application.jar corrosion-agent-exec.jar
 
-Two services of two instances go from Eureka to both clients to Corrosion, and one step is rolled back. Fails if a call does,
+Two services of two instances go from Eureka to both clients to Corrosion, and back again. Fails if a call does,
 if an instance gets all calls, or if one is found against an override at Eureka. No agent runs: its archive only provides the libraries of this checkout.
 """
 import collections, json, os, pathlib, re, socket, sys, threading, time, zipfile
@@ -13,6 +13,13 @@ from processes import JAVA, Processes, free_port, send, url, wait_until
 SERVICES = ["orders", "stock"]
 ONLY_FOR_AGENTS = re.compile(r"corrosion-(cli|config|console|dns|http|postgres)-|.*prometheus")
 REGISTERED = re.compile(r"CorrosionServiceRegistry *: Registered")
+PAGE = pathlib.Path(__file__).resolve().parents[4] / "docs/guides/migrating-from-eureka.md"
+
+
+def block(text):
+    """Returns the lines of the page's only block with this text."""
+    (found,) = [code for code in re.findall(r"^```\w+\n(.*?)^```$", PAGE.read_text("utf-8"), re.M | re.S) if text in code]
+    return [line.strip() for line in found.splitlines()]
 
 
 def libraries(archive, folder):
@@ -38,7 +45,8 @@ class Fleet:
     """Instances by their ports. Each calls both services."""
 
     def __init__(self, processes, paths, zone):
-        self.processes, self.paths, self.zone = processes, paths, zone
+        self.processes, self.paths = processes, paths
+        self.settings = [f"eureka.client.service-url.defaultZone={zone}"]
         self.services = {free_port(): service for service in SERVICES * 2}
         self.node_ports = {port: free_port(socket.SOCK_DGRAM) for port in self.services}
         self.running, self.callers, self.failures, self.calls = {}, [], [], 0
@@ -67,7 +75,7 @@ class Fleet:
         seeds = ",".join(f"127.0.0.1:{seed}" for seed in self.node_ports.values())
         self.running[port] = self.processes.start(f"{self.services[port]}-{port}", [
             *JAVA, "-cp", self.paths[stage], "com.example.Application", f"--server.port={port}",
-            f"--spring.application.name={self.services[port]}", f"--eureka.client.service-url.defaultZone={self.zone}",
+            f"--spring.application.name={self.services[port]}", *(f"--{setting}" for setting in self.settings),
             "--eureka.instance.hostname=localhost",  # Corrosion has the IP address
             "--eureka.instance.lease-expiration-duration-in-seconds=600",  # an eviction would end an override
             "--corrosion.cluster.host=127.0.0.1", f"--corrosion.cluster.port={self.node_ports[port]}",
@@ -127,12 +135,32 @@ class Fleet:
         assert send(eureka, "DELETE", f"{path}?value=UP")[0] == 200
         self.check(f"{service} at {port} was {status} at Eureka")
 
+    def go_back(self, eureka):
+        """Returns from Corrosion to a new Eureka server. The instances of one service keep Corrosion's libraries."""
+        pom = pathlib.Path(__file__).with_name("application").joinpath("pom.xml").read_text("utf-8")
+        assert "".join(block("netflix-eureka-client")) in re.sub(r"\s", "", pom)
+        self.settings = [line.replace("http://eureka-1:8761/eureka/", url(eureka)) for line in block("prefer-ip-address")]
+        for port in self.services:
+            self.move(port, "both")
+        wait_until("Eureka lists all instances", lambda: len(self.services) == sum(
+            one["status"] == "UP" and one["hostName"] == "127.0.0.1"
+            for service in json.loads(send(eureka, "GET", "/eureka/apps")[1])["applications"]["application"]
+            for one in service["instance"] if one["port"]["$"] in self.services))
+        self.settings += block("corrosion.discovery.enabled")
+        for port, service in self.services.items():
+            self.move(port, "both" if service == "stock" else "Eureka")
+
+
+def start_eureka(processes, server):
+    eureka = processes.jar("eureka", server, "--eureka.server.use-read-only-response-cache=false")
+    wait_until("Eureka answers", lambda: send(eureka.port, "GET", "/eureka/apps")[0] == 200)
+    return eureka
+
 
 def main(server, application, agent):
     with Processes() as processes:
-        eureka = processes.jar("eureka", server, "--eureka.server.use-read-only-response-cache=false")
+        eureka = start_eureka(processes, server)
         fleet = Fleet(processes, class_paths(pathlib.Path(processes.directory.name), application, agent), url(eureka.port))
-        wait_until("Eureka answers", lambda: send(eureka.port, "GET", "/eureka/apps")[0] == 200)
         ports = list(fleet.services)
         for port in ports:
             fleet.start(port, "Eureka")
@@ -147,6 +175,7 @@ def main(server, application, agent):
             fleet.move(port, "Corrosion")
         eureka.kill()
         fleet.check("Eureka is gone")
+        fleet.go_back(start_eureka(processes, server).port)
 
 
 if __name__ == "__main__":

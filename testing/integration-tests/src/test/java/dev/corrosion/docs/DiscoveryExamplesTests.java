@@ -224,7 +224,7 @@ class DiscoveryExamplesTests {
                 "--corrosion.discovery.version=2");
         awaitWeights(first, "orders-1=1", "orders-2=1");
 
-        command(first, "drain orders");
+        command(first, "drain orders --instance");
         awaitWeights(first, "orders-2=1");
         command(first, "resume orders --instance");
         awaitWeights(first, "orders-1=1", "orders-2=1");
@@ -234,6 +234,45 @@ class DiscoveryExamplesTests {
         awaitWeights(first, "orders-1=1", "orders-2=1");
         command(first, "drain --machine");
         awaitWeights(first, "orders-1=1");
+    }
+
+    @Test
+    void drainTakesACanaryBackButLeavesItsJobs() throws Exception {
+        var canary = startOrders("canary", 2);
+        awaitWeights(canary, "canary=1");
+        assertThatThrownBy(() -> command(canary, "faulty release")).isInstanceOf(AssertionError.class);
+        var stable = startOrders("stable", 1);
+        awaitWeights(canary, "stable=1", "canary=1");
+        command(canary, "weight orders");
+        awaitWeights(stable, "stable=19", "canary=1");
+
+        command(canary, "faulty release");
+        awaitWeights(stable, "stable=1");
+        assertThat(canary.getBean(Corrosion.class).query("SELECT share FROM traffic_rules WHERE expires_at IS NULL"))
+                .extracting(row -> row.getLong("share"))
+                .containsExactly(0L);
+        var late = startOrders("late", 2);
+        await().until(() -> stable.getBean(Corrosion.class)
+                        .query("SELECT 1 FROM service_instances WHERE version = '2' AND standing = 'OUT'")
+                        .size()
+                == 2);
+
+        SharedWork.addRows(stable, 40);
+        await().until(() -> SharedWork.of(canary).rows.get() + SharedWork.of(late).rows.get() > 0);
+
+        late.close();
+        canary.close();
+        command(stable, "resume orders --version");
+        awaitWeights(stable, "stable=1");
+    }
+
+    private ConfigurableApplicationContext startOrders(String id, int version) throws IOException {
+        return start(
+                application(Stock.class).sources(SharedWork.class),
+                "--spring.application.name=orders",
+                "--corrosion.http.port=0",
+                "--corrosion.discovery.instance-id=" + id,
+                "--corrosion.discovery.version=" + version);
     }
 
     /** Runs the commands of the block with this text. */
@@ -299,11 +338,11 @@ class DiscoveryExamplesTests {
         return answers;
     }
 
-    private static MarkdownPage page(String path) throws IOException {
+    static MarkdownPage page(String path) throws IOException {
         return MarkdownPage.parse(Path.of(path), Files.readAllLines(Project.ROOT.resolve(path)));
     }
 
-    private static String block(MarkdownPage page, String text) {
+    static String block(MarkdownPage page, String text) {
         return page.blocks().stream()
                 .map(MarkdownPage.CodeBlock::text)
                 .filter(block -> block.contains(text))

@@ -1,0 +1,3 @@
+package com.example.demo;
+
+// @block docs/guides/migrating-from-redis.md java `record Evictions(`

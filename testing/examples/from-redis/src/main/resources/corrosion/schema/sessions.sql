@@ -1,0 +1,1 @@
+-- @block docs/guides/migrating-from-redis.md sql `CREATE TABLE SPRING_SESSION`
