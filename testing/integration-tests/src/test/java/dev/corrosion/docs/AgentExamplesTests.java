@@ -8,6 +8,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionException;
+import dev.corrosion.Statement;
 import dev.corrosion.agent.AgentApplication;
 import dev.corrosion.build.Capability;
 import dev.corrosion.build.Needs;
@@ -74,9 +75,9 @@ class AgentExamplesTests {
         assertCallsWithoutTakingWork(laptop, orders);
         assertThat(stock.getBean(DiscoveryClient.class).getInstances("orders")).hasSize(1);
         Corrosion client = laptop.getBean(Corrosion.class);
-        await().untilAsserted(
-                        () -> assertThat(client.query("SELECT id FROM work")).hasSize(40));
-        assertThatThrownBy(() -> client.write("DELETE FROM work"))
+        await().untilAsserted(() ->
+                assertThat(client.query(Statement.of("SELECT id FROM work"))).hasSize(40));
+        assertThatThrownBy(() -> client.write(Statement.of("DELETE FROM work")))
                 .isInstanceOf(CorrosionException.class)
                 .hasMessageContaining("token");
     }
@@ -104,14 +105,15 @@ class AgentExamplesTests {
         Files.writeString(directory.resolve("reports.mjs"), block(page(LANGUAGES), "createServer"));
 
         Process stopping = run(command, "reports.log");
-        await().until(() -> !stopping.isAlive() || !discovery.getInstances("reports").isEmpty());
+        await().until(() ->
+                !stopping.isAlive() || !discovery.getInstances("reports").isEmpty());
         assertThat(directory.resolve("reports.log")).isEmptyFile();
         awaitAnswer(stock, "http://reports", "Report: 42 in stock");
 
         stopping.destroy();
         assertThat(stopping.waitFor()).isZero();
         await().until(() -> stock.getBean(Corrosion.class)
-                .query("SELECT 1 FROM services WHERE service = 'reports'")
+                .query(Statement.of("SELECT 1 FROM services WHERE service = 'reports'"))
                 .isEmpty());
 
         Process crashing = run(command, "reports.log");

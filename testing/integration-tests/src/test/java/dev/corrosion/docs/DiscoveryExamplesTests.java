@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.corrosion.Corrosion;
+import dev.corrosion.Statement;
 import dev.corrosion.build.Project;
 import dev.corrosion.cli.CorrosionCommand;
 import dev.corrosion.discovery.CorrosionDiscovery;
@@ -248,17 +249,19 @@ class DiscoveryExamplesTests {
 
         command(canary, "faulty release");
         awaitWeights(stable, "stable=1");
-        assertThat(canary.getBean(Corrosion.class).query("SELECT share FROM traffic_rules WHERE expires_at IS NULL"))
+        assertThat(canary.getBean(Corrosion.class)
+                        .query(Statement.of("SELECT share FROM traffic_rules WHERE expires_at IS NULL")))
                 .extracting(row -> row.getLong("share"))
                 .containsExactly(0L);
         var late = startOrders("late", 2);
         await().until(() -> stable.getBean(Corrosion.class)
-                        .query("SELECT 1 FROM service_instances WHERE version = '2' AND standing = 'OUT'")
+                        .query(Statement.of("SELECT 1 FROM service_instances WHERE version = '2' AND standing = 'OUT'"))
                         .size()
                 == 2);
 
         SharedWork.addRows(stable, 40);
-        await().until(() -> SharedWork.of(canary).rows.get() + SharedWork.of(late).rows.get() > 0);
+        await().until(() ->
+                SharedWork.of(canary).rows.get() + SharedWork.of(late).rows.get() > 0);
 
         late.close();
         canary.close();

@@ -1,8 +1,9 @@
 package dev.corrosion.docs;
 
 import dev.corrosion.Corrosion;
-import dev.corrosion.spring.CorrosionSchema;
+import dev.corrosion.Statement;
 import dev.corrosion.spring.Change;
+import dev.corrosion.spring.CorrosionSchema;
 import dev.corrosion.spring.listener.CorrosionListener;
 import dev.corrosion.spring.listener.Delivery;
 import dev.corrosion.spring.listener.OncePerCluster;
@@ -27,7 +28,7 @@ class SharedWork {
 
     static void addRows(ApplicationContext instance, int count) {
         for (int i = 0; i < count; i++) {
-            instance.getBean(Corrosion.class).write("INSERT INTO work VALUES ('row-" + i + "')");
+            instance.getBean(Corrosion.class).write(Statement.of("INSERT INTO work VALUES ('row-" + i + "')"));
         }
     }
 
