@@ -107,7 +107,7 @@ final class Examples {
                 loader.load("example", new ByteArrayResource(text.getBytes(StandardCharsets.UTF_8)))) {
             for (String key : ((EnumerablePropertySource<?>) source).getPropertyNames()) {
                 if (key.matches(
-                                "(?!spring.cloud.(consul|gateway.server.webmvc))(corrosion|spring|management|server)\\..*")
+                                "(?!spring.(session|cloud.(consul|gateway.server.webmvc)))(corrosion|spring|management|server)\\..*")
                         && !isKnown(ConfigurationPropertyName.adapt(key, '.'))) {
                     throw new IllegalArgumentException("there is no property " + key);
                 }
