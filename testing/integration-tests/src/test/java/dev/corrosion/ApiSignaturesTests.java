@@ -7,6 +7,7 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import dev.corrosion.build.Project;
+import dev.corrosion.internal.NodeInternals;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -121,7 +122,9 @@ class ApiSignaturesTests {
         Stream<String> members = type.getName().endsWith("AutoConfiguration")
                 ? Stream.of()
                 : lines.stream().skip(1);
-        return Stream.concat(Stream.of(lines.get(0)), members.sorted());
+        // Its only method is internal, so the interface adds nothing that a user could call.
+        String declaration = lines.get(0).replace("," + NodeInternals.Provider.class.getName(), "");
+        return Stream.concat(Stream.of(declaration), members.sorted());
     }
 
     private static boolean isInternal(JavaClass type, String declaration, String descriptor) {

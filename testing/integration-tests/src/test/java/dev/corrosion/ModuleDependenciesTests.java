@@ -57,6 +57,7 @@ class ModuleDependenciesTests {
             Map.entry(
                     "http",
                     Set.of(
+                            "dev.corrosion.spring.autoconfigure.settings.BundlePasswords",
                             "dev.corrosion.client.internal",
                             "dev.corrosion.spring.internal",
                             "dev.corrosion.client.diagnosis",
@@ -66,6 +67,8 @@ class ModuleDependenciesTests {
             Map.entry(
                     "discovery",
                     Set.of(
+                            "dev.corrosion.spring.autoconfigure.opening.EarlyDatabase",
+                            "dev.corrosion.spring.autoconfigure.readiness.NodeReadiness",
                             "dev.corrosion.spring.position.Positions",
                             "dev.corrosion.client.catalog",
                             "dev.corrosion.client.protocol.Operation",
@@ -79,6 +82,7 @@ class ModuleDependenciesTests {
             Map.entry(
                     "config",
                     Set.of(
+                            "dev.corrosion.spring.autoconfigure.opening.EarlyDatabase",
                             "dev.corrosion.client",
                             "dev.corrosion.spring",
                             "dev.corrosion.spring.internal",
@@ -98,6 +102,7 @@ class ModuleDependenciesTests {
             Map.entry(
                     "postgres",
                     Set.of(
+                            "dev.corrosion.spring.autoconfigure.settings.BundlePasswords",
                             "dev.corrosion.client.internal",
                             "dev.corrosion.spring.internal",
                             "dev.corrosion.spring",
@@ -149,6 +154,7 @@ class ModuleDependenciesTests {
             Map.entry(
                     "test",
                     Set.of(
+                            "dev.corrosion.spring.autoconfigure.lifecycle.CorrosionOpener",
                             "dev.corrosion.spring.autoconfigure",
                             "dev.corrosion.feature",
                             "dev.corrosion.transport",
