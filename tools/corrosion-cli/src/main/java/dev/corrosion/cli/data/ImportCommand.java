@@ -4,6 +4,7 @@ import dev.corrosion.CorrosionException;
 import dev.corrosion.cli.support.AgentCommand;
 import dev.corrosion.cli.support.ProgressBar;
 import dev.corrosion.client.CorrosionClient;
+import java.io.BufferedInputStream;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -15,7 +16,9 @@ import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HexFormat;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.yaml.snakeyaml.reader.UnicodeReader;
 import picocli.CommandLine.Command;
@@ -35,6 +38,9 @@ public final class ImportCommand extends AgentCommand {
 
     /** Bytes of a pipe that are kept in memory, so that they can be checked before the first write. */
     private static final int MAX_KEPT = 16 << 20;
+
+    /** The first two bytes of the byte-order marks of UTF-8 and UTF-16. */
+    private static final Set<String> MARKS = Set.of("efbb", "fffe", "feff");
 
     @Parameters(index = "0", paramLabel = "TABLE", description = "Table to write to.")
     private String table = "";
@@ -104,10 +110,13 @@ public final class ImportCommand extends AgentCommand {
         return SUCCESS;
     }
 
-    private Reader text(InputStream in) {
-        return encoding == null || encoding.equals(StandardCharsets.UTF_8)
-                ? new UnicodeReader(in)
-                : new InputStreamReader(in, encoding.newDecoder());
+    /** The option applies only to a file without a byte-order mark, since a script may give it for all its files. */
+    private Reader text(InputStream file) throws IOException {
+        InputStream in = new BufferedInputStream(file);
+        in.mark(2);
+        boolean marked = MARKS.contains(HexFormat.of().formatHex(in.readNBytes(2)));
+        in.reset();
+        return encoding == null || marked ? new UnicodeReader(in) : new InputStreamReader(in, encoding.newDecoder());
     }
 
     /** Reads all rows without writing them, and returns their number. */

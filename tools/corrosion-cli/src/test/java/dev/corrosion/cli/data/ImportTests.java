@@ -117,6 +117,16 @@ class ImportTests {
     }
 
     @Test
+    void byteOrderMarkWinsOverTheNamedEncoding() throws IOException {
+        for (Charset charset : List.of(StandardCharsets.UTF_8, StandardCharsets.UTF_16LE, StandardCharsets.UTF_16BE)) {
+            String title = "Brötchen in " + charset;
+            load("\uFEFFExport\nid,title\n1," + title + "\n", charset, "--encoding=windows-1252");
+
+            assertThat(agent.values("SELECT title FROM todo")).containsExactly(title);
+        }
+    }
+
+    @Test
     void namesLineOfError() throws IOException {
         assertThat(load("id,title,colour\n1,a,red\n", StandardCharsets.UTF_8).err())
                 .contains("line 1: the table todo has no column colour; it has id, title, weight, data");
