@@ -34,9 +34,15 @@ public final class MemberQueries {
         return DETAILS.equals(statement) || UNWRITABLE.equals(statement);
     }
 
-    /** Returns the members that cannot write, which may include the node itself. */
+    /** Returns the members that cannot write, which may include the node itself. Empty if the query is refused. */
     public static Set<ActorId> unwritable(Corrosion corrosion) {
-        return ids(ModuleSql.query(corrosion, UNWRITABLE));
+        try {
+            return ids(ModuleSql.query(corrosion, UNWRITABLE));
+        } catch (CorrosionException e) {
+            return Set
+                    .of(); // an agent that waits for its data cannot check a restricted caller, who must still see the
+            // members
+        }
     }
 
     /** Emits {@link #unwritable} now and after every change. Completes if the node is closed. */
