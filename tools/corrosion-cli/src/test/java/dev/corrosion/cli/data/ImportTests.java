@@ -105,7 +105,7 @@ class ImportTests {
         assertThat(load("{\"id\":1}\n".repeat(50_000) + "{\"id\":2,\"title\":\"ö\"}", windows)
                         .err())
                 .contains("is not UTF-8");
-        assertThat(load("id,title\n1,Brötchen\n", StandardCharsets.UTF_16LE).err())
+        assertThat(load("id,title\n1,Baguette\n", StandardCharsets.UTF_16LE).err())
                 .contains("looks like UTF-16");
         assertThat(load("\uFEFF\"id\",title\n1,x\n", StandardCharsets.UTF_8, "--encoding=utf-8")
                         .status())
