@@ -24,7 +24,11 @@ public final class NodeOpener {
         this.opener = opener;
     }
 
-    /** @throws SchemaDryRunException after logging the schema plan, if {@code corrosion.schema.dry-run} is set */
+    /**
+     * Opens the node and logs its start.
+     *
+     * @throws SchemaDryRunException after logging the schema plan, if {@code corrosion.schema.dry-run} is set
+     */
     public Corrosion open() {
         log.info("Starting Corrosion {}", BuildVersion.seenBy(NodeOpener.class));
         if (dryRun) {
