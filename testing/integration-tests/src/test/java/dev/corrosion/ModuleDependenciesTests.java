@@ -74,7 +74,6 @@ class ModuleDependenciesTests {
                             "dev.corrosion.client.protocol.Operation",
                             "dev.corrosion.client.traffic",
                             "dev.corrosion.spring.internal",
-                            "dev.corrosion.client",
                             "dev.corrosion.spring",
                             "dev.corrosion.spring.autoconfigure.startup.BootVersionCheck",
                             "dev.corrosion.spring.autoconfigure",
@@ -83,7 +82,6 @@ class ModuleDependenciesTests {
                     "config",
                     Set.of(
                             "dev.corrosion.spring.autoconfigure.opening.EarlyDatabase",
-                            "dev.corrosion.client",
                             "dev.corrosion.spring",
                             "dev.corrosion.spring.internal",
                             "dev.corrosion.spring.autoconfigure.startup.BootVersionCheck",
