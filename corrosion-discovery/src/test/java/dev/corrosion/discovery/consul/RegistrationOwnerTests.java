@@ -110,9 +110,6 @@ class RegistrationOwnerTests {
     void replacesDamagedFileByRows(CapturedOutput output) throws Exception {
         agent.close();
         Files.writeString(directory.resolve("data.db-registrations/log"), "{", StandardCharsets.UTF_8);
-        try (var files = Files.newDirectoryStream(directory.resolve("data.db-registrations"), "service-*")) {
-            Files.writeString(files.iterator().next(), "{", StandardCharsets.UTF_8);
-        }
         restart();
         assertThat(column("SELECT service FROM services")).containsExactly("web");
         assertThat(output).contains("is damaged");

@@ -13,6 +13,7 @@ import dev.corrosion.WriteResult;
 import dev.corrosion.client.protocol.ClientMessage;
 import dev.corrosion.client.protocol.Operation;
 import dev.corrosion.client.protocol.SessionCodec;
+import dev.corrosion.internal.CallOrigin;
 import dev.corrosion.internal.NodeInternals;
 import dev.corrosion.internal.access.Caller;
 import java.time.Duration;
@@ -29,6 +30,7 @@ class StalledSessionTests {
     private static final long PATIENCE_MILLIS = 120_000;
 
     private final Corrosion corrosion = mock(withSettings().extraInterfaces(NodeInternals.class));
+    private final NodeInternals internals = NodeInternals.of(corrosion);
 
     @Test
     void waitsForClientsThatMayHaveGivenUpOnThisAgent() {
@@ -43,12 +45,12 @@ class StalledSessionTests {
             connect(sessions, 1);
 
             connect(sessions, 3).closed(false);
-            verify(corrosion, timeout(PATIENCE_MILLIS)).write(left(3));
-            verify(corrosion, never()).write(left(2));
+            verify(internals, timeout(PATIENCE_MILLIS)).write(CallOrigin.MODULE, left(3));
+            verify(internals, never()).write(CallOrigin.MODULE, left(2));
 
             time.advanceTimeBy(Duration.ofSeconds(10));
-            verify(corrosion, timeout(PATIENCE_MILLIS)).write(left(2));
-            verify(corrosion, never()).write(left(1));
+            verify(internals, timeout(PATIENCE_MILLIS)).write(CallOrigin.MODULE, left(2));
+            verify(internals, never()).write(CallOrigin.MODULE, left(1));
         } finally {
             VirtualTimeScheduler.reset();
         }
@@ -73,8 +75,8 @@ class StalledSessionTests {
         WriteResult result = mock();
         when(corrosion.write(bulk)).thenAnswer(call -> written.join());
         when(corrosion.write(left(2))).thenReturn(result);
-        when(NodeInternals.of(corrosion).hasPriority(List.of(left(1)))).thenReturn(true);
-        when(NodeInternals.of(corrosion).hasPriority(List.of(left(2)))).thenReturn(true);
+        when(internals.hasPriority(List.of(left(1)))).thenReturn(true);
+        when(internals.hasPriority(List.of(left(2)))).thenReturn(true);
         try (ClientSessions sessions = new ClientSessions(corrosion, mock(), List.of())) {
             for (int i = 0; i < Workers.THREADS; i++) {
                 sessions.execute(Caller.TRUSTED, new Operation.Write(List.of(bulk), null))
@@ -83,7 +85,7 @@ class StalledSessionTests {
             sessions.execute(Caller.TRUSTED, new Operation.Write(List.of(left(2)), null))
                     .blockLast(Duration.ofMillis(PATIENCE_MILLIS));
             connect(sessions, 1).closed(false);
-            verify(corrosion, timeout(PATIENCE_MILLIS)).write(left(1));
+            verify(internals, timeout(PATIENCE_MILLIS)).write(CallOrigin.MODULE, left(1));
             written.complete(result);
         }
     }
