@@ -53,7 +53,7 @@ final class ClientInternals extends WithoutLocalNode implements AgentSession {
 
     @Override
     public void spool(Statement statement, SpooledRows rows) {
-        client.spool(statement, rows);
+        client.query(statement, rows);
     }
 
     @Override

@@ -288,7 +288,8 @@ public final class CorrosionClient implements Corrosion, NodeInternals.Provider 
     }
 
     /** Like {@link #query(Statement)}, also in that it begins again with another agent. */
-    void spool(Statement statement, SpooledRows rows) {
+    @Internal
+    public void query(Statement statement, SpooledRows rows) {
         if (!link.isUnused()) {
             Operation query = new Operation.Query(ParameterBinder.STANDARD.bind(statement));
             get(new Retries()
