@@ -6,13 +6,14 @@ import dev.corrosion.spring.position.Position.Write;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.security.GeneralSecurityException;
-import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.Queue;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import javax.crypto.Cipher;
 import javax.crypto.spec.GCMParameterSpec;
@@ -54,7 +55,10 @@ final class PositionCodec {
     private static final int MAX_LENGTH =
             (PLAIN_BYTES + HEAD_BYTES + Position.MAX_WRITES * WRITE_BYTES + TAG_BYTES + 2) / 3 * 4;
 
-    private final SecureRandom random = new SecureRandom();
+    /** Looking a cipher up and expanding its key costs more than a text. There are no more of them than threads that use one at a time. */
+    private final Queue<Cipher> idle = new ConcurrentLinkedQueue<>();
+
+    private final Nonces nonces = new Nonces();
     private final InstantSource clock;
 
     PositionCodec(InstantSource clock) {
@@ -72,13 +76,11 @@ final class PositionCodec {
                     .putLong(write.version())
                     .putShort((short) TimeUnit.NANOSECONDS.toMillis(write.expires() - now));
         }
-        byte[] nonce = new byte[NONCE_BYTES];
-        random.nextBytes(nonce);
         ByteBuffer text = ByteBuffer.allocate(PLAIN_BYTES + secret.capacity() + TAG_BYTES)
                 .putInt(key.number())
-                .put(nonce);
+                .put(nonces.next(), 0, NONCE_BYTES);
         try {
-            text.put(cipher(Cipher.ENCRYPT_MODE, key, text.array()).doFinal(secret.array()));
+            text.put(apply(Cipher.ENCRYPT_MODE, key, text.array(), secret.array(), 0));
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException("each JDK has AES-GCM", e);
         }
@@ -98,8 +100,7 @@ final class PositionCodec {
             if (key == null) {
                 return Content.NONE;
             }
-            Cipher cipher = cipher(Cipher.DECRYPT_MODE, key, bytes);
-            return read(ByteBuffer.wrap(cipher.doFinal(bytes, PLAIN_BYTES, bytes.length - PLAIN_BYTES)), now);
+            return read(ByteBuffer.wrap(apply(Cipher.DECRYPT_MODE, key, bytes, bytes, PLAIN_BYTES)), now);
         } catch (IllegalArgumentException | BufferUnderflowException | GeneralSecurityException e) {
             return Content.NONE;
         }
@@ -121,9 +122,14 @@ final class PositionCodec {
         return new Content(sender, new Position(writes));
     }
 
-    private static Cipher cipher(int mode, ClusterKey key, byte[] text) throws GeneralSecurityException {
-        Cipher cipher = Cipher.getInstance("AES/GCM/NoPadding");
+    /** Encrypts or decrypts the input from an offset on, with the nonce of a text. */
+    private byte[] apply(int mode, ClusterKey key, byte[] text, byte[] input, int offset)
+            throws GeneralSecurityException {
+        Cipher used = idle.poll();
+        Cipher cipher = used != null ? used : Cipher.getInstance("AES/GCM/NoPadding");
         cipher.init(mode, key.secret(), new GCMParameterSpec(TAG_BYTES * Byte.SIZE, text, Integer.BYTES, NONCE_BYTES));
-        return cipher;
+        byte[] output = cipher.doFinal(input, offset, input.length - offset);
+        idle.add(cipher);
+        return output;
     }
 }

@@ -117,14 +117,15 @@ public final class Positions implements AutoCloseable {
     }
 
     /** Returns the value of {@link #HEADER} for a call of an instance in the catalogue, or null if there is nothing to wait for. */
+    @SuppressWarnings("ReferenceEquality") // this runs for each call, and an equal memory only costs a new text
     public @Nullable String forCall() {
         PositionMemory known = memory();
-        if (known.equals(PositionMemory.EMPTY)) {
+        if (known == PositionMemory.EMPTY) {
             return null;
         }
         long now = nanos.getAsLong();
         Encoded sent = lastSent;
-        if (sent == null || !sent.memory().equals(known) || now - sent.at() > REUSE_NANOS) {
+        if (sent == null || sent.memory() != known || now - sent.at() > REUSE_NANOS) {
             sent = new Encoded(known, now, encode(Sender.APPLICATION, known.forCalls(now), now));
             lastSent = sent;
         }
