@@ -2,6 +2,7 @@ package dev.corrosion.discovery.autoconfigure;
 
 import dev.corrosion.discovery.CorrosionDiscovery;
 import dev.corrosion.discovery.loadbalancer.CallPositions;
+import dev.corrosion.discovery.loadbalancer.RequestWithPosition;
 import dev.corrosion.spring.autoconfigure.CorrosionPositionAutoConfiguration;
 import dev.corrosion.spring.position.Positions;
 import feign.Request;
@@ -66,11 +67,7 @@ final class CallPositionsAutoConfiguration {
         LoadBalancerClientRequestTransformer corrosionWebClientPosition(CallPositions positions) {
             return (request, instance) -> {
                 String position = positions.forCall(instance);
-                return position == null
-                        ? request
-                        : ClientRequest.from(request)
-                                .headers(headers -> headers.set(Positions.HEADER, position))
-                                .build();
+                return position == null ? request : new RequestWithPosition(request, position);
             };
         }
     }

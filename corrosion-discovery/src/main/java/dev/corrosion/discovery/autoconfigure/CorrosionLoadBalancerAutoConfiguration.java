@@ -9,6 +9,7 @@ import dev.corrosion.discovery.loadbalancer.SnapshotSuppliers;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.SmartInitializingSingleton;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.support.BeanDefinitionRegistryPostProcessor;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
@@ -35,7 +36,9 @@ public final class CorrosionLoadBalancerAutoConfiguration {
 
     @Bean
     SnapshotSuppliers corrosionSnapshotSuppliers(
-            CorrosionDiscovery discovery, CorrosionDiscoveryProperties properties, ListableBeanFactory beans) {
+            CorrosionDiscovery discovery,
+            CorrosionDiscoveryProperties properties,
+            ConfigurableListableBeanFactory beans) {
         OtherClients others = new OtherClients(beans);
         boolean writeThrough = properties.loadbalancer().writeThrough();
         return new SnapshotSuppliers(discovery, service -> writeThrough && others.lack(service));

@@ -132,13 +132,6 @@ final class AdaptiveLoadBalancer
         return other == null ? chooser.choose(now()) : other;
     }
 
-    /** Reactive clients report for themselves, which saves Spring Cloud's copies of each request and response. */
-    @Override
-    @SuppressWarnings("rawtypes")
-    public boolean supports(Class requestContext, Class response, Class server) {
-        return !Attempts.isNextRequestReactive();
-    }
-
     /** This method and the next two follow the calls of blocking clients. */
     @Override
     public void onStart(Request<Object> request) {

@@ -3,7 +3,10 @@ package dev.corrosion.discovery.loadbalancer;
 import dev.corrosion.discovery.loadbalancer.Chooser.Outcome;
 import java.io.IOException;
 import java.net.URI;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -30,7 +33,7 @@ final class Attempts {
 
     /**
      * Passes the attempts to the load balancer if the requests of a client have no attributes. The load balancer clears
-     * the value when the request starts. A reactive client sets it to say that it needs no lifecycle.
+     * the value when the request starts.
      */
     static final ThreadLocal<@Nullable Attempts> OF_NEXT_REQUEST = new ThreadLocal<>();
 
@@ -64,11 +67,6 @@ final class Attempts {
         this.reactive = reactive;
     }
 
-    static boolean isNextRequestReactive() {
-        Attempts next = OF_NEXT_REQUEST.get();
-        return next != null && next.reactive;
-    }
-
     /** Returns null if the request is not one of HTTP, or if no client follows it. */
     static @Nullable Attempts of(@Nullable Request<?> request) {
         return request != null
@@ -89,8 +87,14 @@ final class Attempts {
 
     /** Returns an action that undoes what interceptors do to these headers from now on. */
     static Runnable restorer(HttpHeaders headers) {
-        HttpHeaders original = headers.isEmpty() ? HttpHeaders.EMPTY : HttpHeaders.copyOf(headers);
+        // Each call pays for this list, and hardly any needs the map.
+        List<Map.Entry<String, String[]>> saved = new ArrayList<>();
+        if (!headers.isEmpty()) {
+            headers.forEach((name, values) -> saved.add(Map.entry(name, values.toArray(String[]::new))));
+        }
         return () -> {
+            HttpHeaders original = new HttpHeaders();
+            saved.forEach(header -> original.put(header.getKey(), new ArrayList<>(Arrays.asList(header.getValue()))));
             if (!original.equals(HttpHeaders.copyOf(headers))) { // unchanged ones may be read-only
                 headers.clear();
                 headers.putAll(original);
@@ -230,18 +234,7 @@ final class Attempts {
 
     /** Is like {@link #run}, for a caller that is being subscribed to. */
     <T> Mono<T> runSubscribed(Supplier<Mono<T>> attempt, Predicate<Throwable> move) {
-        return assemble(attempt)
-                .onErrorResume(failure -> move.test(failure) ? run(attempt, move) : Mono.error(failure));
-    }
-
-    private <T> Mono<T> assemble(Supplier<Mono<T>> attempt) {
-        Attempts outer = OF_NEXT_REQUEST.get();
-        OF_NEXT_REQUEST.set(this);
-        try {
-            return attempt.get();
-        } finally {
-            OF_NEXT_REQUEST.set(outer);
-        }
+        return attempt.get().onErrorResume(failure -> move.test(failure) ? run(attempt, move) : Mono.error(failure));
     }
 
     /** Reports an attempt of a reactive client at the chosen instance. The attempt itself has to call {@link #answered}. */

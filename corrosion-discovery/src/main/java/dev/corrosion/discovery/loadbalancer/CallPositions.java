@@ -91,13 +91,6 @@ public final class CallPositions implements LoadBalancerLifecycle<Object, Object
         positions.returned(response.getFirst(Positions.HEADER));
     }
 
-    /** Reactive clients with {@link Attempts} report for themselves, as they do to the load balancer. */
-    @Override
-    @SuppressWarnings("rawtypes")
-    public boolean supports(Class requestContext, Class response, Class server) {
-        return !Attempts.isNextRequestReactive();
-    }
-
     @Override
     public void onStart(Request<Object> request) {}
 

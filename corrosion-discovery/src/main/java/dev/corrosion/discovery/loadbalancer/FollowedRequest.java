@@ -1,32 +1,24 @@
 package dev.corrosion.discovery.loadbalancer;
 
-import java.net.URI;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.Consumer;
-import org.springframework.http.HttpHeaders;
-import org.springframework.http.HttpMethod;
 import org.springframework.http.client.reactive.ClientHttpRequest;
-import org.springframework.util.MultiValueMap;
 import org.springframework.web.reactive.function.BodyInserter;
 import org.springframework.web.reactive.function.BodyInserters;
 import org.springframework.web.reactive.function.client.ClientRequest;
 import org.springframework.web.reactive.function.client.ExchangeStrategies;
 import reactor.core.publisher.Mono;
 
-/**
- * A request of {@code WebClient} that carries its {@link Attempts}, and notes when it is written. It is a view of the original, since
- * Spring Cloud makes a copy for each attempt anyway.
- */
-final class FollowedRequest implements ClientRequest {
+/** A request of {@code WebClient} that carries its {@link Attempts}, and notes when it is written. */
+final class FollowedRequest extends RequestView {
 
-    private final ClientRequest request;
     private final Map<String, Object> attributes;
     private volatile boolean written;
 
     FollowedRequest(ClientRequest request, Attempts attempts) {
-        this.request = request;
+        super(request);
         this.attributes = new LinkedHashMap<>(request.attributes());
         attributes.put(Attempts.ATTRIBUTE, attempts);
     }
@@ -71,30 +63,5 @@ final class FollowedRequest implements ClientRequest {
     @Override
     public Map<String, Object> attributes() {
         return Collections.unmodifiableMap(attributes);
-    }
-
-    @Override
-    public HttpMethod method() {
-        return request.method();
-    }
-
-    @Override
-    public URI url() {
-        return request.url();
-    }
-
-    @Override
-    public HttpHeaders headers() {
-        return request.headers();
-    }
-
-    @Override
-    public MultiValueMap<String, String> cookies() {
-        return request.cookies();
-    }
-
-    @Override
-    public String logPrefix() {
-        return request.logPrefix();
     }
 }

@@ -13,7 +13,6 @@ import org.springframework.cloud.gateway.filter.GatewayFilterChain;
 import org.springframework.cloud.gateway.filter.ReactiveLoadBalancerClientFilter;
 import org.springframework.cloud.gateway.route.Route;
 import org.springframework.cloud.gateway.support.ServerWebExchangeUtils;
-import org.springframework.cloud.loadbalancer.support.LoadBalancerClientFactory;
 import org.springframework.core.io.buffer.DataBuffer;
 import org.springframework.http.HttpStatusCode;
 import org.springframework.http.server.reactive.ServerHttpRequest;
@@ -29,7 +28,7 @@ final class GatewayAttempts extends ReactiveLoadBalancerClientFilter {
     private static final String LB = "lb";
 
     GatewayAttempts(BeanFactory beans) {
-        super(beans.getBean(LoadBalancerClientFactory.class), beans.getBean(GatewayLoadBalancerProperties.class));
+        super(new ReactiveClientFactory(beans), beans.getBean(GatewayLoadBalancerProperties.class));
     }
 
     @Override

@@ -7,7 +7,6 @@ import org.springframework.cloud.client.loadbalancer.reactive.LoadBalancerClient
 import org.springframework.cloud.client.loadbalancer.reactive.LoadBalancerRetryPolicy;
 import org.springframework.cloud.client.loadbalancer.reactive.ReactorLoadBalancerExchangeFilterFunction;
 import org.springframework.cloud.client.loadbalancer.reactive.RetryableLoadBalancerExchangeFilterFunction;
-import org.springframework.cloud.loadbalancer.support.LoadBalancerClientFactory;
 import org.springframework.web.reactive.function.client.ClientRequest;
 import org.springframework.web.reactive.function.client.ClientResponse;
 import org.springframework.web.reactive.function.client.ExchangeFilterFunction;
@@ -22,8 +21,7 @@ final class WebClientAttempts {
 
     static Object create(BeanFactory beans) {
         CallPositions positions = beans.getBeanProvider(CallPositions.class).getIfAvailable();
-        return new ReactorLoadBalancerExchangeFilterFunction(
-                beans.getBean(LoadBalancerClientFactory.class), transformers(beans)) {
+        return new ReactorLoadBalancerExchangeFilterFunction(new ReactiveClientFactory(beans), transformers(beans)) {
             @Override
             public Mono<ClientResponse> filter(ClientRequest request, ExchangeFunction next) {
                 return Mono.defer(() -> call(request, next, super::filter, positions));
@@ -39,7 +37,7 @@ final class WebClientAttempts {
         CallPositions positions = beans.getBeanProvider(CallPositions.class).getIfAvailable();
         return new RetryableLoadBalancerExchangeFilterFunction(
                 beans.getBean(LoadBalancerRetryPolicy.Factory.class),
-                beans.getBean(LoadBalancerClientFactory.class),
+                new ReactiveClientFactory(beans),
                 transformers(beans)) {
             @Override
             public Mono<ClientResponse> filter(ClientRequest request, ExchangeFunction next) {

@@ -29,6 +29,7 @@ import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.cloud.client.ServiceInstance;
+import org.springframework.cloud.client.loadbalancer.CompletionContext;
 import org.springframework.cloud.client.loadbalancer.LoadBalancerClient;
 import org.springframework.cloud.loadbalancer.annotation.LoadBalancerClients;
 import org.springframework.cloud.loadbalancer.core.ReactorLoadBalancer;
@@ -108,6 +109,29 @@ class OwnSettingsTests {
         assertThat(caller.context.getBean(LoadBalancerClientFactory.class).getInstance("orders"))
                 .isExactlyInstanceOf(RoundRobinLoadBalancer.class);
     }
+
+    @Test
+    void ownLifecycleHearsOfEachReactiveCall() throws SQLException {
+        caller = new Caller(WebApplicationType.NONE, false, WithOwnLifecycle.class);
+        caller.register("orders", first.port());
+        WebClient client = caller.context.getBean(WebClient.Builder.class).build();
+
+        client.get()
+                .uri("http://orders/")
+                .retrieve()
+                .toBodilessEntity()
+                .repeat(2)
+                .blockLast();
+
+        assertThat(caller.context.getBean(ReportedCalls.class).ends)
+                .hasSize(3)
+                .containsOnly(CompletionContext.Status.SUCCESS);
+        assertThat(caller.view("orders").get(0).calls()).isEqualTo(3);
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @Import({ClientsTests.Clients.class, ReportedCalls.class})
+    static class WithOwnLifecycle {}
 
     @ParameterizedTest
     @ValueSource(strings = {"retry.enabled=false", "clients.orders.retry.max-retries-on-next-service-instance=0"})

@@ -68,8 +68,7 @@ interface Client {
                 .build();
     }
 
-    static Client webClient(ApplicationContext caller) {
-        WebClient client = caller.getBean(WebClient.Builder.class).build();
+    static Client webClient(WebClient client) {
         return (method, service, path) -> client.method(method)
                 .uri("http://" + service + path)
                 .exchangeToMono(response -> response.bodyToMono(String.class))

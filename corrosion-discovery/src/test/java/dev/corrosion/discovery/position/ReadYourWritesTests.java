@@ -11,6 +11,7 @@ import java.net.CookieManager;
 import java.net.HttpCookie;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.NullUnmarked;
 import org.junit.jupiter.api.AfterAll;
@@ -23,6 +24,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.http.HttpMethod;
+import org.springframework.web.reactive.function.client.ClientRequest;
+import org.springframework.web.reactive.function.client.WebClient;
 
 /** One client calls another instance each time, while replication lags. */
 @NullUnmarked
@@ -74,7 +77,9 @@ class ReadYourWritesTests {
         private Client client(String name) {
             return switch (name) {
                 case "RestClient" -> Client.restClient(fleet.caller);
-                case "WebClient" -> Client.webClient(fleet.caller);
+                case "WebClient" ->
+                    Client.webClient(
+                            fleet.caller.getBean(WebClient.Builder.class).build());
                 case "Feign" -> Client.feign(fleet.caller);
                 case "HttpExchange" -> Client.httpExchange(fleet.caller);
                 default -> Client.browser(gateway(name), new CookieManager());
@@ -138,6 +143,26 @@ class ReadYourWritesTests {
                 assertThat(user.call(GET, "/login")).isEqualTo("welcome");
                 assertThat(user.call(GET, "/user")).isEqualTo(user.id);
             }
+        }
+
+        @Test
+        void filterAfterTheLoadBalancerSeesThePositionAndKeepsItInACopy() {
+            List<String> seen = new CopyOnWriteArrayList<>();
+            WebClient client = fleet.caller
+                    .getBean(WebClient.Builder.class)
+                    .clone()
+                    .filter((request, next) -> {
+                        ClientRequest copy = ClientRequest.from(request).build();
+                        seen.addAll(copy.headers().getOrEmpty(Positions.HEADER));
+                        return next.exchange(copy);
+                    })
+                    .build();
+            Order order = new Order(Client.webClient(client));
+            order.call(POST, "/create");
+            seen.clear();
+
+            assertThat(order.call(GET, "/state")).isEqualTo("new");
+            assertThat(seen).hasSize(1);
         }
 
         @ParameterizedTest
