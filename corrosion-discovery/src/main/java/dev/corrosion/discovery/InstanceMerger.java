@@ -1,10 +1,11 @@
 package dev.corrosion.discovery;
 
+import dev.corrosion.IpNetwork;
 import dev.corrosion.discovery.InstanceIndex.InstanceEntry;
 import dev.corrosion.discovery.catalog.ServiceName;
 import dev.corrosion.discovery.catalog.Shares;
 import dev.corrosion.discovery.registration.ProcessMarker;
-import io.netty.util.NetUtil;
+import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -188,7 +189,7 @@ final class InstanceMerger {
     }
 
     private static String address(String host, int port) {
-        byte[] ip = NetUtil.createByteArrayFromIpAddressString(host);
-        return (ip == null ? host.toLowerCase(Locale.ROOT) : NetUtil.bytesToIpAddress(ip)) + ":" + port;
+        InetAddress ip = IpNetwork.addressOf(host);
+        return (ip == null ? host.toLowerCase(Locale.ROOT) : ip.getHostAddress()) + ":" + port;
     }
 }

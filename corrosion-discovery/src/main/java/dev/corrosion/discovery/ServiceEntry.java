@@ -1,5 +1,6 @@
 package dev.corrosion.discovery;
 
+import dev.corrosion.IpNetwork;
 import dev.corrosion.discovery.InstanceIndex.InstanceEntry;
 import dev.corrosion.discovery.catalog.Catalog;
 import dev.corrosion.discovery.catalog.CatalogRow;
@@ -7,7 +8,6 @@ import dev.corrosion.discovery.catalog.Columns;
 import dev.corrosion.discovery.catalog.ManagementServers;
 import dev.corrosion.discovery.catalog.ServiceName;
 import dev.corrosion.discovery.catalog.Shares;
-import io.netty.util.NetUtil;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -106,8 +106,7 @@ final class ServiceEntry implements CatalogService {
 
     @Override
     public boolean hasOnlyIpAddresses() {
-        return rows.stream()
-                .allMatch(row -> NetUtil.createByteArrayFromIpAddressString(Columns.text(row.row(), "host")) != null);
+        return rows.stream().allMatch(row -> IpNetwork.addressOf(Columns.text(row.row(), "host")) != null);
     }
 
     /** Returns all instances with their standing, sorted by instance ID. */

@@ -51,6 +51,15 @@ class ArchitectureTests {
                     "org.springframework..",
                     "reactor..");
 
+    /** The client of an agent may have no Netty. Only a node runs the checks of other processes. */
+    @ArchTest
+    static final ArchRule onlyChecksUseNetty = noClasses()
+            .that()
+            .resideOutsideOfPackage(ROOT + "foreign")
+            .should()
+            .dependOnClassesThat()
+            .resideInAPackage("io.netty..");
+
     @ArchTest
     static final ArchRule layersUseOnlyLowerLayers = layeredArchitecture()
             .consideringOnlyDependenciesInLayers()

@@ -3,6 +3,7 @@ package dev.corrosion;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * IP network in CIDR notation, such as {@code 10.0.0.0/8} or {@code fd00::/8}.
@@ -14,6 +15,7 @@ public record IpNetwork(InetAddress address, int bits) {
 
     private static final String IPV6 = "[\\p{XDigit}.]*:[\\p{XDigit}:.]*(%[^]]+)?";
     private static final Pattern LITERAL = Pattern.compile("[0-9.]+|" + IPV6 + "|\\[" + IPV6 + "]");
+    private static final Pattern FOUR_BYTES = Pattern.compile("((25[0-5]|2[0-4]\\d|[01]?\\d?\\d)(\\.(?!$)|$)){4}");
 
     public IpNetwork {
         if (bits < 0 || bits > address.getAddress().length * Byte.SIZE) {
@@ -57,6 +59,16 @@ public record IpNetwork(InetAddress address, int bits) {
             throw new UnknownHostException(text);
         }
         return InetAddress.getByName(text);
+    }
+
+    /** Returns the address that a host spells out, or null for any other text. It never asks DNS, as the JDK would for 300.0.0.1. */
+    @Internal
+    public static @Nullable InetAddress addressOf(String host) {
+        try {
+            return host.contains(":") || FOUR_BYTES.matcher(host).matches() ? literal(host) : null;
+        } catch (UnknownHostException e) {
+            return null;
+        }
     }
 
     /** Returns whether the network contains the address. */

@@ -1,7 +1,7 @@
 package dev.corrosion.discovery.catalog;
 
+import dev.corrosion.IpNetwork;
 import dev.corrosion.internal.Quietly;
-import io.netty.util.NetUtil;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetAddress;
@@ -31,7 +31,7 @@ final class PortProbe implements AutoCloseable {
 
     /** @param resolver looks up host names, which blocks */
     PortProbe(Port port, Executor resolver) {
-        InetAddress ip = NetUtil.createInetAddressFromIpAddressString(port.host());
+        InetAddress ip = IpNetwork.addressOf(port.host());
         if (ip == null) {
             address = CompletableFuture.supplyAsync(() -> new InetSocketAddress(port.host(), port.number()), resolver);
         } else {

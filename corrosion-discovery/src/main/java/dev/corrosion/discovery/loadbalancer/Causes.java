@@ -1,6 +1,6 @@
 package dev.corrosion.discovery.loadbalancer;
 
-import io.netty.util.NetUtil;
+import dev.corrosion.IpNetwork;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.net.ConnectException;
@@ -67,9 +67,9 @@ record Causes(Throwable thrown) {
         if (!address.matches() || Integer.parseInt(address.group("port")) != instance.getPort()) {
             return false;
         }
-        InetAddress ip = NetUtil.createInetAddressFromIpAddressString(instance.getHost());
+        InetAddress ip = IpNetwork.addressOf(instance.getHost());
         return ip == null
                 ? address.group("name").equalsIgnoreCase(instance.getHost())
-                : ip.equals(NetUtil.createInetAddressFromIpAddressString(address.group("ip")));
+                : ip.equals(IpNetwork.addressOf(address.group("ip")));
     }
 }
