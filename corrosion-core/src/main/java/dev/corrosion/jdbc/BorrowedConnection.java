@@ -1,6 +1,7 @@
 package dev.corrosion.jdbc;
 
 import dev.corrosion.internal.Caller;
+import dev.corrosion.internal.NodeLog;
 import dev.corrosion.internal.Quietly;
 import dev.corrosion.sql.PlainSql;
 import dev.corrosion.store.ConnectionInterrupter;
@@ -17,8 +18,6 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Driver connection that a borrower uses for a limited time, and that can be revoked at any time.
@@ -41,7 +40,7 @@ abstract class BorrowedConnection {
      */
     record DriverSql(String text, boolean traced) {}
 
-    private static final Logger log = LoggerFactory.getLogger(BorrowedConnection.class);
+    private static final NodeLog log = new NodeLog(BorrowedConnection.class);
 
     /**
      * Interval at which a running call is interrupted during a revocation: SQLite drops an interrupt that arrives

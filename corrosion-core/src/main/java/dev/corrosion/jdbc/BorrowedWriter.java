@@ -3,6 +3,7 @@ package dev.corrosion.jdbc;
 import dev.corrosion.DataSourceOptions;
 import dev.corrosion.Statement;
 import dev.corrosion.WriteException;
+import dev.corrosion.internal.NodeLog;
 import dev.corrosion.jdbc.WriterTurn.Place;
 import dev.corrosion.sql.PlainSql;
 import dev.corrosion.store.StatementChecks;
@@ -21,8 +22,6 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.sqlite.SQLiteCommitListener;
 import org.sqlite.SQLiteConnection;
 
@@ -36,7 +35,7 @@ import org.sqlite.SQLiteConnection;
  */
 final class BorrowedWriter extends BorrowedConnection implements SQLiteCommitListener {
 
-    private static final Logger log = LoggerFactory.getLogger(BorrowedWriter.class);
+    private static final NodeLog log = new NodeLog(BorrowedWriter.class);
 
     /** Time for the commit or rollback after all other timeouts. */
     private static final Duration GRACE = Duration.ofMinutes(1);

@@ -1,5 +1,6 @@
 package dev.corrosion.jdbc;
 
+import dev.corrosion.internal.NodeLog;
 import dev.corrosion.store.StatementChecks;
 import dev.corrosion.store.sqlite.PreparedStatements;
 import dev.corrosion.store.sqlite.SqlErrors;
@@ -7,8 +8,6 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Runs one write of a JDBC caller under the foreign keys. They are checked after SQLite has run the statement, so a savepoint undoes
@@ -16,7 +15,7 @@ import org.slf4j.LoggerFactory;
  */
 final class CheckedWrite {
 
-    private static final Logger log = LoggerFactory.getLogger(CheckedWrite.class);
+    private static final NodeLog log = new NodeLog(CheckedWrite.class);
 
     private static final String NAME = "corrosion_checked";
 

@@ -2,6 +2,7 @@ package dev.corrosion.jdbc;
 
 import dev.corrosion.CorrosionException;
 import dev.corrosion.DataSourceOptions;
+import dev.corrosion.internal.NodeLog;
 import dev.corrosion.sql.PlainSql;
 import dev.corrosion.store.IdleReaders;
 import dev.corrosion.store.PausableReaders;
@@ -20,8 +21,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import reactor.core.scheduler.Scheduler;
 
 /**
@@ -36,7 +35,7 @@ final class JdbcReaderPool implements PausableReaders, AutoCloseable {
     /** Bounds the wait of a transaction for a connection in use, since other transactions may hold theirs for long. */
     private static final Duration TRANSACTION_WAIT = Duration.ofMillis(400);
 
-    private static final Logger log = LoggerFactory.getLogger(JdbcReaderPool.class);
+    private static final NodeLog log = new NodeLog(JdbcReaderPool.class);
 
     /** Page cache of each connection in KiB. */
     static final int CACHE_KIB = 2 * 1024;

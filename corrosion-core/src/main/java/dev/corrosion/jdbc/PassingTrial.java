@@ -2,6 +2,7 @@ package dev.corrosion.jdbc;
 
 import dev.corrosion.WriteException;
 import dev.corrosion.WriteResult;
+import dev.corrosion.internal.NodeLog;
 import dev.corrosion.store.QueuedWrite;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -11,8 +12,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Finds out whether a waiting write of another thread or node can pass a transaction without harm. The write is tried after the
@@ -22,7 +21,7 @@ import org.slf4j.LoggerFactory;
  */
 final class PassingTrial {
 
-    private static final Logger log = LoggerFactory.getLogger(PassingTrial.class);
+    private static final NodeLog log = new NodeLog(PassingTrial.class);
 
     /** A slower write is not worth trying twice. */
     private static final Duration MAX_DURATION = Duration.ofSeconds(1);

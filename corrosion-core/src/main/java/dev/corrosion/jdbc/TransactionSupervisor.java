@@ -2,6 +2,7 @@ package dev.corrosion.jdbc;
 
 import dev.corrosion.DataSourceOptions;
 import dev.corrosion.WriteException;
+import dev.corrosion.internal.NodeLog;
 import dev.corrosion.internal.TransactionTimeoutException;
 import dev.corrosion.jdbc.WriterTurn.Place;
 import dev.corrosion.store.QueuedWrite;
@@ -16,8 +17,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import reactor.core.Disposable;
 import reactor.core.Disposables;
 
@@ -28,7 +27,7 @@ import reactor.core.Disposables;
  */
 final class TransactionSupervisor {
 
-    private static final Logger log = LoggerFactory.getLogger(BorrowedWriter.class);
+    private static final NodeLog log = new NodeLog(BorrowedWriter.class);
 
     private static final long CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 

@@ -1,6 +1,7 @@
 package dev.corrosion.jdbc;
 
 import dev.corrosion.Statement;
+import dev.corrosion.internal.NodeLog;
 import dev.corrosion.store.WriteDeadlines;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -15,13 +16,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** One task of the writer thread, during which a {@link BorrowedWriter} has the connection. Thread-safe. */
 final class WriterTurn implements TransactionRunner.Body {
 
-    private static final Logger log = LoggerFactory.getLogger(WriterTurn.class);
+    private static final NodeLog log = new NodeLog(WriterTurn.class);
 
     /** Where the turn is queued. */
     enum Place {

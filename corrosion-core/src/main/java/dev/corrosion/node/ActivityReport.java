@@ -6,6 +6,7 @@ import dev.corrosion.NodeActivity.Part;
 import dev.corrosion.NodeActivity.Queue;
 import dev.corrosion.SyncState;
 import dev.corrosion.internal.DiskWait;
+import dev.corrosion.internal.NodeLog;
 import dev.corrosion.protocol.membership.MemberRecord;
 import dev.corrosion.store.Database;
 import dev.corrosion.store.DatabaseLoad;
@@ -18,13 +19,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Collects {@link NodeActivity}. Reads memory and file sizes only, so it does not block. */
 final class ActivityReport {
 
-    private static final Logger log = LoggerFactory.getLogger(ActivityReport.class);
+    private static final NodeLog log = new NodeLog(ActivityReport.class);
 
     private ActivityReport() {}
 

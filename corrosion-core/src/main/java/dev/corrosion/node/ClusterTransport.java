@@ -4,6 +4,7 @@ import dev.corrosion.ActorId;
 import dev.corrosion.CertificateSource;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.CorrosionOptions;
+import dev.corrosion.internal.NodeLog;
 import dev.corrosion.internal.OpeningException;
 import dev.corrosion.internal.OpeningException.Reason;
 import dev.corrosion.node.members.SeedHosts;
@@ -27,13 +28,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Opens the transport with the identity that the options configure. */
 final class ClusterTransport {
 
-    private static final Logger log = LoggerFactory.getLogger(ClusterTransport.class);
+    private static final NodeLog log = new NodeLog(ClusterTransport.class);
 
     /**
      * How long the start and each later check wait for the addresses of the seed nodes, which select the network whose address is

@@ -26,6 +26,8 @@ import dev.corrosion.WriteException;
 import dev.corrosion.WriteResult;
 import dev.corrosion.crdt.ReplicatedTable;
 import dev.corrosion.internal.CallOrigin;
+import dev.corrosion.internal.LogContext;
+import dev.corrosion.internal.NodeLog;
 import dev.corrosion.internal.OpenTransaction;
 import dev.corrosion.internal.PeerRowsReader;
 import dev.corrosion.internal.QueryReport;
@@ -80,14 +82,12 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import reactor.core.publisher.Flux;
 
 /** A running node: creates its components in the order of their dependencies, connects them, and closes them in reverse order. */
 final class CorrosionNode implements Corrosion, SupervisedNode {
 
-    private static final Logger log = LoggerFactory.getLogger(CorrosionNode.class);
+    private static final NodeLog log = new NodeLog(CorrosionNode.class);
 
     private final CorrosionOptions options;
     private final NodeContext context;
@@ -106,6 +106,9 @@ final class CorrosionNode implements Corrosion, SupervisedNode {
     private final NodeOperations operations;
     private final NodeQueries queries;
     private final AtomicBoolean closed = new AtomicBoolean();
+
+    /** For the calls that log on the thread of their caller. */
+    private final LogContext logContext = LogContext.current();
 
     static CorrosionNode open(CorrosionOptions options, SnapshotPolicy policy, Host host) {
         return open(options, policy, host, null);
@@ -460,7 +463,7 @@ final class CorrosionNode implements Corrosion, SupervisedNode {
     public Backup backup(Path target, BackupProgress progress) {
         requireOpen();
         parts.horizons().backingUp();
-        return parts.backups().write(target, progress);
+        return logContext.call(() -> parts.backups().write(target, progress));
     }
 
     @Override
@@ -483,14 +486,17 @@ final class CorrosionNode implements Corrosion, SupervisedNode {
     @Override
     public void revoke(Collection<String> entries) {
         requireOpen();
-        security.revoke(entries);
+        logContext.run(() -> security.revoke(entries));
     }
 
     @Override
     public void close() {
-        if (!closed.compareAndSet(false, true)) {
-            return;
+        if (closed.compareAndSet(false, true)) {
+            logContext.run(this::stop);
         }
+    }
+
+    private void stop() {
         NodeStop.close(context.database(), dataSources::close);
         TransactionHook.release(this);
         handOver().await(true);

@@ -3,6 +3,7 @@ package dev.corrosion.node;
 import dev.corrosion.ActorId;
 import dev.corrosion.Member;
 import dev.corrosion.feature.Feature;
+import dev.corrosion.internal.LogContext;
 import dev.corrosion.internal.QueuedLog;
 import dev.corrosion.ledger.ActorVersions;
 import dev.corrosion.node.antientropy.PeerVersions;
@@ -66,6 +67,7 @@ final class HandOver {
      */
     record Unconfirmed(Failure failure, long transactions) {}
 
+    private final LogContext logContext = LogContext.current();
     private final NodeContext context;
     private final EventLoop loop;
     private final Membership membership;
@@ -194,7 +196,7 @@ final class HandOver {
         awaitedVersion = ownVersion();
         if (!isRepeated) {
             Optional<Unconfirmed> failure = result.join().filter(this::isWorthWarning);
-            failure.ifPresent(this::warn);
+            logContext.run(() -> failure.ifPresent(this::warn));
             succeeded = failure.isEmpty();
         }
         return succeeded;

@@ -5,6 +5,7 @@ import dev.corrosion.CorrosionOptions;
 import dev.corrosion.SchemaException;
 import dev.corrosion.crdt.replica.Replica;
 import dev.corrosion.internal.Errors;
+import dev.corrosion.internal.NodeLog;
 import dev.corrosion.internal.OpeningException;
 import dev.corrosion.internal.QueuedLog;
 import dev.corrosion.internal.SeedRegistry;
@@ -32,13 +33,11 @@ import java.util.Optional;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Checks the files of a node, and opens it. */
 final class NodeStart {
 
-    private static final Logger log = LoggerFactory.getLogger(NodeStart.class);
+    private static final NodeLog log = new NodeLog(NodeStart.class);
 
     /** How long the start of a damaged node waits for a healthy member. After a later answer, the node must be reopened. */
     private static final Duration MEMBER_PATIENCE = Duration.ofSeconds(10);

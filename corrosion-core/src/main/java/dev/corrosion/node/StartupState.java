@@ -5,6 +5,7 @@ import dev.corrosion.CorrosionOptions;
 import dev.corrosion.crdt.PreviousIdentity;
 import dev.corrosion.crdt.replica.Replica;
 import dev.corrosion.internal.DatabaseNames;
+import dev.corrosion.internal.NodeLog;
 import dev.corrosion.ledger.Ledger;
 import dev.corrosion.ledger.PartialVersions;
 import dev.corrosion.node.antientropy.SyncMarks;
@@ -34,8 +35,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * State read from the database when the node opens it.
@@ -63,7 +62,7 @@ record StartupState(
         Optional<Admission> undecided,
         TimeFormGate times) {
 
-    private static final Logger log = LoggerFactory.getLogger(StartupState.class);
+    private static final NodeLog log = new NodeLog(StartupState.class);
 
     /**
      * Migrates the database to the declared schema, then reads the state.

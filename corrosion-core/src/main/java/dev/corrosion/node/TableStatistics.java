@@ -9,6 +9,7 @@ import dev.corrosion.crdt.compare.RowPage;
 import dev.corrosion.crdt.compare.RowReader;
 import dev.corrosion.crdt.replica.RecordCount;
 import dev.corrosion.crdt.replica.Replica;
+import dev.corrosion.internal.NodeLog;
 import dev.corrosion.ledger.Fingerprint;
 import dev.corrosion.ledger.Horizon;
 import dev.corrosion.node.runtime.NodeContext;
@@ -27,13 +28,11 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Counts rows and tombstones on a reader, one count at a time, each with a time limit. Thread-safe. */
 final class TableStatistics {
 
-    private static final Logger log = LoggerFactory.getLogger(TableStatistics.class);
+    private static final NodeLog log = new NodeLog(TableStatistics.class);
 
     /** Time limit for counting all tables. */
     static final Duration COUNTING = Duration.ofSeconds(5);

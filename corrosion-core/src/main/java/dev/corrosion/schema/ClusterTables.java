@@ -1,5 +1,6 @@
 package dev.corrosion.schema;
 
+import dev.corrosion.internal.NodeLog;
 import dev.corrosion.ledger.Fingerprint;
 import dev.corrosion.protocol.KnownTables;
 import dev.corrosion.protocol.TableDeclaration;
@@ -24,8 +25,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * All declarations of tables that a node has heard of. The set only grows, within bounds, since rows outlive the release
@@ -33,7 +32,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class ClusterTables {
 
-    private static final Logger log = LoggerFactory.getLogger(ClusterTables.class);
+    private static final NodeLog log = new NodeLog(ClusterTables.class);
 
     public static final ClusterTables NONE = new ClusterTables(List.of(), Set.of());
 

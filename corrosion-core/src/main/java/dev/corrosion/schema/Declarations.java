@@ -1,6 +1,7 @@
 package dev.corrosion.schema;
 
 import dev.corrosion.CorrosionOptions.SchemaSource;
+import dev.corrosion.internal.NodeLog;
 import dev.corrosion.sql.SqlNames;
 import dev.corrosion.sql.SqlToken;
 import java.util.HashMap;
@@ -10,8 +11,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Merges declarations: removes those that others replace, for example in tests, and exact repetitions. Two different
@@ -19,7 +18,7 @@ import org.slf4j.LoggerFactory;
  */
 final class Declarations {
 
-    private static final Logger log = LoggerFactory.getLogger(Declarations.class);
+    private static final NodeLog log = new NodeLog(Declarations.class);
 
     private final List<SchemaStatement> statements;
     private final Set<SchemaStatement> leftOut = new HashSet<>();

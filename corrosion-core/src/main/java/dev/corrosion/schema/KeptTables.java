@@ -3,6 +3,7 @@ package dev.corrosion.schema;
 import static dev.corrosion.sql.SqlNames.quote;
 
 import dev.corrosion.crdt.replica.SchemaChanges;
+import dev.corrosion.internal.NodeLog;
 import dev.corrosion.protocol.TableDeclaration;
 import dev.corrosion.protocol.TableShape;
 import dev.corrosion.schema.PresentSchema.Item;
@@ -18,8 +19,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Creates and adapts the tables that this node keeps for other applications and releases. They are replicated like
@@ -27,7 +26,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class KeptTables {
 
-    private static final Logger log = LoggerFactory.getLogger(KeptTables.class);
+    private static final NodeLog log = new NodeLog(KeptTables.class);
 
     /** With this many replicated tables, the changes of further ones are parked. */
     private static final int MAX_TABLES = 2000;

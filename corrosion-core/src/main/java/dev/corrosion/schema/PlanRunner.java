@@ -15,6 +15,7 @@ import dev.corrosion.crdt.PackedKey;
 import dev.corrosion.crdt.ReplicatedTable;
 import dev.corrosion.crdt.UnfitRowsException;
 import dev.corrosion.crdt.replica.SchemaChanges;
+import dev.corrosion.internal.NodeLog;
 import dev.corrosion.sql.PlainSql;
 import dev.corrosion.sql.SqlValues;
 import dev.corrosion.sql.TableColumn;
@@ -30,14 +31,12 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.sqlite.SQLiteErrorCode;
 
 /** Executes the steps of a plan and updates the replication of each table, inside the caller's transaction. */
 final class PlanRunner {
 
-    private static final Logger log = LoggerFactory.getLogger(PlanRunner.class);
+    private static final NodeLog log = new NodeLog(PlanRunner.class);
 
     private final Connection connection;
     private final SchemaChanges replication;

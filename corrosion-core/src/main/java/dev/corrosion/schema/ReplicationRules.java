@@ -5,6 +5,7 @@ import static dev.corrosion.sql.SqlNames.quote;
 import dev.corrosion.crdt.Change;
 import dev.corrosion.crdt.ForeignKey;
 import dev.corrosion.crdt.ForeignKey.Action;
+import dev.corrosion.internal.NodeLog;
 import dev.corrosion.internal.ReservedTables;
 import dev.corrosion.sql.Nesting;
 import dev.corrosion.sql.PlainSql;
@@ -24,8 +25,6 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Checks whether a table can be replicated. A merge sets single columns of single rows in any order, so everything is
@@ -33,7 +32,7 @@ import org.slf4j.LoggerFactory;
  */
 final class ReplicationRules {
 
-    private static final Logger log = LoggerFactory.getLogger(ReplicationRules.class);
+    private static final NodeLog log = new NodeLog(ReplicationRules.class);
 
     /** Words with which other databases number rows, and which SQLite takes for a part of the type. */
     private static final Pattern NUMBERED = Pattern.compile("(?i)\\b((SMALL|BIG)?SERIAL|IDENTITY|AUTO_INCREMENT)\\b");

@@ -7,6 +7,7 @@ import dev.corrosion.SchemaPlan.Kind;
 import dev.corrosion.crdt.ReplicatedTable;
 import dev.corrosion.crdt.TableOptions;
 import dev.corrosion.crdt.replica.SchemaChanges;
+import dev.corrosion.internal.NodeLog;
 import dev.corrosion.internal.ReservedTables;
 import dev.corrosion.internal.WalFile;
 import dev.corrosion.sql.InsertStatement;
@@ -21,8 +22,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.sqlite.SQLiteConfig;
 
 /**
@@ -31,7 +30,7 @@ import org.sqlite.SQLiteConfig;
  */
 public final class SchemaMigration {
 
-    private static final Logger log = LoggerFactory.getLogger(SchemaMigration.class);
+    private static final NodeLog log = new NodeLog(SchemaMigration.class);
 
     private static final int BUSY_TIMEOUT_MILLIS = 5_000;
 

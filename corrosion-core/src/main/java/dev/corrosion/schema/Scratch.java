@@ -2,6 +2,7 @@ package dev.corrosion.schema;
 
 import static dev.corrosion.sql.SqlNames.quote;
 
+import dev.corrosion.internal.NodeLog;
 import dev.corrosion.sql.PlainSql;
 import dev.corrosion.sql.SqlNames;
 import dev.corrosion.store.sqlite.NativeLibrary;
@@ -10,14 +11,12 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Collection;
 import java.util.List;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.sqlite.SQLiteConfig;
 
 /** Tests statements in an empty in-memory database. */
 final class Scratch {
 
-    private static final Logger log = LoggerFactory.getLogger(Scratch.class);
+    private static final NodeLog log = new NodeLog(Scratch.class);
 
     private Scratch() {}
 

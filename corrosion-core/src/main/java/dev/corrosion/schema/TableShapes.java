@@ -3,6 +3,7 @@ package dev.corrosion.schema;
 import static dev.corrosion.sql.SqlNames.quote;
 
 import dev.corrosion.crdt.replica.TableRoles;
+import dev.corrosion.internal.NodeLog;
 import dev.corrosion.protocol.TableShape;
 import dev.corrosion.protocol.TableShape.Column;
 import dev.corrosion.sql.Nesting;
@@ -21,13 +22,11 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Converts between tables and their {@link TableShape}s. */
 final class TableShapes {
 
-    private static final Logger log = LoggerFactory.getLogger(TableShapes.class);
+    private static final NodeLog log = new NodeLog(TableShapes.class);
 
     private TableShapes() {}
 

@@ -1,5 +1,6 @@
 package dev.corrosion.store;
 
+import dev.corrosion.internal.NodeLog;
 import dev.corrosion.sql.PlainSql;
 import dev.corrosion.store.file.FileGuard;
 import dev.corrosion.store.sqlite.ConnectionFactory;
@@ -15,8 +16,6 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.IntSupplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Limits the size of the WAL. SQLite moves its content into the database as far as the oldest snapshot allows, but
@@ -62,7 +61,7 @@ final class Checkpointer {
             "the read was cancelled because it kept the WAL from being emptied, which has reached " + (STOP_BYTES >> 20)
                     + " MiB. Retry it, and read less at once or write less meanwhile";
 
-    private static final Logger log = LoggerFactory.getLogger(Checkpointer.class);
+    private static final NodeLog log = new NodeLog(Checkpointer.class);
 
     private final Connection connection;
     private final ConnectionSetup setup;

@@ -1,11 +1,10 @@
 package dev.corrosion.store;
 
+import dev.corrosion.internal.NodeLog;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.sqlite.SQLiteConnection;
 
 /**
@@ -16,7 +15,7 @@ import org.sqlite.SQLiteConnection;
  */
 public final class ConnectionInterrupter<E extends Exception> {
 
-    private static final Logger log = LoggerFactory.getLogger(ConnectionInterrupter.class);
+    private static final NodeLog log = new NodeLog(ConnectionInterrupter.class);
 
     private @Nullable Connection connection;
     private @Nullable Supplier<? extends E> reason;

@@ -2,6 +2,7 @@ package dev.corrosion.store;
 
 import dev.corrosion.CorrosionException;
 import dev.corrosion.internal.Errors;
+import dev.corrosion.internal.NodeLog;
 import dev.corrosion.store.file.FileGuard;
 import dev.corrosion.store.file.FileLostException;
 import dev.corrosion.store.sqlite.DamageSigns;
@@ -13,8 +14,6 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.sqlite.SQLiteConnection;
 
 /**
@@ -47,7 +46,7 @@ final class GroupCommit {
         static final Limits DEFAULTS = new Limits(TimeUnit.MILLISECONDS.toNanos(5), TimeUnit.MILLISECONDS.toNanos(50));
     }
 
-    private static final Logger log = LoggerFactory.getLogger(GroupCommit.class);
+    private static final NodeLog log = new NodeLog(GroupCommit.class);
 
     private record Failed(PendingWrite<?> write, Throwable reason) {}
 

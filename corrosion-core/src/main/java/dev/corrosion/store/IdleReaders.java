@@ -1,5 +1,6 @@
 package dev.corrosion.store;
 
+import dev.corrosion.internal.NodeLog;
 import dev.corrosion.internal.Pool;
 import dev.corrosion.sql.PlainSql;
 import java.lang.management.ManagementFactory;
@@ -19,8 +20,6 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import javax.management.ObjectName;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import reactor.core.Disposable;
 import reactor.core.scheduler.Scheduler;
 
@@ -44,7 +43,7 @@ public final class IdleReaders<T> {
     /** Time in which no connection returns, after which a read opens one: they may be held for long, even by its own thread. */
     private static final Duration PATIENCE = Duration.ofSeconds(2);
 
-    private static final Logger log = LoggerFactory.getLogger(IdleReaders.class);
+    private static final NodeLog log = new NodeLog(IdleReaders.class);
 
     private final Duration patience;
     private final Supplier<T> opener;

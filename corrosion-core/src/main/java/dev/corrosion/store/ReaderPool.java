@@ -2,6 +2,7 @@ package dev.corrosion.store;
 
 import dev.corrosion.CorrosionException;
 import dev.corrosion.OverloadedException;
+import dev.corrosion.internal.NodeLog;
 import dev.corrosion.store.file.FileGuard;
 import dev.corrosion.store.sqlite.ConnectionFactory;
 import dev.corrosion.store.sqlite.DatabaseClosedException;
@@ -19,8 +20,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Bounded pool of read-only connections, opened on demand. Thread-safe. */
 final class ReaderPool implements AutoCloseable {
@@ -37,7 +36,7 @@ final class ReaderPool implements AutoCloseable {
     /** Time that cancelled reads have to end. */
     private static final Duration STOP_WAIT = Duration.ofSeconds(1);
 
-    private static final Logger log = LoggerFactory.getLogger(ReaderPool.class);
+    private static final NodeLog log = new NodeLog(ReaderPool.class);
 
     /** Deadline for all reads in progress, while the writer waits for them. */
     private record SharedDeadline(long until, String why) {}

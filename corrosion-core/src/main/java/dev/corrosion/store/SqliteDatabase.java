@@ -4,6 +4,7 @@ import dev.corrosion.CorrosionException;
 import dev.corrosion.internal.DiskWait;
 import dev.corrosion.internal.Errors;
 import dev.corrosion.internal.FileMode;
+import dev.corrosion.internal.NodeLog;
 import dev.corrosion.sql.PlainSql;
 import dev.corrosion.store.file.DatabaseLock;
 import dev.corrosion.store.file.FileGuard;
@@ -28,8 +29,6 @@ import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import reactor.core.scheduler.Schedulers;
 
 /**
@@ -38,7 +37,7 @@ import reactor.core.scheduler.Schedulers;
  */
 final class SqliteDatabase implements Database {
 
-    private static final Logger log = LoggerFactory.getLogger(SqliteDatabase.class);
+    private static final NodeLog log = new NodeLog(SqliteDatabase.class);
 
     private final Path file;
     private final DatabaseLock lock;

@@ -1,6 +1,7 @@
 package dev.corrosion.store;
 
 import dev.corrosion.internal.Errors;
+import dev.corrosion.internal.NodeLog;
 import dev.corrosion.internal.Threads;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -16,8 +17,6 @@ import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Flushes the WAL beside the writer, once for all commits since the last flush, and reports when commits are on disk. A COMMIT
@@ -35,7 +34,7 @@ final class WalFlusher implements AutoCloseable {
      */
     static final long BUSY_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
 
-    private static final Logger log = LoggerFactory.getLogger(WalFlusher.class);
+    private static final NodeLog log = new NodeLog(WalFlusher.class);
 
     /** @param needs value of {@link #writes} that must be on disk */
     private record Task(long needs, Runnable action) {}

@@ -1,6 +1,7 @@
 package dev.corrosion.store;
 
 import dev.corrosion.OverloadedException;
+import dev.corrosion.internal.NodeLog;
 import dev.corrosion.store.sqlite.DatabaseClosedException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -11,8 +12,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Write tasks that wait for the writer thread, by lane. The lane that has used the least time of the writer is served
@@ -24,7 +23,7 @@ final class WriteQueue {
     /** Maximum time charged for one transaction, so that a long one does not block its lane for longer. */
     static final long MAX_CHARGE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-    private static final Logger log = LoggerFactory.getLogger(WriteQueue.class);
+    private static final NodeLog log = new NodeLog(WriteQueue.class);
 
     private static final class Waiting {
         private final ArrayDeque<PendingWrite<?>> writes = new ArrayDeque<>();

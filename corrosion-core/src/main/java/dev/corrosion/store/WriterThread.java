@@ -2,6 +2,8 @@ package dev.corrosion.store;
 
 import dev.corrosion.internal.Errors;
 import dev.corrosion.internal.LargeThread;
+import dev.corrosion.internal.LogContext;
+import dev.corrosion.internal.NodeLog;
 import dev.corrosion.internal.Threads;
 import dev.corrosion.store.file.FileGuard;
 import dev.corrosion.store.file.FileLostException;
@@ -20,13 +22,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.Lock;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The only thread that writes to SQLite. */
 final class WriterThread implements AutoCloseable {
 
-    private static final Logger log = LoggerFactory.getLogger(WriterThread.class);
+    private static final NodeLog log = new NodeLog(WriterThread.class);
 
     private final Connection connection;
     private final ConnectionSetup setup;
@@ -71,7 +71,7 @@ final class WriterThread implements AutoCloseable {
         this.checkpoints = checkpoints;
         this.commits = new GroupCommit(connection, setup, queue, files, commitLock, disk, flusher, limits, damageSigns);
         this.disk = disk;
-        this.thread = Threads.daemon(new LargeThread("corrosion-writer", this::work));
+        this.thread = Threads.daemon(new LargeThread("corrosion-writer", LogContext.inherited(this::work)));
         thread.start();
     }
 

@@ -17,6 +17,7 @@ import dev.corrosion.crdt.TouchedRow;
 import dev.corrosion.internal.DeliveryScheduler;
 import dev.corrosion.internal.DiskWait;
 import dev.corrosion.internal.LastResultListener;
+import dev.corrosion.internal.NodeLog;
 import dev.corrosion.internal.QueryReport;
 import dev.corrosion.internal.QuietWorker;
 import dev.corrosion.internal.Resumption;
@@ -54,8 +55,6 @@ import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import reactor.core.Exceptions;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.FluxSink;
@@ -69,7 +68,7 @@ import reactor.core.scheduler.Scheduler;
  */
 public final class Subscriptions implements AutoCloseable {
 
-    private static final Logger log = LoggerFactory.getLogger(Subscriptions.class);
+    private static final NodeLog log = new NodeLog(Subscriptions.class);
 
     /** Threads of each executor. Usually only one is in use. */
     public static final int THREADS = UpdateWorkers.THREADS;

@@ -7,7 +7,10 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import dev.corrosion.internal.FailureLog;
+import dev.corrosion.internal.LogContext;
 import dev.corrosion.internal.LogQueue;
+import dev.corrosion.internal.NodeLog;
+import dev.corrosion.internal.Pool;
 import dev.corrosion.internal.QueuedLog;
 import java.util.ArrayList;
 import java.util.List;
@@ -116,6 +119,34 @@ class QueuedLogTest {
         assertThat(lines.list.get(0).getMessage()).isEqualTo("Failed at {}");
         assertThat(lines.list.get(0).getArgumentArray()).containsExactly("{}");
         assertThat(lines.list.get(0).getThrowableProxy().getMessage()).isEqualTo("cause");
+    }
+
+    @Test
+    void namesTheDatabaseInWhoseContextAPoolWasCreated() {
+        Pool shop = LogContext.of("shop").call(() -> new Pool("shop", 1, 1));
+        Pool global = new Pool("global", 1, 1);
+        CompletableFuture.runAsync(() -> log.info("Line {}", 1), shop).join();
+        LogContext.of("shop")
+                .call(() -> CompletableFuture.runAsync(() -> log.info("Line {}", 2), global))
+                .join();
+        log.info("Line {}", 3);
+
+        recover();
+
+        assertThat(lines.list)
+                .map(ILoggingEvent::getFormattedMessage)
+                .containsExactly("[database shop] Line 1", "Line 2", "Line 3");
+    }
+
+    @Test
+    void aLineWithoutQueueKeepsThePatternTheCauseAndTheCaller() {
+        new NodeLog(logger).warn("Failed at {}", "seed", new IllegalStateException("cause"));
+
+        ILoggingEvent line = lines.list.get(0);
+        assertThat(line.getMessage()).isEqualTo("Failed at {}");
+        assertThat(line.getArgumentArray()).containsExactly("seed");
+        assertThat(line.getThrowableProxy().getMessage()).isEqualTo("cause");
+        assertThat(line.getCallerData()[0].getClassName()).isEqualTo(QueuedLogTest.class.getName());
     }
 
     @Test

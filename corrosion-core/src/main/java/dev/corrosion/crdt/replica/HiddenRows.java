@@ -3,6 +3,7 @@ package dev.corrosion.crdt.replica;
 import dev.corrosion.crdt.Change;
 import dev.corrosion.crdt.HiddenTable;
 import dev.corrosion.crdt.PackedKey;
+import dev.corrosion.internal.NodeLog;
 import dev.corrosion.internal.Texts;
 import dev.corrosion.sql.PlainSql;
 import dev.corrosion.store.sqlite.PreparedStatements;
@@ -16,8 +17,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Rows that do not fit their table on this node (rules A3, M16). All changes of such a row are in {@link ParkedChanges}, so
@@ -26,7 +25,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class HiddenRows {
 
-    private static final Logger log = LoggerFactory.getLogger(HiddenRows.class);
+    private static final NodeLog log = new NodeLog(HiddenRows.class);
 
     static final String TABLE = InternalTables.PREFIX + "hidden";
 

@@ -2,6 +2,7 @@ package dev.corrosion.crdt.replica;
 
 import dev.corrosion.CorrosionException;
 import dev.corrosion.crdt.PackedKey;
+import dev.corrosion.internal.NodeLog;
 import dev.corrosion.sql.UnicodeText;
 import dev.corrosion.store.sqlite.ConnectionFactory;
 import dev.corrosion.store.sqlite.SizeLimits;
@@ -17,8 +18,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.sqlite.Function;
 import org.sqlite.SQLiteConnection;
 import org.sqlite.SQLiteLimits;
@@ -45,7 +44,7 @@ final class LocalWrites {
     /** Records from which a transaction gets a larger cache. */
     private static final int MANY_RECORDS = 10_000;
 
-    private static final Logger log = LoggerFactory.getLogger(LocalWrites.class);
+    private static final NodeLog log = new NodeLog(LocalWrites.class);
 
     private final ReplicatedTables catalog;
     private final HiddenRows hidden;

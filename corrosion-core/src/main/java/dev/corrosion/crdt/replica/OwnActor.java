@@ -3,6 +3,7 @@ package dev.corrosion.crdt.replica;
 import dev.corrosion.ActorId;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.crdt.PreviousIdentity;
+import dev.corrosion.internal.NodeLog;
 import dev.corrosion.sql.PlainSql;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -13,8 +14,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The actor that a database writes as: its identity, and the versions that it has used. On the writer thread, except
@@ -25,7 +24,7 @@ public final class OwnActor {
     /** Maximum number of versions that an actor skips when it starts after a crash. */
     public static final long MAX_SKIPPED_VERSIONS = Versions.BLOCK;
 
-    private static final Logger log = LoggerFactory.getLogger(OwnActor.class);
+    private static final NodeLog log = new NodeLog(OwnActor.class);
 
     private final WriterConnection writer;
     private final Versions versions;

@@ -5,6 +5,7 @@ import dev.corrosion.crdt.ReplicatedTable;
 import dev.corrosion.crdt.TableOptions;
 import dev.corrosion.crdt.TableReader;
 import dev.corrosion.crdt.UnfitRowsException;
+import dev.corrosion.internal.NodeLog;
 import dev.corrosion.sql.PlainSql;
 import dev.corrosion.store.sqlite.PreparedStatements;
 import dev.corrosion.store.sqlite.SqlErrors;
@@ -19,8 +20,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Replicated tables of the database. Changes made in a transaction are visible to its own thread at once, to others
@@ -28,7 +27,7 @@ import org.slf4j.LoggerFactory;
  */
 final class ReplicatedTables {
 
-    private static final Logger log = LoggerFactory.getLogger(ReplicatedTables.class);
+    private static final NodeLog log = new NodeLog(ReplicatedTables.class);
 
     /** Highest number of a removed table. It is not used again, since a reader may still know the old columns. */
     private static final String LAST_REMOVED = "last_removed_table";

@@ -2,13 +2,12 @@ package dev.corrosion.crdt.replica;
 
 import dev.corrosion.ActorId;
 import dev.corrosion.CorrosionException;
+import dev.corrosion.internal.NodeLog;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Assigns the versions of this actor, each only once.
@@ -20,7 +19,7 @@ import org.slf4j.LoggerFactory;
  */
 final class Versions {
 
-    private static final Logger log = LoggerFactory.getLogger(Versions.class);
+    private static final NodeLog log = new NodeLog(Versions.class);
 
     /** Number of versions reserved at a time, which costs one small write to disk. */
     static final long BLOCK = 4096;

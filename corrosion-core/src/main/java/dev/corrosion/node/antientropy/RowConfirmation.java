@@ -2,6 +2,7 @@ package dev.corrosion.node.antientropy;
 
 import dev.corrosion.crdt.replica.IncompleteRow;
 import dev.corrosion.crdt.replica.IncompleteRows;
+import dev.corrosion.internal.NodeLog;
 import dev.corrosion.node.replication.ApplyEvent;
 import dev.corrosion.node.replication.ApplyQueue;
 import dev.corrosion.node.replication.HoldBackStatus;
@@ -22,8 +23,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Asks peers about incomplete rows. A row lacks a value either because that has not arrived, or because its insert
@@ -31,7 +30,7 @@ import org.slf4j.LoggerFactory;
  */
 final class RowConfirmation {
 
-    private static final Logger log = LoggerFactory.getLogger(RowConfirmation.class);
+    private static final NodeLog log = new NodeLog(RowConfirmation.class);
 
     /** Size of one request. A row counts at least four bytes. */
     private static final int PAGE_BYTES = 4 * RowsIncomplete.MAX_ROWS;

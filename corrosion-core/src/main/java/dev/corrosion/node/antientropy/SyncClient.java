@@ -4,6 +4,7 @@ import dev.corrosion.ActorId;
 import dev.corrosion.Member;
 import dev.corrosion.Timing;
 import dev.corrosion.feature.Payload;
+import dev.corrosion.internal.NodeLog;
 import dev.corrosion.ledger.ActorVersions;
 import dev.corrosion.ledger.Ledger;
 import dev.corrosion.ledger.RangeSet;
@@ -43,13 +44,11 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Runs the anti-entropy state machine on the event loop: compares ledgers with peers and fetches missing versions. */
 public final class SyncClient {
 
-    private static final Logger log = LoggerFactory.getLogger(SyncClient.class);
+    private static final NodeLog log = new NodeLog(SyncClient.class);
 
     /** Missing versions of an actor beyond which a comparison decides where to get them, and whether to take a snapshot. */
     private static final long MAX_UNCOMPARED_VERSIONS = 1000;

@@ -2,6 +2,7 @@ package dev.corrosion.node.antientropy;
 
 import dev.corrosion.ActorId;
 import dev.corrosion.crdt.replica.Replica;
+import dev.corrosion.internal.NodeLog;
 import dev.corrosion.ledger.ActorVersions;
 import dev.corrosion.ledger.Ledger;
 import dev.corrosion.node.replication.HoldBackStatus;
@@ -45,13 +46,11 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Answers the requests of anti-entropy: compares ledgers, and sends versions and snapshots. */
 public final class SyncServer implements AutoCloseable {
 
-    private static final Logger log = LoggerFactory.getLogger(SyncServer.class);
+    private static final NodeLog log = new NodeLog(SyncServer.class);
 
     /** Fetches served at a time. */
     static final int MAX_SESSIONS = 8;

@@ -1,6 +1,7 @@
 package dev.corrosion.node.damage;
 
 import dev.corrosion.CorrosionException;
+import dev.corrosion.internal.NodeLog;
 import dev.corrosion.node.antientropy.AntiEntropy;
 import dev.corrosion.node.runtime.NodeContext;
 import dev.corrosion.node.snapshot.CarryOver;
@@ -18,8 +19,6 @@ import java.util.TreeMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.LongConsumer;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Completes a database that takes the place of a damaged one. It joins like a new node; then the writes that only the damaged one has are
@@ -27,7 +26,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class Healing implements AutoCloseable {
 
-    private static final Logger log = LoggerFactory.getLogger(Healing.class);
+    private static final NodeLog log = new NodeLog(Healing.class);
 
     private static final Duration POLL = Duration.ofMillis(100);
     private static final Duration RETRY = Duration.ofSeconds(5);

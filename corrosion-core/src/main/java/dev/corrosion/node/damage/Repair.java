@@ -3,6 +3,7 @@ package dev.corrosion.node.damage;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.crdt.replica.RowCounts;
 import dev.corrosion.internal.DatabaseNames;
+import dev.corrosion.internal.NodeLog;
 import dev.corrosion.node.runtime.Incidents;
 import dev.corrosion.store.ReadTask;
 import dev.corrosion.store.file.FileCheck;
@@ -18,8 +19,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The order of steps for one suspicion, at a start and in a running node: read again, rebuild what is derived from the rows, and only
@@ -27,7 +26,7 @@ import org.slf4j.LoggerFactory;
  */
 final class Repair {
 
-    private static final Logger log = LoggerFactory.getLogger(Repair.class);
+    private static final NodeLog log = new NodeLog(Repair.class);
 
     /** The second one is for what the first finding has concealed. */
     private static final int MAX_REBUILDS = 2;

@@ -8,6 +8,7 @@ import dev.corrosion.crdt.replica.CheckpointCounts.WalAge;
 import dev.corrosion.crdt.replica.DamagedRows;
 import dev.corrosion.crdt.replica.LastRun;
 import dev.corrosion.crdt.replica.OwnActor;
+import dev.corrosion.internal.NodeLog;
 import dev.corrosion.internal.OpeningException;
 import dev.corrosion.node.members.MemberStore;
 import dev.corrosion.node.runtime.Host;
@@ -29,8 +30,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Examines the files of a database before SQLite may change them, and takes the steps of a {@link Repair}. It acts on proof only:
@@ -38,7 +37,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class StartCheck {
 
-    private static final Logger log = LoggerFactory.getLogger(StartCheck.class);
+    private static final NodeLog log = new NodeLog(StartCheck.class);
 
     /** Failed reads are repeated for ten seconds. */
     private static final int READ_ATTEMPTS = 40;

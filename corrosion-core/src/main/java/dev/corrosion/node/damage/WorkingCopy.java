@@ -1,5 +1,6 @@
 package dev.corrosion.node.damage;
 
+import dev.corrosion.internal.NodeLog;
 import dev.corrosion.store.file.FileCheck;
 import dev.corrosion.store.sqlite.ConnectionFactory;
 import dev.corrosion.store.sqlite.SqlErrors;
@@ -10,13 +11,11 @@ import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** An open copy of a damaged database and its WAL. SQLite would change or delete the originals. */
 final class WorkingCopy implements AutoCloseable {
 
-    private static final Logger log = LoggerFactory.getLogger(WorkingCopy.class);
+    private static final NodeLog log = new NodeLog(WorkingCopy.class);
 
     private final Path file;
     private final Connection connection;

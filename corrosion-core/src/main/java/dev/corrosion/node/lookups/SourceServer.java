@@ -3,6 +3,7 @@ package dev.corrosion.node.lookups;
 import dev.corrosion.ActorId;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.crdt.replica.ChangeReader;
+import dev.corrosion.internal.NodeLog;
 import dev.corrosion.ledger.ActorVersions;
 import dev.corrosion.ledger.RangeSet;
 import dev.corrosion.node.replication.PriorityTables;
@@ -23,13 +24,11 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Answers the requests of followers. Its state is confined to its thread. */
 final class SourceServer {
 
-    private static final Logger log = LoggerFactory.getLogger(SourceServer.class);
+    private static final NodeLog log = new NodeLog(SourceServer.class);
 
     static final int MAX_FOLLOWERS = 8;
 

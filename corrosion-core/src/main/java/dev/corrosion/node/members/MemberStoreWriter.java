@@ -2,6 +2,7 @@ package dev.corrosion.node.members;
 
 import dev.corrosion.ActorId;
 import dev.corrosion.internal.FailureLog;
+import dev.corrosion.internal.NodeLog;
 import dev.corrosion.node.runtime.EventLoop;
 import dev.corrosion.protocol.membership.MemberRecord;
 import dev.corrosion.sql.MemberQueries;
@@ -19,8 +20,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.DoubleSupplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Applies membership changes to the {@link MemberRows}, and writes them to the {@link MemberStore}. One transaction is in progress
@@ -29,7 +28,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class MemberStoreWriter {
 
-    private static final Logger log = LoggerFactory.getLogger(MemberStoreWriter.class);
+    private static final NodeLog log = new NodeLog(MemberStoreWriter.class);
 
     private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
 
@@ -49,7 +48,7 @@ public final class MemberStoreWriter {
     private final DoubleSupplier health;
     private Map<ActorId, Entry> waiting = new LinkedHashMap<>();
     private boolean writing;
-    private final FailureLog failures = new FailureLog(log);
+    private final FailureLog failures = new FailureLog(log.target());
 
     /**
      * @param changed called on the writer thread after each commit

@@ -9,6 +9,7 @@ import dev.corrosion.Member;
 import dev.corrosion.SubscriptionOptions;
 import dev.corrosion.WriteResult;
 import dev.corrosion.feature.Payload;
+import dev.corrosion.internal.NodeLog;
 import dev.corrosion.ledger.Ledger;
 import dev.corrosion.node.runtime.EventLoop;
 import dev.corrosion.node.runtime.MemberView;
@@ -37,8 +38,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
@@ -48,7 +47,7 @@ import reactor.core.publisher.Mono;
  */
 public final class Acknowledgements {
 
-    private static final Logger log = LoggerFactory.getLogger(Acknowledgements.class);
+    private static final NodeLog log = new NodeLog(Acknowledgements.class);
 
     /** Members asked about one write. */
     static final int MAX_ASKED = 64;

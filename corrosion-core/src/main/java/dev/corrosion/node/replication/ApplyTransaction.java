@@ -13,6 +13,7 @@ import dev.corrosion.crdt.replica.Merges;
 import dev.corrosion.crdt.replica.ReplacedRow;
 import dev.corrosion.crdt.replica.SetMerge;
 import dev.corrosion.crdt.replica.SetMergeException;
+import dev.corrosion.internal.NodeLog;
 import dev.corrosion.ledger.ActorVersions;
 import dev.corrosion.ledger.Ledger;
 import dev.corrosion.ledger.PartialVersions;
@@ -33,13 +34,12 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /** One SQLite transaction that merges remote versions and enters them into the ledger. On the writer thread. */
 final class ApplyTransaction implements HoldBackQueue.Target {
 
-    private static final Logger log = LoggerFactory.getLogger(ApplyTransaction.class);
+    private static final NodeLog log = new NodeLog(ApplyTransaction.class);
 
     /** Commit time of a version in milliseconds since 1970, by the clock of its author. */
     record Authored(long millis, Timing path) {}
@@ -278,7 +278,7 @@ final class ApplyTransaction implements HoldBackQueue.Target {
                 Timing path = received.fetched() ? Timing.REPLICATION_FETCHED : Timing.REPLICATION_PUSHED;
                 authored.add(new Authored(Long.parseLong(at), path));
             } catch (NumberFormatException e) {
-                log.trace("A version has no commit time: {}", at);
+                log.log(Level.TRACE, "A version has no commit time: {}", at);
             }
         }
     }

@@ -1,10 +1,9 @@
 package dev.corrosion.node.replication;
 
+import dev.corrosion.internal.NodeLog;
 import java.util.Objects;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import reactor.core.scheduler.Schedulers;
 
 /**
@@ -15,7 +14,7 @@ import reactor.core.scheduler.Schedulers;
  */
 final class CallerContext {
 
-    private static final Logger log = LoggerFactory.getLogger(CallerContext.class);
+    private static final NodeLog log = new NodeLog(CallerContext.class);
 
     private @Nullable Runnable work;
     private final Runnable decorated =

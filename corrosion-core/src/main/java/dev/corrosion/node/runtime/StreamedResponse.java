@@ -1,5 +1,6 @@
 package dev.corrosion.node.runtime;
 
+import dev.corrosion.internal.NodeLog;
 import dev.corrosion.protocol.Wire;
 import dev.corrosion.protocol.message.Message;
 import dev.corrosion.transport.ExchangeResponder;
@@ -14,8 +15,6 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Response that consists of many frames. The executor reads a frame, the rate limiter delays it, and when the transport
@@ -23,7 +22,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class StreamedResponse {
 
-    private static final Logger log = LoggerFactory.getLogger(StreamedResponse.class);
+    private static final NodeLog log = new NodeLog(StreamedResponse.class);
 
     /** Time limit for sending one frame. */
     static final Duration SEND_TIMEOUT = Duration.ofSeconds(20);

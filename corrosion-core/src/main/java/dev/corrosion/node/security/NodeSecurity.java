@@ -7,6 +7,7 @@ import dev.corrosion.CorrosionOptions;
 import dev.corrosion.NodeCertificates;
 import dev.corrosion.NodeStatus;
 import dev.corrosion.Secrets;
+import dev.corrosion.internal.NodeLog;
 import dev.corrosion.node.runtime.Host;
 import dev.corrosion.node.runtime.NodeContext;
 import dev.corrosion.transport.Credentials;
@@ -29,8 +30,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Keeps the certificates, the {@link DevelopmentSecret} and the revocation list of a running node up to date: checks them periodically, and hands
@@ -38,7 +37,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class NodeSecurity implements AutoCloseable {
 
-    private static final Logger log = LoggerFactory.getLogger(NodeSecurity.class);
+    private static final NodeLog log = new NodeLog(NodeSecurity.class);
 
     private static final Duration INTERVAL = Duration.ofSeconds(CertificateSource.CHECK_SECONDS);
 

@@ -4,6 +4,7 @@ import dev.corrosion.Backup;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.internal.BackupChecksum;
 import dev.corrosion.internal.Directories;
+import dev.corrosion.internal.NodeLog;
 import dev.corrosion.node.runtime.Futures;
 import dev.corrosion.store.Database;
 import dev.corrosion.store.sqlite.CopyProgress;
@@ -17,15 +18,13 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Writes backups of the database while the node runs. A backup gets its final name when it is complete and verified.
  */
 public final class BackupWriter {
 
-    private static final Logger log = LoggerFactory.getLogger(BackupWriter.class);
+    private static final NodeLog log = new NodeLog(BackupWriter.class);
 
     private static final long MEGABYTE = 1_000_000;
 

@@ -7,6 +7,7 @@ import dev.corrosion.crdt.RowState.Cell;
 import dev.corrosion.crdt.Sql;
 import dev.corrosion.crdt.replica.StoredRow;
 import dev.corrosion.internal.FileMode;
+import dev.corrosion.internal.NodeLog;
 import dev.corrosion.sql.PlainSql;
 import dev.corrosion.sql.SqlNames;
 import dev.corrosion.sql.SqlTokenizer;
@@ -25,8 +26,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Writes the rows that the installation of a snapshot discards into a SQLite file, which {@code corrosion restore
@@ -37,7 +36,7 @@ import org.slf4j.LoggerFactory;
  */
 final class LeftOutFile implements LeftOutRows, AutoCloseable {
 
-    private static final Logger log = LoggerFactory.getLogger(LeftOutFile.class);
+    private static final NodeLog log = new NodeLog(LeftOutFile.class);
 
     private static final String META = "__corrosion_meta";
     private static final String PARKED = "__corrosion_parked";

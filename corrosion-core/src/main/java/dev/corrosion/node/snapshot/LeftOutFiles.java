@@ -6,6 +6,7 @@ import dev.corrosion.crdt.ReplicatedTable;
 import dev.corrosion.crdt.replica.ReplacedRow;
 import dev.corrosion.internal.BackupChecksum;
 import dev.corrosion.internal.Directories;
+import dev.corrosion.internal.NodeLog;
 import dev.corrosion.internal.Sha256;
 import dev.corrosion.internal.SlicedIo;
 import dev.corrosion.schema.TableOrigin;
@@ -28,8 +29,6 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Files beside the database with the rows that snapshots have left out. Only an operator deletes them. A file is named
@@ -37,7 +36,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class LeftOutFiles {
 
-    private static final Logger log = LoggerFactory.getLogger(LeftOutFiles.class);
+    private static final NodeLog log = new NodeLog(LeftOutFiles.class);
 
     /** With this many files, no snapshot is installed that would need another. */
     static final int MAX_FILES = 100;

@@ -11,6 +11,7 @@ import dev.corrosion.crdt.replica.ChangeReader;
 import dev.corrosion.crdt.replica.Replica;
 import dev.corrosion.crdt.replica.RowLookup;
 import dev.corrosion.crdt.replica.StoredRow;
+import dev.corrosion.internal.NodeLog;
 import dev.corrosion.ledger.ActorVersions;
 import dev.corrosion.ledger.Ledger;
 import dev.corrosion.ledger.RangeSet;
@@ -25,8 +26,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Copies the versions that this node has and a peer's snapshot lacks into the snapshot, whoever has written them. Runs
@@ -38,7 +37,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class LocalChangesTransfer implements AutoCloseable {
 
-    private static final Logger log = LoggerFactory.getLogger(LocalChangesTransfer.class);
+    private static final NodeLog log = new NodeLog(LocalChangesTransfer.class);
 
     private static final int PAGE_BYTES = 1 << 20;
 

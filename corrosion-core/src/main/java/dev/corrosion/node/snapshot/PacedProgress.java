@@ -1,5 +1,6 @@
 package dev.corrosion.node.snapshot;
 
+import dev.corrosion.internal.NodeLog;
 import dev.corrosion.store.sqlite.CopyProgress;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -8,8 +9,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Throttles the writing of a copy, so that the node keeps most of the processor and the disk. The thread sleeps twice
@@ -18,7 +17,7 @@ import org.slf4j.LoggerFactory;
  */
 final class PacedProgress implements CopyProgress, AutoCloseable {
 
-    private static final Logger log = LoggerFactory.getLogger(PacedProgress.class);
+    private static final NodeLog log = new NodeLog(PacedProgress.class);
 
     /** Work between two rests. */
     private static final long SLICE_NANOS = TimeUnit.MILLISECONDS.toNanos(1);

@@ -6,6 +6,7 @@ import dev.corrosion.crdt.PreviousIdentity;
 import dev.corrosion.crdt.replica.OwnActor;
 import dev.corrosion.crdt.replica.Replica;
 import dev.corrosion.crdt.replica.Tombstones;
+import dev.corrosion.internal.NodeLog;
 import dev.corrosion.ledger.ActorVersions;
 import dev.corrosion.ledger.Horizon;
 import dev.corrosion.ledger.Ledger;
@@ -20,8 +21,6 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Snapshot of a peer's database, opened in its own file and converted for this node. One thread at a time. */
 final class SnapshotDatabase implements AutoCloseable {
@@ -31,7 +30,7 @@ final class SnapshotDatabase implements AutoCloseable {
             + " AND name NOT LIKE '\\_\\_corrosion\\_%' ESCAPE '\\' AND name NOT LIKE 'sqlite\\_%' ESCAPE '\\'"
             + " AND name NOT IN (SELECT name FROM __corrosion_table)";
 
-    private static final Logger log = LoggerFactory.getLogger(SnapshotDatabase.class);
+    private static final NodeLog log = new NodeLog(SnapshotDatabase.class);
 
     private final Connection connection;
     private final Replica replica;

@@ -8,6 +8,7 @@ import dev.corrosion.crdt.replica.CheckpointCounts;
 import dev.corrosion.crdt.replica.OwnActor;
 import dev.corrosion.crdt.replica.Replica;
 import dev.corrosion.crdt.replica.Tombstones;
+import dev.corrosion.internal.NodeLog;
 import dev.corrosion.ledger.ActorVersions;
 import dev.corrosion.ledger.Horizon;
 import dev.corrosion.ledger.Ledger;
@@ -32,8 +33,6 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Replaces the content of the database with a snapshot, on the writer thread, after transferring the versions that
@@ -41,7 +40,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class SnapshotInstall implements WriteTask<LocalChangesTransfer.Result>, AutoCloseable {
 
-    private static final Logger log = LoggerFactory.getLogger(SnapshotInstall.class);
+    private static final NodeLog log = new NodeLog(SnapshotInstall.class);
 
     /** Updates everything in memory that depends on the content. */
     public interface Listener {

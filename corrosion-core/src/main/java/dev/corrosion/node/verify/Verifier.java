@@ -4,6 +4,7 @@ import dev.corrosion.ActorId;
 import dev.corrosion.CorrosionOptions;
 import dev.corrosion.NodeStatus;
 import dev.corrosion.crdt.RowKey;
+import dev.corrosion.internal.NodeLog;
 import dev.corrosion.node.runtime.MemberView;
 import dev.corrosion.node.runtime.NodeContext;
 import dev.corrosion.node.runtime.RateLimiter;
@@ -28,8 +29,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.random.RandomGenerator;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Verifies the replicated data: compares all tables with those of a random member at intervals. Rows that differ
@@ -37,7 +36,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class Verifier {
 
-    private static final Logger log = LoggerFactory.getLogger(Verifier.class);
+    private static final NodeLog log = new NodeLog(Verifier.class);
 
     /** Read rate of the verification. */
     static final long BYTES_PER_SECOND = 8L << 20;

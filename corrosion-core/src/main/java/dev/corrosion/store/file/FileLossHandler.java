@@ -1,5 +1,6 @@
 package dev.corrosion.store.file;
 
+import dev.corrosion.internal.NodeLog;
 import dev.corrosion.sql.PlainSql;
 import dev.corrosion.store.file.MainFile.State;
 import dev.corrosion.store.sqlite.DatabaseBackup;
@@ -14,8 +15,6 @@ import java.sql.SQLException;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Saves the data that the writer connection can still read when its files are lost, and explains what happened. Nothing
@@ -28,7 +27,7 @@ final class FileLossHandler {
 
     private static final long STEP_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
-    private static final Logger log = LoggerFactory.getLogger(FileLossHandler.class);
+    private static final NodeLog log = new NodeLog(FileLossHandler.class);
 
     private FileLossHandler() {}
 

@@ -1,5 +1,6 @@
 package dev.corrosion.store.file;
 
+import dev.corrosion.internal.NodeLog;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -7,8 +8,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * File that SQLite keeps open and another program may delete. A second name (hard link) allows to restore the first
@@ -16,7 +15,7 @@ import org.slf4j.LoggerFactory;
  */
 final class LinkedFile implements AutoCloseable {
 
-    private static final Logger log = LoggerFactory.getLogger(LinkedFile.class);
+    private static final NodeLog log = new NodeLog(LinkedFile.class);
 
     private final Path file;
     private final Path link;

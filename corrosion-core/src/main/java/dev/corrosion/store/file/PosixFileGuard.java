@@ -1,5 +1,6 @@
 package dev.corrosion.store.file;
 
+import dev.corrosion.internal.NodeLog;
 import dev.corrosion.internal.Pool;
 import dev.corrosion.internal.Quietly;
 import dev.corrosion.internal.Ticks;
@@ -18,8 +19,6 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import reactor.core.Disposable;
 import reactor.core.Disposables;
 
@@ -59,7 +58,7 @@ final class PosixFileGuard implements FileGuard {
 
     private static final int MAX_ATTEMPTS = 20;
 
-    private static final Logger log = LoggerFactory.getLogger(PosixFileGuard.class);
+    private static final NodeLog log = new NodeLog(PosixFileGuard.class);
 
     private final Path file;
     private final DatabaseLock nodeLock;

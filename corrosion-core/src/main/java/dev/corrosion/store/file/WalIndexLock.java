@@ -1,5 +1,6 @@
 package dev.corrosion.store.file;
 
+import dev.corrosion.internal.NodeLog;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
@@ -11,8 +12,6 @@ import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Keeps SQLite's lock on the index of the WAL (the {@code -shm} file), which marks it as in use. A program that finds
@@ -33,7 +32,7 @@ final class WalIndexLock implements AutoCloseable {
     /** End of the line of the lock, which Linux merges with the locks of readers on the bytes before. */
     private static final String HELD = " " + BYTE + "\n";
 
-    private static final Logger log = LoggerFactory.getLogger(WalIndexLock.class);
+    private static final NodeLog log = new NodeLog(WalIndexLock.class);
 
     private final FileChannel channel;
     private final List<Path> descriptions;

@@ -1,5 +1,6 @@
 package dev.corrosion.store.file;
 
+import dev.corrosion.internal.NodeLog;
 import dev.corrosion.internal.Pool;
 import dev.corrosion.internal.Ticks;
 import dev.corrosion.store.file.MainFile.State;
@@ -9,8 +10,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.sql.Connection;
 import java.time.Duration;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import reactor.core.Disposable;
 import reactor.core.Disposables;
 
@@ -20,7 +19,7 @@ import reactor.core.Disposables;
  */
 final class WindowsFileGuard implements FileGuard {
 
-    private static final Logger log = LoggerFactory.getLogger(WindowsFileGuard.class);
+    private static final NodeLog log = new NodeLog(WindowsFileGuard.class);
 
     private final Path file;
     private final FileChannel channel;

@@ -1,5 +1,6 @@
 package dev.corrosion.store.sqlite;
 
+import dev.corrosion.internal.NodeLog;
 import dev.corrosion.sql.PlainSql;
 import dev.corrosion.sql.SqlNames;
 import java.io.File;
@@ -11,8 +12,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Chooses the directory of SQLite's temporary files, which hold rollback data of statements and large sorts. SQLite
@@ -22,7 +21,7 @@ import org.slf4j.LoggerFactory;
  */
 final class TemporaryFiles {
 
-    private static final Logger log = LoggerFactory.getLogger(TemporaryFiles.class);
+    private static final NodeLog log = new NodeLog(TemporaryFiles.class);
 
     private TemporaryFiles() {}
 

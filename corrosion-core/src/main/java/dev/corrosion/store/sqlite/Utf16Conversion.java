@@ -6,6 +6,7 @@ import static dev.corrosion.sql.SqlNames.quote;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.internal.Directories;
 import dev.corrosion.internal.FileMode;
+import dev.corrosion.internal.NodeLog;
 import dev.corrosion.sql.PlainSql;
 import dev.corrosion.sql.SqlNames;
 import dev.corrosion.sql.TableColumn;
@@ -20,8 +21,6 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.sqlite.SQLiteConfig;
 
 /**
@@ -31,7 +30,7 @@ import org.sqlite.SQLiteConfig;
  */
 final class Utf16Conversion {
 
-    private static final Logger log = LoggerFactory.getLogger(Utf16Conversion.class);
+    private static final NodeLog log = new NodeLog(Utf16Conversion.class);
 
     /** Pragmas that are copied unchanged. */
     private static final List<String> SETTINGS = List.of("page_size", "auto_vacuum", "user_version", "application_id");

@@ -2,10 +2,10 @@ package dev.corrosion.subscription.journal;
 
 import dev.corrosion.CorrosionException;
 import dev.corrosion.SubscriptionLimits;
+import dev.corrosion.internal.LogContext;
+import dev.corrosion.internal.NodeLog;
 import java.nio.file.Files;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Holds the journal of a node, which is opened when it is first needed, and again after its file has failed.
@@ -13,10 +13,13 @@ import org.slf4j.LoggerFactory;
  */
 public final class JournalHolder implements AutoCloseable {
 
-    private static final Logger log = LoggerFactory.getLogger(JournalHolder.class);
+    private static final NodeLog log = new NodeLog(JournalHolder.class);
 
     private final JournalSettings setting;
     private final SubscriptionLimits limits;
+
+    /** For the threads of the journal, which any subscriber may open. */
+    private final LogContext logContext = LogContext.current();
 
     /** Guarded by this. */
     private @Nullable Journal open;
@@ -54,7 +57,7 @@ public final class JournalHolder implements AutoCloseable {
             known = null;
         }
         if (known == null) {
-            known = Journal.open(setting, limits);
+            known = logContext.call(() -> Journal.open(setting, limits));
             open = known;
         }
         return known;

@@ -1,5 +1,6 @@
 package dev.corrosion.transport.identity;
 
+import dev.corrosion.internal.NodeLog;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -23,8 +24,6 @@ import javax.crypto.AEADBadTagException;
 import javax.crypto.Cipher;
 import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Keeps the key that was derived from the cluster secret, because deriving it takes a second of processor time at each start.
@@ -33,7 +32,7 @@ import org.slf4j.LoggerFactory;
  */
 final class DerivedKeyFile {
 
-    private static final Logger log = LoggerFactory.getLogger(DerivedKeyFile.class);
+    private static final NodeLog log = new NodeLog(DerivedKeyFile.class);
 
     /** Enough to slow guesses down, and few enough not to delay the start. */
     private static final int ITERATIONS = 10_000;

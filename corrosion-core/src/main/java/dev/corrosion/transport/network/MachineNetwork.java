@@ -1,6 +1,7 @@
 package dev.corrosion.transport.network;
 
 import dev.corrosion.internal.ActiveInterfaces;
+import dev.corrosion.internal.NodeLog;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -14,13 +15,11 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The network of the machine on which this process runs. */
 public final class MachineNetwork implements LocalNetwork {
 
-    private static final Logger log = LoggerFactory.getLogger(MachineNetwork.class);
+    private static final NodeLog log = new NodeLog(MachineNetwork.class);
 
     /** The port is irrelevant, since nothing is sent. This one is reserved for data to be discarded. */
     private static final int DISCARD_PORT = 9;

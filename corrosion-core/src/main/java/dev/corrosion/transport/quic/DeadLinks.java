@@ -1,5 +1,6 @@
 package dev.corrosion.transport.quic;
 
+import dev.corrosion.internal.NodeLog;
 import dev.corrosion.transport.Contact;
 import dev.corrosion.transport.quic.socket.Probes;
 import io.netty.channel.EventLoop;
@@ -7,8 +8,6 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Finds the links that get no answer although their peer is reachable, as after a NAT has changed a source port. The old link stays in use
@@ -28,7 +27,7 @@ final class DeadLinks {
     /** Time for which a link may be silent after a later one has opened, in addition to twice the time of that handshake. */
     private static final Duration PATIENCE = Duration.ofSeconds(1);
 
-    private static final Logger log = LoggerFactory.getLogger(DeadLinks.class);
+    private static final NodeLog log = new NodeLog(DeadLinks.class);
 
     private record Replacement(Route route, QuicLink link, BooleanSupplier isSilent) {}
 

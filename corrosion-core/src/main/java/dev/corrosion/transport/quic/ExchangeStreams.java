@@ -1,5 +1,6 @@
 package dev.corrosion.transport.quic;
 
+import dev.corrosion.internal.NodeLog;
 import dev.corrosion.transport.ExchangeHandler;
 import dev.corrosion.transport.Peer;
 import dev.corrosion.transport.Transport;
@@ -18,13 +19,11 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The exchanges of a link in both directions, each on a separate stream. Event loop only. */
 final class ExchangeStreams {
 
-    private static final Logger log = LoggerFactory.getLogger(ExchangeStreams.class);
+    private static final NodeLog log = new NodeLog(ExchangeStreams.class);
 
     /**
      * Allowed incoming exchanges for each outgoing one. The requester's stream closes slightly earlier than the

@@ -1,18 +1,17 @@
 package dev.corrosion.transport.quic;
 
 import dev.corrosion.internal.Errors;
+import dev.corrosion.internal.NodeLog;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.codec.quic.QuicConnectionCloseEvent;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Passes events of a QUIC connection to its link. */
 final class LinkEvents extends ChannelInboundHandlerAdapter {
 
-    private static final Logger log = LoggerFactory.getLogger(LinkEvents.class);
+    private static final NodeLog log = new NodeLog(LinkEvents.class);
 
     private final QuicLink link;
 

@@ -1,6 +1,7 @@
 package dev.corrosion.transport.quic;
 
 import dev.corrosion.internal.Errors;
+import dev.corrosion.internal.NodeLog;
 import dev.corrosion.internal.Ticks;
 import dev.corrosion.transport.Peer;
 import dev.corrosion.transport.quic.socket.ChannelOperations;
@@ -17,8 +18,6 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Measures the round trip of a link, and finds out whether the peer still answers on it. Event loop only. */
 final class LinkMonitor {
@@ -29,7 +28,7 @@ final class LinkMonitor {
     /** Time after which a silent peer is considered lost, as a multiple of the connect timeout. */
     private static final int SILENCE_PER_CONNECT_TIMEOUT = 2;
 
-    private static final Logger log = LoggerFactory.getLogger(LinkMonitor.class);
+    private static final NodeLog log = new NodeLog(LinkMonitor.class);
 
     private final LocalNode node;
     private final QuicChannel channel;

@@ -2,6 +2,7 @@ package dev.corrosion.transport.quic;
 
 import dev.corrosion.ActorId;
 import dev.corrosion.feature.Software;
+import dev.corrosion.internal.NodeLog;
 import dev.corrosion.transport.ExchangeHandler;
 import dev.corrosion.transport.Peer;
 import dev.corrosion.transport.Transport;
@@ -41,8 +42,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A connection to a peer. It is ready when both sides have received a greeting, since a connection that the peer is
@@ -56,7 +55,7 @@ final class QuicLink implements FrameSink {
     /** Maximum number of datagrams kept that arrived before the greeting. */
     private static final int MAX_EARLY_DATAGRAMS = 16;
 
-    private static final Logger log = LoggerFactory.getLogger(QuicLink.class);
+    private static final NodeLog log = new NodeLog(QuicLink.class);
 
     /** Maximum time for which a replaced link stays open for its exchanges. A snapshot may take minutes. */
     static final Duration RETIREMENT = Duration.ofMinutes(5);

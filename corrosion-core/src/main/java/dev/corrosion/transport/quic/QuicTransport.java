@@ -5,6 +5,7 @@ import dev.corrosion.CorrosionException;
 import dev.corrosion.NodeStatus;
 import dev.corrosion.feature.Payload;
 import dev.corrosion.internal.NettyLoops;
+import dev.corrosion.internal.NodeLog;
 import dev.corrosion.internal.Threads;
 import dev.corrosion.transport.Contact;
 import dev.corrosion.transport.ExchangeHandler;
@@ -41,8 +42,6 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Transport over QUIC: one connection for each pair of nodes if possible, one frame stream in each direction, one
@@ -58,7 +57,7 @@ public final class QuicTransport implements Transport {
     /** Maximum time to wait for queued messages when closing. */
     private static final long CLOSE_TIMEOUT_MILLIS = 1_000;
 
-    private static final Logger log = LoggerFactory.getLogger(QuicTransport.class);
+    private static final NodeLog log = new NodeLog(QuicTransport.class);
 
     private final QuicOptions options;
     private final QuicContexts contexts;

@@ -1,15 +1,14 @@
 package dev.corrosion.transport.quic;
 
 import dev.corrosion.internal.Errors;
+import dev.corrosion.internal.NodeLog;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Logs errors of a stream that is only written. The writer is notified by its futures. */
 final class StreamErrors extends ChannelInboundHandlerAdapter {
 
-    private static final Logger log = LoggerFactory.getLogger(StreamErrors.class);
+    private static final NodeLog log = new NodeLog(StreamErrors.class);
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {

@@ -4,6 +4,7 @@ import dev.corrosion.CertificateSource;
 import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionOptions;
 import dev.corrosion.SchemaPlan;
+import dev.corrosion.internal.LogContext;
 import dev.corrosion.internal.OpeningException;
 import dev.corrosion.internal.Pool;
 import dev.corrosion.named.DatabaseLayout;
@@ -155,7 +156,7 @@ final class NamedDatabases implements AutoCloseable {
 
     private static Corrosion open(String name, Supplier<Corrosion> opener) {
         try {
-            return opener.get();
+            return LogContext.of(name).call(opener);
         } catch (OpeningException e) {
             if (e.reason() != OpeningException.Reason.CERTIFICATES) {
                 throw e;

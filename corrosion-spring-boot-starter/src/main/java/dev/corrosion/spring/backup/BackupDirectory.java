@@ -2,6 +2,7 @@ package dev.corrosion.spring.backup;
 
 import dev.corrosion.CorrosionException;
 import dev.corrosion.internal.LockFile;
+import dev.corrosion.internal.NodeLog;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -21,13 +22,11 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Directory with backups, whose names contain their time. Several nodes may share it. */
 final class BackupDirectory {
 
-    private static final Logger log = LoggerFactory.getLogger(BackupDirectory.class);
+    private static final NodeLog log = new NodeLog(BackupDirectory.class);
 
     private static final DateTimeFormatter NAME =
             DateTimeFormatter.ofPattern("'corrosion-'uuuu-MM-dd'T'HH-mm-ss'Z.db'", Locale.ROOT);

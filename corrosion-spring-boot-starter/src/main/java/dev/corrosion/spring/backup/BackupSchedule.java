@@ -9,6 +9,7 @@ import dev.corrosion.internal.DiskWait;
 import dev.corrosion.internal.Errors;
 import dev.corrosion.internal.FileMode;
 import dev.corrosion.internal.NodeInternals;
+import dev.corrosion.internal.NodeLog;
 import dev.corrosion.internal.Threads;
 import dev.corrosion.node.NodeProvider;
 import dev.corrosion.spring.internal.NodeFollower;
@@ -26,8 +27,6 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.scheduling.support.CronExpression;
 
 /**
@@ -37,7 +36,7 @@ import org.springframework.scheduling.support.CronExpression;
  */
 public final class BackupSchedule implements NodeFollower {
 
-    private static final Logger log = LoggerFactory.getLogger(BackupSchedule.class);
+    private static final NodeLog log = new NodeLog(BackupSchedule.class);
 
     /** Time until the next attempt if a backup is due and could not be made, and maximum time between two checks. */
     private static final Duration RETRY = Duration.ofMinutes(5);

@@ -15,7 +15,7 @@ final class EventLoopThreads extends DefaultThreadFactory {
 
     @Override
     protected Thread newThread(Runnable task, String name) {
-        return new FastThreadLocalThread(threadGroup, task, name) {
+        return new FastThreadLocalThread(threadGroup, LogContext.inherited(task), name) {
             @Override
             public boolean permitBlockingCalls() {
                 return true;

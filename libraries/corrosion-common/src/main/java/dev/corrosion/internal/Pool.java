@@ -32,6 +32,9 @@ public final class Pool extends AbstractExecutorService {
     private static final Executor SUPPLY = new ThreadPoolExecutor(
             0, Integer.MAX_VALUE, IDLE_SECONDS, TimeUnit.SECONDS, new SynchronousQueue<>(), Threads.shared(IDLE));
 
+    /** Created in advance, for a full heap. */
+    private static final Consumer<LogContext> ENTER = LogContext::enter;
+
     private static final Pool TASKS = growing("corrosion-tasks", failure -> {});
     private static final Scheduler ELASTIC = TASKS.asScheduler();
 
@@ -40,6 +43,7 @@ public final class Pool extends AbstractExecutorService {
     private final int threads;
     private final long maxTasks;
     private final Consumer<Throwable> onFailure;
+    private final LogContext logContext;
     private final CountDownLatch terminated = new CountDownLatch(1);
 
     // Guarded by this.
@@ -77,6 +81,11 @@ public final class Pool extends AbstractExecutorService {
             Consumer<Throwable> onFailure,
             @Nullable BlockedThreads blocked) {
         this.blocked = blocked;
+        if (supply instanceof Pool parent) {
+            this.logContext = parent.logContext;
+        } else { // code of the application may use any database
+            this.logContext = blocked == null ? LogContext.current() : LogContext.NONE;
+        }
         this.onFailure = onFailure;
         this.supply = supply;
         this.name = name;
@@ -212,6 +221,7 @@ public final class Pool extends AbstractExecutorService {
         String formerName = thread.getName();
         thread.setName(name);
         thread.setContextClassLoader(loader);
+        Errors.insist(ENTER, logContext);
         for (Runnable task = next(thread); task != null; task = next(thread)) {
             try {
                 task.run();

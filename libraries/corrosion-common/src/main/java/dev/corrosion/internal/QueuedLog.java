@@ -8,7 +8,6 @@ import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.slf4j.MDC;
 import org.slf4j.event.Level;
 import org.slf4j.helpers.MessageFormatter;
@@ -17,7 +16,7 @@ import org.slf4j.helpers.MessageFormatter;
  * A logger that does not wait for the log. For event loops, holders of locks, and reports about the disk. A line keeps its pattern and
  * arguments, and with Logback its caller, since error trackers group by these.
  */
-public record QueuedLog(Logger target) {
+public final class QueuedLog extends NodeLog {
 
     public static final LogQueue LINES = new LogQueue();
 
@@ -27,44 +26,28 @@ public record QueuedLog(Logger target) {
             Set.of(String.class, Boolean.class, Integer.class, Long.class, Double.class, Duration.class, Instant.class);
 
     public QueuedLog(Class<?> owner) {
-        this(LoggerFactory.getLogger(owner));
+        super(owner);
     }
 
-    public void debug(String format, @Nullable Object... arguments) {
-        log(Level.DEBUG, format, arguments);
+    public QueuedLog(Logger target) {
+        super(target);
     }
 
-    public void info(String format, @Nullable Object... arguments) {
-        log(Level.INFO, format, arguments);
-    }
-
-    public void warn(String format, @Nullable Object... arguments) {
-        log(Level.WARN, format, arguments);
-    }
-
-    public void error(String format, @Nullable Object... arguments) {
-        log(Level.ERROR, format, arguments);
-    }
-
-    public void log(Level level, String format, @Nullable Object... arguments) {
-        if (target.isEnabledForLevel(level)) {
-            Throwable cause = MessageFormatter.getThrowableCandidate(arguments);
-            @Nullable Object[] values = Arrays.stream(arguments, 0, arguments.length - (cause == null ? 0 : 1))
-                    .map(QueuedLog::frozen)
-                    .toArray();
-            StackTraceElement caller = target.getClass().getName().equals(LOGBACK) ? caller() : null;
-            Map<String, String> context = context();
-            LINES.execute(() -> {
-                Map<String, String> former = context();
-                MDC.setContextMap(context);
-                if (caller == null) {
-                    target.atLevel(level).setCause(cause).log(format, values);
-                } else {
-                    LogbackLine.write(target, level, format, values, cause, caller);
-                }
-                MDC.setContextMap(former);
-            });
-        }
+    @Override
+    void write(Level level, String format, @Nullable Object[] arguments, @Nullable Throwable cause) {
+        @Nullable Object[] values = Arrays.stream(arguments).map(QueuedLog::frozen).toArray();
+        StackTraceElement caller = target().getClass().getName().equals(LOGBACK) ? caller() : null;
+        Map<String, String> context = context();
+        LINES.execute(() -> {
+            Map<String, String> former = context();
+            MDC.setContextMap(context);
+            if (caller == null) {
+                super.write(level, format, values, cause);
+            } else {
+                LogbackLine.write(target(), level, format, values, cause, caller);
+            }
+            MDC.setContextMap(former);
+        });
     }
 
     /** Returns an argument that is known to be immutable, or else its present text, since it may change before the line is written. */

@@ -27,7 +27,7 @@ public final class Threads {
 
     /** Returns a thread that has not been started. */
     public static Thread daemon(String name, Runnable task) {
-        return daemon(new Thread(task, name));
+        return daemon(new Thread(LogContext.inherited(task), name));
     }
 
     /** Gives a thread that has not been started the settings of the others. */

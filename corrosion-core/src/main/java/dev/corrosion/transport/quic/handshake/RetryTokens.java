@@ -1,5 +1,6 @@
 package dev.corrosion.transport.quic.handshake;
 
+import dev.corrosion.internal.NodeLog;
 import io.netty.buffer.ByteBuf;
 import io.netty.handler.codec.quic.Quic;
 import io.netty.handler.codec.quic.QuicTokenHandler;
@@ -13,8 +14,6 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Issues tokens with which clients prove that they receive packets at their source address (RFC 9000 section 8.1.2), so
@@ -27,7 +26,7 @@ public final class RetryTokens implements QuicTokenHandler {
 
     public static final int KEY_BYTES = 32;
 
-    private static final Logger log = LoggerFactory.getLogger(RetryTokens.class);
+    private static final NodeLog log = new NodeLog(RetryTokens.class);
 
     private static final String ALGORITHM = "HmacSHA256";
     private static final int TIME_BYTES = Integer.BYTES;

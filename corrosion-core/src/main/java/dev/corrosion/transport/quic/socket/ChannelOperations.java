@@ -1,6 +1,7 @@
 package dev.corrosion.transport.quic.socket;
 
 import dev.corrosion.internal.NettyLoops;
+import dev.corrosion.internal.NodeLog;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelOption;
 import io.netty.handler.codec.quic.QuicChannel;
@@ -8,13 +9,11 @@ import io.netty.handler.codec.quic.QuicStreamChannel;
 import io.netty.handler.codec.quic.QuicStreamType;
 import io.netty.util.AttributeKey;
 import io.netty.util.concurrent.Future;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Asynchronous operations on channels. */
 public final class ChannelOperations {
 
-    private static final Logger log = LoggerFactory.getLogger(ChannelOperations.class);
+    private static final NodeLog log = new NodeLog(ChannelOperations.class);
 
     private static final AttributeKey<Boolean> RESET = AttributeKey.valueOf(ChannelOperations.class, "reset");
 

@@ -1,5 +1,6 @@
 package dev.corrosion.spring.autoconfigure.databases;
 
+import dev.corrosion.internal.LogContext;
 import dev.corrosion.spring.CorrosionDatabases;
 import dev.corrosion.spring.backup.BackupProperties;
 import dev.corrosion.spring.backup.BackupSchedule;
@@ -31,7 +32,7 @@ public final class DatabaseBackups implements NodeFollower {
 
     @Override
     public void start() {
-        schedules.values().forEach(BackupSchedule::start);
+        schedules.forEach((name, schedule) -> LogContext.of(name).run(schedule::start));
     }
 
     @Override
