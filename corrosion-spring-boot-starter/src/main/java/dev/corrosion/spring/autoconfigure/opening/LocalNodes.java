@@ -160,8 +160,7 @@ final class LocalNodes implements SeedRegistry {
         synchronized (PROCESS) {
             try {
                 ownership.requireOwn(file);
-                // Earlier versions have no gate.
-                Path other = Files.exists(gate(file)) ? databaseIfLocked(gate(file)) : null;
+                Path other = databaseIfLocked(gate(file));
                 other = other != null ? other : databaseIfLocked(file);
                 if (other == null) {
                     delete(file);
