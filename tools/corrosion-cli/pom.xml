@@ -43,6 +43,12 @@
       <version>${pebble.version}</version>
     </dependency>
     <dependency>
+      <!-- The byte-order mark of a file, for import. -->
+      <groupId>commons-io</groupId>
+      <artifactId>commons-io</artifactId>
+      <version>${commons-io.version}</version>
+    </dependency>
+    <dependency>
       <groupId>org.yaml</groupId>
       <artifactId>snakeyaml</artifactId>
     </dependency>

@@ -18,6 +18,7 @@
       <outputDirectory>lib/cli</outputDirectory>
       <includes>
         <include>dev.corrosion:corrosion-cli</include>
+        <include>commons-io:commons-io</include>
         <include>info.picocli:picocli</include>
         <include>io.pebbletemplates:pebble</include>
         <include>org.unbescape:unbescape</include>
@@ -30,6 +31,7 @@
       <excludes>
         <exclude>dev.corrosion:corrosion-agent</exclude>
         <exclude>dev.corrosion:corrosion-cli</exclude>
+        <exclude>commons-io:commons-io</exclude>
         <exclude>info.picocli:picocli</exclude>
         <exclude>io.pebbletemplates:pebble</exclude>
         <exclude>org.unbescape:unbescape</exclude>

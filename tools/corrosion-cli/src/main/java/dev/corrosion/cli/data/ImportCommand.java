@@ -4,7 +4,6 @@ import dev.corrosion.CorrosionException;
 import dev.corrosion.cli.support.AgentCommand;
 import dev.corrosion.cli.support.ProgressBar;
 import dev.corrosion.client.CorrosionClient;
-import java.io.BufferedInputStream;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -16,11 +15,10 @@ import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.HexFormat;
-import java.util.Objects;
-import java.util.Set;
+import org.apache.commons.io.ByteOrderMark;
+import org.apache.commons.io.Charsets;
+import org.apache.commons.io.input.BOMInputStream;
 import org.jspecify.annotations.Nullable;
-import org.yaml.snakeyaml.reader.UnicodeReader;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -39,9 +37,6 @@ public final class ImportCommand extends AgentCommand {
     /** Bytes of a pipe that are kept in memory, so that they can be checked before the first write. */
     private static final int MAX_KEPT = 16 << 20;
 
-    /** The first two bytes of the byte-order marks of UTF-8 and UTF-16. */
-    private static final Set<String> MARKS = Set.of("efbb", "fffe", "feff");
-
     @Parameters(index = "0", paramLabel = "TABLE", description = "Table to write to.")
     private String table = "";
 
@@ -52,7 +47,7 @@ public final class ImportCommand extends AgentCommand {
             names = "--encoding",
             paramLabel = "NAME",
             description = "Encoding of a file that is not UTF-8 and has no byte-order" + " mark, such as windows-1252.")
-    private @Nullable Charset encoding;
+    private Charset encoding = StandardCharsets.UTF_8;
 
     @Option(
             names = "--decimal",
@@ -101,7 +96,7 @@ public final class ImportCommand extends AgentCommand {
         } catch (CorrosionException | CharacterCodingException e) {
             String problem = e instanceof CorrosionException
                     ? e.getMessage()
-                    : data.name + " is not " + Objects.requireNonNullElse(encoding, StandardCharsets.UTF_8)
+                    : data.name + " is not " + encoding
                             + ": save it as UTF-8, or name its encoding with --encoding";
             throw new CorrosionException(problem + ". " + batches.written() + " rows before it were imported", e);
         }
@@ -112,11 +107,12 @@ public final class ImportCommand extends AgentCommand {
 
     /** The option applies only to a file without a byte-order mark, since a script may give it for all its files. */
     private Reader text(InputStream file) throws IOException {
-        InputStream in = new BufferedInputStream(file);
-        in.mark(2);
-        boolean marked = MARKS.contains(HexFormat.of().formatHex(in.readNBytes(2)));
-        in.reset();
-        return encoding == null || marked ? new UnicodeReader(in) : new InputStreamReader(in, encoding.newDecoder());
+        BOMInputStream in = BOMInputStream.builder()
+                .setInputStream(file)
+                .setByteOrderMarks(ByteOrderMark.UTF_8, ByteOrderMark.UTF_16LE, ByteOrderMark.UTF_16BE)
+                .get();
+        Charset charset = Charsets.toCharset(in.getBOMCharsetName(), encoding);
+        return new InputStreamReader(in, charset.newDecoder());
     }
 
     /** Reads all rows without writing them, and returns their number. */
