@@ -5,6 +5,9 @@ import dev.corrosion.CorrosionException;
 import dev.corrosion.SubscriptionLagException;
 import dev.corrosion.SubscriptionLostException;
 import dev.corrosion.WriteException;
+import dev.corrosion.internal.access.LacksScopeReadException;
+import dev.corrosion.internal.access.RefusedException;
+import dev.corrosion.internal.access.Scope;
 import java.sql.SQLException;
 import org.jspecify.annotations.Nullable;
 
@@ -14,9 +17,10 @@ import org.jspecify.annotations.Nullable;
  * @param statement index of the failed statement of a transaction; -1 if there is none
  * @param sqlMessage message of the database; null if the error is not from there
  * @param sqlCode extended result code of SQLite
+ * @param code null from agents of release 3269f15c
  */
 public record Failure(
-        Kind kind, String message, int statement, @Nullable String sqlMessage, int sqlCode) {
+        Kind kind, String message, int statement, @Nullable String sqlMessage, int sqlCode, @Nullable Code code) {
 
     /** Kind of an error. */
     public enum Kind {
@@ -32,6 +36,12 @@ public record Failure(
         OTHER
     }
 
+    /** What sets an error apart within its kind. Clients of release 3269f15c skip it, but fail on a kind that they do not know. */
+    public enum Code {
+        NONE,
+        LACKS_SCOPE_READ
+    }
+
     /** Describes an exception. */
     public static Failure of(Throwable error) {
         Kind kind = error instanceof WriteException
@@ -42,17 +52,19 @@ public record Failure(
                                 ? Kind.LAG
                                 : error instanceof SubscriptionLostException ? Kind.LOST : Kind.OTHER;
         SQLException sql = error.getCause() instanceof SQLException cause ? cause : null;
+        boolean lacksRead = error instanceof RefusedException refusal && refusal.lacks(Scope.READ);
         return new Failure(
                 kind,
                 String.valueOf(error.getMessage()),
                 error instanceof WriteException write ? write.statementIndex() : -1,
                 sql == null ? null : String.valueOf(sql.getMessage()),
-                sql == null ? 0 : sql.getErrorCode());
+                sql == null ? 0 : sql.getErrorCode(),
+                lacksRead ? Code.LACKS_SCOPE_READ : Code.NONE);
     }
 
     /** Creates a failure without details. */
     public static Failure of(Kind kind, String message) {
-        return new Failure(kind, message, -1, null, 0);
+        return new Failure(kind, message, -1, null, 0, Code.NONE);
     }
 
     /** Returns the exception for the caller. */
@@ -63,7 +75,12 @@ public record Failure(
             case AWAIT_TIMEOUT -> new AwaitTimeoutException(message);
             case LAG -> new SubscriptionLagException(message);
             case LOST -> new SubscriptionLostException(message);
-            case OTHER -> new CorrosionException(message, cause);
+            case OTHER ->
+                lacksScopeRead() ? new LacksScopeReadException(message) : new CorrosionException(message, cause);
         };
+    }
+
+    private boolean lacksScopeRead() {
+        return code == null ? message.contains(" lacks the scope read") : code == Code.LACKS_SCOPE_READ;
     }
 }

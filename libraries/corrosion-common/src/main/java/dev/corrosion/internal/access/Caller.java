@@ -15,6 +15,8 @@ import java.util.stream.Stream;
 public record Caller(String name, Set<Scope> scopes, Set<String> tables) {
 
     private static final String ALL = "*";
+
+    /** The command line of release 3269f15c recognizes a token that may not read by this text. */
     static final String LACKS_SCOPE = " lacks the scope ";
 
     /** Client with all permissions, for requests that need no token. */
@@ -85,23 +87,15 @@ public record Caller(String name, Set<Scope> scopes, Set<String> tables) {
     public void require(Scope scope) {
         if (!has(scope)) {
             String missing = scope == Scope.READ ? "read" : "write";
-            throw RefusedException.forbidden(
-                    name.isEmpty()
-                            ? "clients without a token may not " + missing + " here: use a token with the scope "
-                                    + missing + ", or log in as a user who may"
-                            : "token " + name + LACKS_SCOPE + missing);
+            if (name.isEmpty()) {
+                throw RefusedException.forbidden("clients without a token may not " + missing
+                        + " here: use a token with the scope " + missing + ", or log in as a user who may");
+            }
+            throw RefusedException.lacking(scope, "token " + name + LACKS_SCOPE + missing);
         }
     }
 
-    /**
-     * Recognizes the refusal of a token that may not read, by its text. Released agents send nothing else that tells it from
-     * other errors, so the text must stay as it is.
-     */
-    public static boolean lacksScopeRead(Throwable failure) {
-        return String.valueOf(failure.getMessage()).contains(LACKS_SCOPE + "read");
-    }
-
-    /** Recognizes the refusal of {@link #OTHER_USER} by its text, since a session has no codes for errors. */
+    /** Recognizes the refusal of {@link #OTHER_USER} by its text, which is all that a finding of the diagnosis keeps. */
     public static boolean refusesOtherUser(String message) {
         return message.contains(ONLY_DISCOVERY);
     }

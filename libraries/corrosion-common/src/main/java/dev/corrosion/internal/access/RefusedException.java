@@ -14,6 +14,7 @@ public final class RefusedException extends RuntimeException {
     }
 
     private final Reason reason;
+    private @Nullable Scope lacked;
 
     RefusedException(Reason reason, String message, @Nullable Throwable cause) {
         // without a stack trace, which would be costly: clients can cause this exception at any rate
@@ -25,8 +26,18 @@ public final class RefusedException extends RuntimeException {
         return new RefusedException(Reason.FORBIDDEN, message, null);
     }
 
+    static RefusedException lacking(Scope scope, String message) {
+        RefusedException refusal = forbidden(message);
+        refusal.lacked = scope;
+        return refusal;
+    }
+
     static RefusedException invalid(String message) {
         return new RefusedException(Reason.INVALID, message, null);
+    }
+
+    public boolean lacks(Scope scope) {
+        return lacked == scope;
     }
 
     public Reason reason() {

@@ -9,7 +9,7 @@ import dev.corrosion.cli.config.ConfigLayout.Source;
 import dev.corrosion.cli.support.AgentCommand;
 import dev.corrosion.cli.support.Terminal;
 import dev.corrosion.client.CorrosionClient;
-import dev.corrosion.internal.access.Caller;
+import dev.corrosion.internal.access.LacksScopeReadException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -65,8 +65,8 @@ final class ConfigImportCommand extends AgentCommand {
         Map<RowKey, Row> present;
         try {
             present = present(client);
-        } catch (CorrosionException e) {
-            if (dryRun || prunes || !Caller.lacksScopeRead(e)) {
+        } catch (LacksScopeReadException e) {
+            if (dryRun || prunes) {
                 throw e;
             }
             write(client, removalsWithoutReading(layout, wanted), wanted);

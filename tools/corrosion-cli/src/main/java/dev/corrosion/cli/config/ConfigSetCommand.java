@@ -8,7 +8,7 @@ import dev.corrosion.cli.config.ConfigLayout.RowKey;
 import dev.corrosion.cli.support.AgentCommand;
 import dev.corrosion.cli.support.Cells;
 import dev.corrosion.client.CorrosionClient;
-import dev.corrosion.internal.access.Caller;
+import dev.corrosion.internal.access.LacksScopeReadException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -88,11 +88,8 @@ final class ConfigSetCommand extends AgentCommand {
             return client.query(Statement.of(
                     "SELECT application, profile, key, format FROM config WHERE namespace = ? AND value IS NOT NULL ORDER BY 1, 2, 3",
                     scope.namespace()));
-        } catch (CorrosionException e) {
-            if (Caller.lacksScopeRead(e)) {
-                return List.of();
-            }
-            throw e;
+        } catch (LacksScopeReadException e) {
+            return List.of();
         }
     }
 }
