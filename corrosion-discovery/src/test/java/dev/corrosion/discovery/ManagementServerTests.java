@@ -75,7 +75,7 @@ class ManagementServerTests {
 
     @ParameterizedTest
     @ValueSource(strings = {"Order-Service-management", "Order-Service-admin-port"})
-    void isNotListedIfAnEarlierVersionHasRegisteredIt(String name) {
+    void isNotListedIfAnEarlierReleaseHasRegisteredIt(String name) {
         register(node, "Order-Service", 8080, PLAIN);
         register(node, name, 9090, TAGGED);
 

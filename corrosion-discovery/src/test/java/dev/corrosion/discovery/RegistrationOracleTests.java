@@ -126,7 +126,7 @@ class RegistrationOracleTests {
     }
 
     @Test
-    void yieldsItsKeyToEarlierVersionThatOverwritesIt() {
+    void yieldsItsKeyToEarlierReleaseThatOverwritesIt() {
         start("one", agents.get(0), true);
         agents.get(0).node.write("UPDATE services SET port = 99, registered_at = 1");
         await().untilAsserted(() -> assertThat(listed(agents.get(1).discovery)).containsExactly("one 99", "one 1"));

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Rules are written by SQL. The last node applies none, like one of an earlier version, and has the caller. */
+/** Rules are written by SQL. The last node applies none, like one of an earlier release, and has the caller. */
 @NullUnmarked
 class TrafficRuleTests {
 
@@ -81,7 +81,7 @@ class TrafficRuleTests {
                         null,
                         null);
         assertThat(earlier.query("SELECT instance_id FROM checks WHERE status = 'CRITICAL'"))
-                .as("what callers of earlier versions read")
+                .as("what callers of earlier releases read")
                 .extracting(row -> row.get(0))
                 .containsExactly("a");
 

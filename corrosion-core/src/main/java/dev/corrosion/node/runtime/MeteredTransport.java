@@ -24,7 +24,7 @@ import java.util.concurrent.CompletionStage;
 
 /**
  * Counts the bytes that pass through a transport. A response is counted under the purpose of its request. Messages of unknown
- * types come from newer versions; they are counted and dropped.
+ * types come from later releases; they are counted and dropped.
  */
 public final class MeteredTransport implements Transport {
 

@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @ExtendWith(LogsDisabled.class)
 class OperatorTest {
 
-    /** Seeds that have found a fault, also in earlier versions or when one was planted. */
+    /** Seeds that have found a fault, also in earlier releases or when one was planted. */
     private static final long[] FAILED = {
         20, 29, 30, 53, 66, 100, 105, 181, 424, 971011, 971012, 1000052, 1000068, 2000021, 79718511, 84106092, 84106334,
         280253452, 339059671, 346033768, 440777364, 440777397, 484880594, 490876631, 543600918, 709060846

@@ -299,7 +299,7 @@ class TableMoveTest {
 
     /** Nodes of all versions compare their digests, and a moved table is not moved again. */
     @Test
-    void keepsTheRecordsOfEarlierVersions() {
+    void keepsTheRecordsOfEarlierReleases() {
         String digest = "1 943e17d6828c57c9ff285529ebcda624a004121c605fdc4f82beaad916cc4154";
         a.schema = ORDERS + OUTBOX + "CREATE TABLE notes (id INTEGER PRIMARY KEY);";
         formerly(orders(1));

@@ -42,7 +42,7 @@ public final class ManagementServers {
                 && "true".equals(Columns.map(metadata).get(ManagementMetadata.SERVER))) {
             return true;
         }
-        // Earlier versions and Spring Cloud Consul only add a tag and a suffix, which other services may have too.
+        // Earlier releases and Spring Cloud Consul only add a tag and a suffix, which other services may have too.
         return row.tags().contains(DEFAULT)
                 && Columns.tags(row.tags()).contains(DEFAULT)
                 && hasApplicationOnItsNode(row, namespace);

@@ -11,7 +11,7 @@ import org.springframework.boot.json.JsonWriter;
 
 /**
  * Converts checks to and from JSON in the table {@code checks}, so that a restarted node resumes them. Durations are in
- * milliseconds. Missing fields have their default value, since the row may have been written by an earlier version.
+ * milliseconds. Missing fields have their default value, since the row may have been written by an earlier release.
  */
 final class CheckDefinitionJson {
 

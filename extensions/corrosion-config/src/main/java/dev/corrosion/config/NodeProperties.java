@@ -33,7 +33,7 @@ final class NodeProperties {
     private static final ConfigurationPropertyName CORROSION = ConfigurationPropertyName.of("corrosion");
     private static final ConfigurationPropertyName BUNDLES = ConfigurationPropertyName.of("spring.ssl.bundle");
 
-    /** The properties of Corrosion that rows may set. Those of later versions are protected until they are added here. */
+    /** The properties of Corrosion that rows may set. Those of later releases are protected until they are added here. */
     private static final List<ConfigurationPropertyName> OPEN = names(
             "backup.cron",
             "backup.keep",

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * Turns a statement with Java values into one with SQLite's values. The template, listeners, the node, the client of an
  * agent, JDBC and the HTTP API all bind through this class, so a value means the same on each way.
  *
- * <p>The result is ordinary SQL, which an agent of any version runs, and which a second binding leaves as it is. Its text
+ * <p>The result is ordinary SQL, which an agent of any release runs, and which a second binding leaves as it is. Its text
  * differs only where one SQLite value cannot stand for the Java value; see {@link Binding}.
  *
  * <p>The methods throw an {@link IllegalArgumentException} that names the parameter if a value cannot be bound.

@@ -14,7 +14,7 @@ import java.util.function.Function;
 import java.util.regex.Pattern;
 
 /**
- * SQL that compares times in any stored form by their values. It uses only SQLite's own functions, so an agent of any version runs
+ * SQL that compares times in any stored form by their values. It uses only SQLite's own functions, so an agent of any release runs
  * it. Operands are repeated, so their parameters must have numbers.
  *
  * <p>What only a node can decide is a {@code coalesce} whose last argument is a mark. As it stands it gives its first argument,

@@ -1,8 +1,8 @@
 package dev.corrosion.sql;
 
 /**
- * Marks a statement of {@code Corrosion.write} that no foreign key refuses. Actions such as ON DELETE CASCADE still run. The mark is
- * a comment, so that a node of an earlier version runs the statement too.
+ * Marks a statement of {@code Corrosion.write} that no foreign key refuses. Actions such as ON DELETE CASCADE still run. Clients and
+ * agents of release 3269f15c know the mark by its text.
  */
 public final class UncheckedWrites {
 

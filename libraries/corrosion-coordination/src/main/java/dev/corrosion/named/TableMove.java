@@ -227,7 +227,7 @@ final class TableMove {
     private Mono<Void> move(List<SchemaSource> schema, List<String> open, Set<String> done) {
         SyncState state = global.syncState();
         if (!state.hasCaughtUp()) {
-            // Earlier versions record no digest for a table that the global database lacked at the move.
+            // Earlier releases record no digest for a table that the global database lacked at the move.
             if (open.isEmpty() || (done.containsAll(open) && !digests().isEmpty())) {
                 log.info(
                         "Database {} does not look for rows of {} in the global one: {}",
@@ -432,7 +432,7 @@ final class TableMove {
                 throw of(table).differs();
             }
         }
-        // A move of an earlier version has fired triggers, so it may have left rows in any table.
+        // A move of an earlier release has fired triggers, so it may have left rows in any table.
         List<String> written = interrupted.isEmpty() ? used : only(used, withState(DONE)::contains);
         if (!written.isEmpty()) {
             throw database.refusal(

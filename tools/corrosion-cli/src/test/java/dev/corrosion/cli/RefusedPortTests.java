@@ -130,7 +130,7 @@ class RefusedPortTests {
     }
 
     @Test
-    void anAgentOfAnEarlierVersionHasNoRefusals() throws Exception {
+    void anAgentOfAnEarlierReleaseHasNoRefusals() throws Exception {
         agent.refuse(FIRST);
         ExecutorService threads = Executors.newCachedThreadPool();
         try (ServerSocket relay = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());

@@ -24,7 +24,7 @@ public sealed interface ClientMessage {
      *
      * @param id number that is not in use on this connection
      * @param demand number of results that the client can take; see {@link Demand}
-     * @param operation null if it belongs to a later version of the protocol
+     * @param operation null if it belongs to a later release
      */
     record Call(long id, long demand, @Nullable Operation operation) implements ClientMessage {}
 

@@ -17,7 +17,7 @@ interface JsonType<T> {
     /**
      * Reads a value whose first token is the parser's current one, up to its last token. Not called for null.
      *
-     * @return null if the value belongs to a later version of the protocol
+     * @return null if the value belongs to a later release
      */
     @Nullable T read(JsonParser json, RowColumns columns);
 

@@ -15,7 +15,7 @@ import tools.jackson.core.JsonToken;
 
 /**
  * Record as an object with a property for each component that is not null. When reading, unknown properties are skipped and
- * missing ones are null, zero or empty, so that both sides may have different versions.
+ * missing ones are null, zero or empty, so that both sides may be of different releases.
  *
  * @param <T> the record class
  */

@@ -115,7 +115,7 @@ public final class SessionCodec {
     /**
      * Decodes a message of a client.
      *
-     * @return null if it belongs to a later version of the protocol
+     * @return null if it belongs to a later release
      * @throws IllegalArgumentException if it is invalid
      */
     public static @Nullable ClientMessage decode(byte[] line) {

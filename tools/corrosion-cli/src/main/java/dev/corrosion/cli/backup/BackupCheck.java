@@ -85,7 +85,7 @@ final class BackupCheck {
     }
 
     /**
-     * Refuses a backup of another database. Backups of earlier versions have no name, but only a named database has the table of
+     * Refuses a backup of another database. Backups of earlier releases have no name, but only a named database has the table of
      * moves, and only the global one that of holders.
      *
      * @return false if the backup does not tell

@@ -65,7 +65,7 @@ public final class ConfigCommand {
                             false,
                             "The row " + row.get(0) + " of table config (application '" + row.get(1)
                                     + "', profile '" + row.get(2) + "', namespace '" + row.get(3)
-                                    + "') is ignored, and makes earlier versions ignore the whole table."
+                                    + "') is ignored, and makes earlier releases ignore the whole table."
                                     + " Import its file again, or remove it with 'corrosion config rm'.",
                             null))
                     .toList();

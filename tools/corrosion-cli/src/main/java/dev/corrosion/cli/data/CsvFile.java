@@ -20,7 +20,7 @@ final class CsvFile {
     private final ColumnValues values;
     private final boolean needlessQuotes;
 
-    /** Whether the file begins exactly as earlier versions export the table. */
+    /** Whether the file begins exactly as earlier releases export the table. */
     private final boolean likeEarlierExport;
 
     /** Column of each field; null for a field without a name. */
@@ -81,7 +81,7 @@ final class CsvFile {
                 && fields.size() == file.table.all().size()) {
             file.note(
                     line,
-                    "fields that the header lacks are taken for the generated columns, as earlier versions export them");
+                    "fields that the header lacks are taken for the generated columns, as earlier releases export them");
             columns.clear();
             columns.addAll(file.table.all());
         }

@@ -231,7 +231,7 @@ class ImportValuesTests {
     }
 
     @Test
-    void readsExportsOfEarlierVersions() throws IOException {
+    void readsExportsOfEarlierReleases() throws IOException {
         load("t", "id,a,n,r,m,b,d,u,x\r\n1,\\x00,1.125,Infinity,1.0E20,1,1709251200000,12-ab,\\x0a\r\n");
         load("g", "id,a\r\n,1,x\r\nk,,\r\n");
         load("g", "{\"id\":\"l\",\"size\":2,\"a\":\"yz\"}\n");
