@@ -27,6 +27,7 @@ import dev.corrosion.WriteResult;
 import dev.corrosion.crdt.ReplicatedTable;
 import dev.corrosion.internal.CallOrigin;
 import dev.corrosion.internal.LogContext;
+import dev.corrosion.internal.MemberQuery;
 import dev.corrosion.internal.NodeLog;
 import dev.corrosion.internal.OpenTransaction;
 import dev.corrosion.internal.PeerRowsReader;
@@ -60,7 +61,6 @@ import dev.corrosion.node.time.RowExpiry;
 import dev.corrosion.node.tombstones.HorizonAlignment;
 import dev.corrosion.node.tombstones.TombstoneCollector;
 import dev.corrosion.node.verify.Verifier;
-import dev.corrosion.sql.MemberQueries;
 import dev.corrosion.store.DatabaseOptions;
 import dev.corrosion.subscription.Subscriptions;
 import java.nio.file.Path;
@@ -368,11 +368,7 @@ final class CorrosionNode implements Corrosion, SupervisedNode {
     @Override
     public void spool(Statement statement, SpooledRows rows) {
         rows.keepBeside(options.database());
-        if (MemberQueries.is(statement)) {
-            query(statement).forEach(rows::add);
-        } else {
-            forEachRow(statement, rows::add);
-        }
+        forEachRow(statement, rows::add);
     }
 
     @Override
@@ -425,6 +421,20 @@ final class CorrosionNode implements Corrosion, SupervisedNode {
     @Override
     public Flux<List<Member>> members() {
         return membership.changes(context.host().subscribers());
+    }
+
+    @Override
+    public List<Row> memberRows(MemberQuery query) {
+        requireOpen();
+        return membership.rows().query(query);
+    }
+
+    @Override
+    public Flux<List<Row>> liveMemberRows(MemberQuery query) {
+        return Flux.defer(() -> {
+            requireOpen();
+            return membership.rows().live(query, context.host().subscribers());
+        });
     }
 
     @Override

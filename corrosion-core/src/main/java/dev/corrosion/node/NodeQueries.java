@@ -6,14 +6,13 @@ import dev.corrosion.SubscriptionEvent;
 import dev.corrosion.SubscriptionOptions;
 import dev.corrosion.internal.CallOrigin;
 import dev.corrosion.node.antientropy.DataGate;
-import dev.corrosion.sql.MemberQueries;
 import dev.corrosion.store.ReadTask;
 import dev.corrosion.store.sqlite.Statements;
 import java.util.List;
 import java.util.function.Consumer;
 import reactor.core.publisher.Flux;
 
-/** Runs the queries of a node: those of its members in memory, and the others when the node has the data. */
+/** Runs the queries of a node when it has the data. */
 final class NodeQueries {
 
     private final NodeParts parts;
@@ -28,9 +27,6 @@ final class NodeQueries {
 
     List<Row> query(CallOrigin origin, Statement statement) {
         requireOpen.run();
-        if (MemberQueries.is(statement)) {
-            return parts.membership().rows().query(statement);
-        }
         boolean traced = beforeRead(origin);
         ReadTask.Single<List<Row>> read =
                 connection -> Statements.query(connection, statement, Integer.MAX_VALUE, traced);
@@ -63,14 +59,6 @@ final class NodeQueries {
     }
 
     Flux<List<Row>> live(CallOrigin origin, Statement statement) {
-        if (!MemberQueries.is(statement)) {
-            return gate.delay(origin, parts.subscriptions().live(statement));
-        }
-        return Flux.defer(() -> {
-            requireOpen.run();
-            return parts.membership()
-                    .rows()
-                    .live(statement, parts.context().host().subscribers());
-        });
+        return gate.delay(origin, parts.subscriptions().live(statement));
     }
 }

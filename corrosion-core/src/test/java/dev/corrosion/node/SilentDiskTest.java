@@ -11,9 +11,9 @@ import dev.corrosion.SyncState.Phase;
 import dev.corrosion.build.FailingDisk;
 import dev.corrosion.internal.CallOrigin;
 import dev.corrosion.internal.DiskWait;
+import dev.corrosion.internal.MemberQuery;
 import dev.corrosion.internal.NodeInternals;
 import dev.corrosion.node.snapshot.SnapshotPolicy;
-import dev.corrosion.sql.MemberQueries;
 import dev.corrosion.store.file.DatabaseLock;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -102,10 +102,10 @@ class SilentDiskTest {
                     assertThat(NodeInternals.of(node)
                                     .submit(CallOrigin.APPLICATION, List.of(Statement.of("DELETE FROM t"))))
                             .isNotDone();
-                    await().until(() -> MemberQueries.unwritable(other).contains(node.actorId()));
+                    await().until(() -> MemberQuery.unwritable(other).contains(node.actorId()));
                     try (Corrosion third = open("c.db", seed)) {
                         await().until(() -> node.status().members().size() == 2);
-                        await().until(() -> MemberQueries.unwritable(third).contains(node.actorId()));
+                        await().until(() -> MemberQuery.unwritable(third).contains(node.actorId()));
                         await().until(log::isBlocking);
                     }
                 });

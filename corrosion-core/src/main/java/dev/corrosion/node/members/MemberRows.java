@@ -2,9 +2,8 @@ package dev.corrosion.node.members;
 
 import dev.corrosion.ActorId;
 import dev.corrosion.Row;
-import dev.corrosion.Statement;
+import dev.corrosion.internal.MemberQuery;
 import dev.corrosion.protocol.membership.MemberRecord;
-import dev.corrosion.sql.MemberQueries;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -15,14 +14,18 @@ import reactor.core.publisher.Sinks;
 import reactor.core.scheduler.Scheduler;
 
 /**
- * What the {@link MemberStore} has once all writes have succeeded, in memory. Answers the {@link MemberQueries} on any thread; is
+ * What the {@link MemberStore} has once all writes have succeeded, in memory. Answers a {@link MemberQuery} on any thread; is
  * changed on the event loop.
  */
 public final class MemberRows {
 
     private record Shown(List<Row> details, List<String> unwritable) {
-        List<Row> result(Statement query) {
-            return MemberQueries.result(query, details, unwritable);
+        List<Row> result(MemberQuery query) {
+            return switch (query) {
+                case DETAILS -> details;
+                case UNWRITABLE ->
+                    unwritable.stream().map(id -> Row.of(List.of("id"), id)).toList();
+            };
         }
     }
 
@@ -32,7 +35,7 @@ public final class MemberRows {
     private volatile Shown rows = new Shown(List.of(), List.of());
     private boolean changed = true;
 
-    /** @param stored the result of {@link MemberQueries#DETAILS} in the database */
+    /** @param stored the result of {@link MemberQuery#DETAILS} in the database */
     MemberRows(List<Row> stored) {
         stored.forEach(row -> byId.put(String.valueOf(row.get("id")), row));
         publish();
@@ -45,7 +48,7 @@ public final class MemberRows {
         Row before = byId.get(id);
         long since = before != null && state.equals(before.get("state")) ? before.getLong("since") : now;
         Row after = Row.of(
-                MemberQueries.COLUMNS,
+                MemberQuery.COLUMNS,
                 id,
                 state,
                 member.startedAt(),
@@ -73,12 +76,12 @@ public final class MemberRows {
         }
     }
 
-    public List<Row> query(Statement query) {
+    public List<Row> query(MemberQuery query) {
         return rows.result(query);
     }
 
     /** Emits the result of a query, now and after every change. */
-    public Flux<List<Row>> live(Statement query, Scheduler subscribers) {
+    public Flux<List<Row>> live(MemberQuery query, Scheduler subscribers) {
         return changes.asFlux()
                 .onBackpressureLatest()
                 .publishOn(subscribers, 1)

@@ -2,10 +2,10 @@ package dev.corrosion.node.members;
 
 import dev.corrosion.ActorId;
 import dev.corrosion.internal.FailureLog;
+import dev.corrosion.internal.MemberQuery;
 import dev.corrosion.internal.NodeLog;
 import dev.corrosion.node.runtime.EventLoop;
 import dev.corrosion.protocol.membership.MemberRecord;
-import dev.corrosion.sql.MemberQueries;
 import dev.corrosion.sql.PlainSql;
 import dev.corrosion.store.Database;
 import dev.corrosion.store.WriteTask;
@@ -60,7 +60,7 @@ public final class MemberStoreWriter {
         this.database = database;
         this.self = self;
         this.changed = changed;
-        this.rows = new MemberRows(database.read(connection -> Statements.query(connection, MemberQueries.DETAILS)));
+        this.rows = new MemberRows(database.read(connection -> Statements.query(connection, MemberQuery.DETAILS.statement())));
     }
 
     /** Any thread. */

@@ -3,12 +3,12 @@ package dev.corrosion.simulation.scenarios;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.corrosion.CorrosionOptions;
+import dev.corrosion.internal.MemberQuery;
 import dev.corrosion.simulation.simulator.LogsDisabled;
 import dev.corrosion.simulation.simulator.Machine;
 import dev.corrosion.simulation.simulator.PlantedBug;
 import dev.corrosion.simulation.simulator.Settings;
 import dev.corrosion.simulation.simulator.World;
-import dev.corrosion.sql.MemberQueries;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.Tag;
@@ -60,7 +60,7 @@ class UnwritablePeerTest {
             mailers.pay(41, 45);
             mailers.run(5);
             assertThat(mailers.mailed("")).isEqualTo(Mailers.orders(1, 45));
-            assertThat(MemberQueries.unwritable(
+            assertThat(MemberQuery.unwritable(
                             mailers.machine(0).process().node().corrosion()))
                     .isEmpty();
         }

@@ -10,7 +10,7 @@ import dev.corrosion.SubscriptionOptions;
 import dev.corrosion.SyncState;
 import dev.corrosion.WriteResult;
 import dev.corrosion.delivery.DeliveryNode;
-import dev.corrosion.sql.MemberQueries;
+import dev.corrosion.internal.MemberQuery;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -82,7 +82,7 @@ public class SimulatedDeliveryNode implements DeliveryNode {
 
     @Override
     public Flux<Set<ActorId>> unwritable() {
-        return MemberQueries.liveUnwritable(process.node().corrosion());
+        return MemberQuery.liveUnwritable(process.node().corrosion());
     }
 
     @Override

@@ -7,12 +7,12 @@ import dev.corrosion.Statement;
 import dev.corrosion.SubscriptionLostException;
 import dev.corrosion.internal.AgentSession;
 import dev.corrosion.internal.BackOff;
+import dev.corrosion.internal.MemberQuery;
 import dev.corrosion.internal.ModuleSql;
 import dev.corrosion.internal.NodeInternals;
 import dev.corrosion.internal.Pool;
 import dev.corrosion.internal.RefusedPort;
 import dev.corrosion.sql.FixedQuery;
-import dev.corrosion.sql.MemberQueries;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -126,7 +126,7 @@ final class CatalogFeed {
         NodeInternals.of(corrosion).agent().map(AgentSession::refusedPorts).ifPresent(this::adopt);
         CatalogBuilder builder = builder();
         builder.applyMembers(
-                hasAllNamespaces() ? NodeRows.read(corrosion) : ModuleSql.query(corrosion, MemberQueries.DETAILS));
+                hasAllNamespaces() ? NodeRows.read(corrosion) : MemberQuery.DETAILS.read(corrosion));
         builder.applyServices(RowChanges.ofCompleteResult(ModuleSql.query(corrosion, services)));
         return Objects.requireNonNull(builder.build());
     }
@@ -179,7 +179,7 @@ final class CatalogFeed {
     }
 
     private Flux<List<Row>> members() {
-        return hasAllNamespaces() ? NodeRows.live(corrosion) : ModuleSql.live(corrosion, MemberQueries.DETAILS);
+        return hasAllNamespaces() ? NodeRows.live(corrosion) : MemberQuery.DETAILS.live(corrosion);
     }
 
     /** One pair of subscriptions. */

@@ -3,11 +3,10 @@ package dev.corrosion.discovery.catalog;
 import dev.corrosion.ActorId;
 import dev.corrosion.Corrosion;
 import dev.corrosion.Row;
-import dev.corrosion.internal.ModuleSql;
+import dev.corrosion.internal.MemberQuery;
 import dev.corrosion.internal.NodeInternals;
 import dev.corrosion.internal.PeerRowsReader;
 import dev.corrosion.internal.Pool;
-import dev.corrosion.sql.MemberQueries;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
@@ -111,7 +110,7 @@ final class CatalogSwitch implements PeerRowsReader {
     public synchronized void show(Rows rows) {
         if (shownVersions != null) {
             PeerCatalog catalog =
-                    peer == null ? new PeerCatalog(feed, ModuleSql.query(corrosion, MemberQueries.DETAILS)) : peer;
+                    peer == null ? new PeerCatalog(feed, MemberQuery.DETAILS.read(corrosion)) : peer;
             shownVersions = rows.versions();
             publish(new CatalogFeed.Update(catalog.applyRows(rows), rows.versions()));
             peer = catalog;
@@ -134,7 +133,7 @@ final class CatalogSwitch implements PeerRowsReader {
 
     private synchronized void followMembers() {
         if (peer != null && members.isDisposed()) {
-            members = ModuleSql.live(corrosion, MemberQueries.DETAILS).subscribe(this::showMembers, onFailure);
+            members = MemberQuery.DETAILS.live(corrosion).subscribe(this::showMembers, onFailure);
         }
     }
 

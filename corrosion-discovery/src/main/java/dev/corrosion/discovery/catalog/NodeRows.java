@@ -3,9 +3,9 @@ package dev.corrosion.discovery.catalog;
 import dev.corrosion.Corrosion;
 import dev.corrosion.Row;
 import dev.corrosion.Statement;
+import dev.corrosion.internal.MemberQuery;
 import dev.corrosion.internal.ModuleSql;
 import dev.corrosion.sql.FixedQuery;
-import dev.corrosion.sql.MemberQueries;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 
 /**
- * The members with their machines: the columns of {@link MemberQueries#DETAILS} and {@link Columns#NODE}. They are joined here and
+ * The members with their machines: the columns of {@link MemberQuery#DETAILS} and {@link Columns#NODE}. They are joined here and
  * not in SQL, so that the members come from the memory of the node.
  */
 public final class NodeRows {
@@ -24,7 +24,7 @@ public final class NodeRows {
             .statement();
 
     private static final List<String> COLUMNS = Stream.concat(
-                    MemberQueries.COLUMNS.stream(),
+                    MemberQuery.COLUMNS.stream(),
                     Stream.of("id", "name", "host", "region", "zone", "version", "metadata", "changed")
                             .map("node_"::concat))
             .toList();
@@ -33,13 +33,13 @@ public final class NodeRows {
 
     /** Blocks while SQLite runs the query. */
     public static List<Row> read(Corrosion corrosion) {
-        return join(ModuleSql.query(corrosion, MemberQueries.DETAILS), ModuleSql.query(corrosion, MACHINES));
+        return join(MemberQuery.DETAILS.read(corrosion), ModuleSql.query(corrosion, MACHINES));
     }
 
     /** Emits the rows now and after every change. */
     public static Flux<List<Row>> live(Corrosion corrosion) {
         return Flux.combineLatest(
-                        ModuleSql.live(corrosion, MemberQueries.DETAILS),
+                        MemberQuery.DETAILS.live(corrosion),
                         ModuleSql.live(corrosion, MACHINES),
                         NodeRows::join)
                 .distinctUntilChanged()

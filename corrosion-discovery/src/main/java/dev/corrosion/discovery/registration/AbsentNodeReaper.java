@@ -13,9 +13,9 @@ import dev.corrosion.discovery.catalog.NodeAvailability;
 import dev.corrosion.discovery.catalog.RepeatedTask;
 import dev.corrosion.discovery.writer.CatalogWrite;
 import dev.corrosion.discovery.writer.Table;
+import dev.corrosion.internal.MemberQuery;
 import dev.corrosion.internal.ModuleSql;
 import dev.corrosion.spring.internal.NodeLifecycle;
-import dev.corrosion.sql.MemberQueries;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -129,7 +129,7 @@ public final class AbsentNodeReaper implements AutoCloseable {
             absentSince.clear();
             return;
         }
-        NodeAvailability nodes = NodeAvailability.of(ModuleSql.query(corrosion, MemberQueries.DETAILS));
+        NodeAvailability nodes = NodeAvailability.of(MemberQuery.DETAILS.read(corrosion));
         Set<String> absent = nodesWithRows();
         absent.removeIf(node -> isPresent(node, nodes));
         absentSince.keySet().retainAll(absent);

@@ -13,10 +13,10 @@ import dev.corrosion.discovery.catalog.Columns;
 import dev.corrosion.discovery.writer.CatalogWrite;
 import dev.corrosion.discovery.writer.Reconciler;
 import dev.corrosion.discovery.writer.WantedRow;
+import dev.corrosion.internal.MemberQuery;
 import dev.corrosion.internal.ModuleSql;
 import dev.corrosion.internal.Pool;
 import dev.corrosion.spring.internal.NodeLifecycle;
-import dev.corrosion.sql.MemberQueries;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -150,7 +150,7 @@ public final class TrafficRuleWriter implements AutoCloseable {
     /** Writes missing and outdated rows, and leaves in {@code rows} those that no rule needs. */
     private void put(List<TrafficRule> rules, Map<String, Row> rows, Cause cause, CatalogWrite write) {
         String self = corrosion.actorId().toString();
-        Set<String> present = ModuleSql.query(corrosion, MemberQueries.DETAILS).stream()
+        Set<String> present = MemberQuery.DETAILS.read(corrosion).stream()
                 .filter(member -> "ALIVE".equals(member.get("state")) || "SUSPECT".equals(member.get("state")))
                 .map(member -> Columns.text(member, "id"))
                 .collect(Collectors.toSet());

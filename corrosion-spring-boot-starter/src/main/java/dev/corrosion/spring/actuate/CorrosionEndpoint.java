@@ -3,11 +3,11 @@ package dev.corrosion.spring.actuate;
 import dev.corrosion.ActorId;
 import dev.corrosion.Corrosion;
 import dev.corrosion.Operations;
+import dev.corrosion.internal.MemberQuery;
 import dev.corrosion.internal.NodeInternals;
 import dev.corrosion.internal.QueryReport;
 import dev.corrosion.spring.backup.BackupReport;
 import dev.corrosion.spring.backup.BackupSchedule;
-import dev.corrosion.sql.MemberQueries;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -67,7 +67,7 @@ public final class CorrosionEndpoint {
             return NodeInternals.of(corrosion).subscribedQueries();
         }
         if (part.equals("unwritable")) {
-            Set<ActorId> unwritable = MemberQueries.unwritable(corrosion);
+            Set<ActorId> unwritable = MemberQuery.unwritable(corrosion);
             return report().members().stream()
                     .filter(member -> unwritable.contains(ActorId.parse(member.id())))
                     .toList();

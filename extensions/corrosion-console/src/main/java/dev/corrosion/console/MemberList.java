@@ -7,8 +7,7 @@ import dev.corrosion.NodeActivity;
 import dev.corrosion.NodeStatus;
 import dev.corrosion.http.ApiExtension.Call;
 import dev.corrosion.internal.AddressText;
-import dev.corrosion.internal.ModuleSql;
-import dev.corrosion.sql.MemberQueries;
+import dev.corrosion.internal.MemberQuery;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -31,7 +30,7 @@ record MemberList(Corrosion corrosion, Supplier<NodeStatus> source) {
     /** Parameters: {@code from} a position, {@code id} of a single member, {@code text}. */
     Fields answer(Call call) {
         NodeStatus status = source.get();
-        Set<ActorId> unwritable = MemberQueries.unwritable(corrosion);
+        Set<ActorId> unwritable = MemberQuery.unwritable(corrosion);
         String id = Page.text(call, "id");
         List<Member> members = Stream.concat(Stream.of(self(status)), status.members().stream())
                 .filter(member -> id.isEmpty() || member.id().toString().equals(id))
@@ -53,7 +52,7 @@ record MemberList(Corrosion corrosion, Supplier<NodeStatus> source) {
 
     private Member self(NodeStatus status) {
         // The status lacks the region of this node. This query is answered from memory, even if the disk fails.
-        String region = ModuleSql.query(corrosion, MemberQueries.DETAILS).stream()
+        String region = MemberQuery.DETAILS.read(corrosion).stream()
                 .filter(row -> status.actorId().toString().equals(row.get("id")))
                 .map(row -> Objects.toString(row.get("region"), ""))
                 .findAny()

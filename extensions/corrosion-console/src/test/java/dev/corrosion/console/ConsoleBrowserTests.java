@@ -11,7 +11,7 @@ import dev.corrosion.Statement;
 import dev.corrosion.browser.Chromium;
 import dev.corrosion.browser.Tab;
 import dev.corrosion.build.FailingDisk;
-import dev.corrosion.sql.MemberQueries;
+import dev.corrosion.internal.MemberQuery;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -447,12 +447,12 @@ class ConsoleBrowserTests {
         try {
             assertThatThrownBy(() -> other.write(Statement.of("DELETE FROM orders WHERE id < 0")))
                     .isInstanceOf(CorrosionException.class);
-            await().until(() -> !MemberQueries.unwritable(application.node()).isEmpty());
+            await().until(() -> !MemberQuery.unwritable(application.node()).isEmpty());
             view("members", "alive, cannot write");
             assertThat(tab.text("#view tbody")).containsSubsequence("shop-2", "cannot write", "shop-1");
         } finally {
             FailingDisk.repair(other);
-            await().until(() -> MemberQueries.unwritable(application.node()).isEmpty());
+            await().until(() -> MemberQuery.unwritable(application.node()).isEmpty());
         }
     }
 

@@ -8,6 +8,7 @@ import dev.corrosion.Operations;
 import dev.corrosion.Row;
 import dev.corrosion.Statement;
 import dev.corrosion.client.protocol.Operation;
+import dev.corrosion.internal.MemberQuery;
 import dev.corrosion.internal.NodeInternals;
 import dev.corrosion.internal.SpooledRows;
 import dev.corrosion.internal.access.ApplicationWrites;
@@ -58,6 +59,13 @@ final class SessionOperations {
 
     Flux<?> execute(Caller caller, Operation operation) {
         if (operation instanceof Operation.Query query) {
+            Optional<MemberQuery> members = MemberQuery.sentAs(query.statement());
+            if (members.isPresent()) {
+                return call(() -> {
+                    reading.require(caller, query.statement());
+                    return new Operation.Rows(members.get().read(corrosion));
+                });
+            }
             return Flux.using(
                     () -> new SpooledRows(room),
                     rows -> workers.call(() -> {
@@ -93,7 +101,9 @@ final class SessionOperations {
         } else if (operation instanceof Operation.Live live) {
             return endless(() -> {
                 reading.require(caller, live.statement());
-                return withVersions(corrosion.live(live.statement()));
+                return withVersions(MemberQuery.sentAs(live.statement())
+                        .map(members -> members.live(corrosion))
+                        .orElseGet(() -> corrosion.live(live.statement())));
             });
         } else if (operation instanceof Operation.Updates updates) {
             return Flux.defer(

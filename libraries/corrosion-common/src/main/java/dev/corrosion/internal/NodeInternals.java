@@ -63,6 +63,12 @@ public interface NodeInternals extends PositionSupport {
     /** Adds all rows of a query of the application. */
     void spool(Statement statement, SpooledRows rows);
 
+    /** Does not read the disk or wait for the node's data. */
+    List<Row> memberRows(MemberQuery query);
+
+    /** Emits {@link #memberRows} now and after every change. */
+    Flux<List<Row>> liveMemberRows(MemberQuery query);
+
     /** Returns a DataSource that the application does not get, and that therefore needs no {@link TransactionHook}. */
     DataSource serverDataSource(DataSourceOptions options);
 

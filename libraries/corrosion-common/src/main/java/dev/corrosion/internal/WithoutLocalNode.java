@@ -80,6 +80,16 @@ public class WithoutLocalNode implements NodeInternals {
     }
 
     @Override
+    public List<Row> memberRows(MemberQuery query) {
+        return query(CallOrigin.MODULE, query.statement());
+    }
+
+    @Override
+    public Flux<List<Row>> liveMemberRows(MemberQuery query) {
+        return live(CallOrigin.MODULE, query.statement());
+    }
+
+    @Override
     public DataSource serverDataSource(DataSourceOptions options) {
         return corrosion.dataSource(options);
     }

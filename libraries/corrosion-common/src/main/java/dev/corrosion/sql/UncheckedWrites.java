@@ -1,8 +1,8 @@
 package dev.corrosion.sql;
 
 /**
- * Marks a statement of {@code Corrosion.write} that no foreign key refuses. Actions such as ON DELETE CASCADE still run. Clients and
- * agents of release 3269f15c know the mark by its text.
+ * Marks a statement of {@code Corrosion.write} that no foreign key refuses. Actions such as ON DELETE CASCADE still run. The mark is
+ * a comment, so that an agent of release 3269f15c runs the statement too.
  */
 public final class UncheckedWrites {
 

@@ -10,8 +10,8 @@ import dev.corrosion.SubscriptionEvent;
 import dev.corrosion.SubscriptionOptions;
 import dev.corrosion.SyncState;
 import dev.corrosion.WriteResult;
+import dev.corrosion.internal.MemberQuery;
 import dev.corrosion.internal.ModuleSql;
-import dev.corrosion.sql.MemberQueries;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -90,7 +90,7 @@ public final class CorrosionDeliveryNode implements DeliveryNode {
 
     @Override
     public Flux<Set<ActorId>> unwritable() {
-        return MemberQueries.liveUnwritable(corrosion);
+        return MemberQuery.liveUnwritable(corrosion);
     }
 
     @Override

@@ -7,7 +7,7 @@ import dev.corrosion.Row;
 import dev.corrosion.cli.support.ListCommand;
 import dev.corrosion.client.CorrosionClient;
 import dev.corrosion.internal.AddressText;
-import dev.corrosion.sql.MemberQueries;
+import dev.corrosion.internal.MemberQuery;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -36,7 +36,7 @@ final class MembersCommand extends ListCommand {
     @Override
     protected List<Row> rows(CorrosionClient client) {
         NodeStatus status = client.status();
-        Set<ActorId> unwritable = MemberQueries.unwritable(client);
+        Set<ActorId> unwritable = MemberQuery.unwritable(client);
         List<Row> rows = new ArrayList<>();
         rows.add(Row.of(
                 COLUMNS,

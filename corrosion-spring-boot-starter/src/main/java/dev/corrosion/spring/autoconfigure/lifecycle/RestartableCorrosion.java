@@ -24,6 +24,7 @@ import dev.corrosion.WriteResult;
 import dev.corrosion.client.ContinuedSubscription;
 import dev.corrosion.internal.CallOrigin;
 import dev.corrosion.internal.DiskWait;
+import dev.corrosion.internal.MemberQuery;
 import dev.corrosion.internal.NodeInternals;
 import dev.corrosion.internal.PeerRowsReader;
 import dev.corrosion.internal.Pool;
@@ -463,6 +464,16 @@ public final class RestartableCorrosion extends ForwardingInternals
     @Override
     public Flux<List<Member>> members() {
         return streams.acrossRestarts(Corrosion::members).transform(SubscriberErrors::signalled);
+    }
+
+    @Override
+    public List<Row> memberRows(MemberQuery query) {
+        return query.read(current());
+    }
+
+    @Override
+    public Flux<List<Row>> liveMemberRows(MemberQuery query) {
+        return streams.acrossRestarts(query::live).transform(SubscriberErrors::signalled);
     }
 
     @Override
