@@ -133,7 +133,7 @@ final class HandOver {
         disposable = true;
     }
 
-    /** See {@link dev.corrosion.internal.NodeInternals#mayStopLast}. */
+    /** See {@link dev.corrosion.internal.NodeFacts#mayStopLast}. */
     boolean mayStopLast() {
         return disposable
                 || seeds.mayStopLast().orElseGet(() -> membership.members().isEmpty() && !seeds.hasNames());

@@ -3,6 +3,7 @@ package dev.corrosion.node;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.internal.AgentSession;
 import dev.corrosion.internal.DiskWait;
+import dev.corrosion.internal.NodeFacts;
 import dev.corrosion.internal.NodeInternals;
 import dev.corrosion.store.Database;
 import java.net.InetAddress;
@@ -60,11 +61,6 @@ interface SupervisedNode extends NodeInternals {
     }
 
     @Override
-    default boolean mayStopLast() {
-        return handOver().mayStopLast();
-    }
-
-    @Override
     default boolean isLocal() {
         return true;
     }
@@ -93,40 +89,27 @@ interface SupervisedNode extends NodeInternals {
     }
 
     @Override
-    default boolean hasDiskFailure() {
-        Database database = parts().context().database();
-        return database.writerError().isEmpty()
-                && (database.writerFailure().isPresent() || database.diskError().isPresent());
-    }
-
-    @Override
-    default boolean hasDamagedRows() {
-        return parts().damage().isDamaged();
-    }
-
-    @Override
     default void reportIncident(String subject, String text) {
         parts().context().host().incidents().report(subject, text);
     }
 
     @Override
-    default Optional<InetAddress> advertisedHost() {
-        return Optional.of(parts().context().transport().address().getAddress());
+    default NodeFacts facts() {
+        Database database = parts().context().database();
+        boolean hasDiskFailure = database.writerError().isEmpty()
+                && (database.writerFailure().isPresent() || database.diskError().isPresent());
+        return new NodeFacts(
+                Optional.of(parts().context().transport().address().getAddress()),
+                handOver().mayStopLast(),
+                parts().antiEntropy().progress().isStrict(),
+                parts().membership().isOnlySeed(),
+                hasDiskFailure,
+                parts().damage().isDamaged());
     }
 
     @Override
     default void moveTo(InetAddress address) {
         parts().context().transport().moveTo(address);
-    }
-
-    @Override
-    default boolean requiresData() {
-        return parts().antiEntropy().progress().isStrict();
-    }
-
-    @Override
-    default boolean isOnlySeed() {
-        return parts().membership().isOnlySeed();
     }
 
     @Override

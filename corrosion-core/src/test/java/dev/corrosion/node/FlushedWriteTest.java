@@ -138,7 +138,7 @@ class FlushedWriteTest {
         });
 
         outcomes.forEach(CompletableFuture::join);
-        await().until(NodeInternals.of(node)::hasDiskFailure);
+        await().until(() -> NodeInternals.of(node).facts().hasDiskFailure());
     }
 
     @Test

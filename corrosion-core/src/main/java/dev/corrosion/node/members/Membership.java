@@ -314,7 +314,7 @@ public final class Membership implements MemberView {
         return seedWatch;
     }
 
-    /** See {@link dev.corrosion.internal.NodeInternals#isOnlySeed}. Any thread. */
+    /** See {@link dev.corrosion.internal.NodeFacts#isOnlySeed}. Any thread. */
     public boolean isOnlySeed() {
         return seeds.readyName().isEmpty()
                 && seeds.areAmong(transport.address(), List.of())

@@ -316,7 +316,7 @@ class ReadyNodesTest {
     void jobThatFindsOnlyItselfUnderASeedNameMustWarnAtItsStop() {
         Machine job = pods.deploy(1, GOOD).get(0);
 
-        assertThat(NodeInternals.of(job.process().node().corrosion()).mayStopLast())
+        assertThat(NodeInternals.of(job.process().node().corrosion()).facts().mayStopLast())
                 .isFalse();
     }
 

@@ -135,26 +135,14 @@ public interface NodeInternals extends PositionSupport {
      */
     List<String> examineBackups(List<Path> backups);
 
-    /** Returns the advertised IP address. Unlike the status, it does not read the database. */
-    Optional<InetAddress> advertisedHost();
+    /** Does not block. */
+    NodeFacts facts();
 
     /** Lets the node of a named database advertise the address to which the global node has moved. Does not block. */
     void moveTo(InetAddress address);
 
     /** Declares that the cluster belongs to a test. */
     void markDisposable();
-
-    /** Returns whether it needs no warning that no other node keeps the data: in tests, in development mode, and without a cluster. */
-    boolean mayStopLast();
-
-    /** Returns whether no timeout lets this node answer before it has had the data of its cluster. Its SQL waits meanwhile. */
-    boolean requiresData();
-
-    /**
-     * Returns whether this node has no present member, and all its seed nodes resolve to its own address. A name that lists the
-     * running nodes then shows that there is no other, whereas silence could also be a firewall. Does not block.
-     */
-    boolean isOnlySeed();
 
     /**
      * Asks all present members for the versions that this node knows to be missing. Does not block.
@@ -188,12 +176,6 @@ public interface NodeInternals extends PositionSupport {
 
     /** Returns the failure of a thread after which the node must be closed and opened again. Does not block. */
     Optional<Throwable> threadFailure();
-
-    /** Returns whether the disk is full or has failed. The node still answers queries then, and might not open again. */
-    boolean hasDiskFailure();
-
-    /** Returns whether the node has found damaged rows, and therefore refuses all writes until it is opened again. */
-    boolean hasDamagedRows();
 
     /** Serves the reader for as long as the result has a subscriber. The result emits nothing. */
     Flux<Void> followPeers(PeerRowsReader reader);

@@ -58,7 +58,7 @@ public interface SeedRegistry extends AutoCloseable {
         return Optional.empty();
     }
 
-    /** See {@link NodeInternals#mayStopLast}. Does not block. */
+    /** See {@link NodeFacts#mayStopLast}. Does not block. */
     default boolean mayStopLast() {
         return true;
     }

@@ -150,8 +150,8 @@ public class WithoutLocalNode implements NodeInternals {
     }
 
     @Override
-    public Optional<InetAddress> advertisedHost() {
-        return Optional.empty();
+    public NodeFacts facts() {
+        return new NodeFacts(Optional.empty(), /* mayStopLast= */ true, false, false, false, false);
     }
 
     @Override
@@ -159,21 +159,6 @@ public class WithoutLocalNode implements NodeInternals {
 
     @Override
     public void markDisposable() {}
-
-    @Override
-    public boolean mayStopLast() {
-        return true;
-    }
-
-    @Override
-    public boolean requiresData() {
-        return false;
-    }
-
-    @Override
-    public boolean isOnlySeed() {
-        return false;
-    }
 
     @Override
     public CompletableFuture<Boolean> noMemberHasMissingVersions() {
@@ -194,16 +179,6 @@ public class WithoutLocalNode implements NodeInternals {
     @Override
     public Optional<Throwable> threadFailure() {
         return Optional.empty();
-    }
-
-    @Override
-    public boolean hasDiskFailure() {
-        return false;
-    }
-
-    @Override
-    public boolean hasDamagedRows() {
-        return false;
     }
 
     @Override

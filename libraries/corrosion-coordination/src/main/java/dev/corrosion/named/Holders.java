@@ -131,7 +131,7 @@ final class Holders implements SeedRegistry {
         this.database = database;
         this.global = database.global();
         this.self = global.actorId().toString();
-        this.globalHost = NodeInternals.of(global).advertisedHost();
+        this.globalHost = NodeInternals.of(global).facts().advertisedHost();
         this.preparing = Optional.of("the database " + database.name() + " is not synced yet on this node");
     }
 
@@ -241,7 +241,7 @@ final class Holders implements SeedRegistry {
 
     /** Moves the node along with the global one. Its entry is then missing, and is announced anew. */
     private synchronized void followGlobalAddress(Corrosion followed) {
-        Optional<InetAddress> now = NodeInternals.of(global).advertisedHost();
+        Optional<InetAddress> now = NodeInternals.of(global).facts().advertisedHost();
         Entry last = own;
         if (last != null && now.isPresent() && !now.equals(globalHost)) {
             globalHost = now;
@@ -443,7 +443,7 @@ final class Holders implements SeedRegistry {
 
     @Override
     public boolean mayStopLast() {
-        return NodeInternals.of(global).mayStopLast();
+        return NodeInternals.of(global).facts().mayStopLast();
     }
 
     @Override

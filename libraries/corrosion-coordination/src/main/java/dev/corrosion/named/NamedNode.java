@@ -122,7 +122,7 @@ public final class NamedNode {
     private boolean waitsToHeal(Corrosion node, Throwable failure) {
         return !isNew
                 && !(failure instanceof NamedDatabaseException)
-                && NodeInternals.of(node).hasDamagedRows();
+                && NodeInternals.of(node).facts().hasDamagedRows();
     }
 
     /** Completes when the node is listed. It then gets the data in the background, and tries again after a failure. */
@@ -168,7 +168,7 @@ public final class NamedNode {
     private void failed(Corrosion node, Throwable failure) {
         String reason = String.valueOf(failure.getMessage());
         if (!holders.preparing().equals(Optional.of(reason))) {
-            if (NodeInternals.of(node).hasDamagedRows()) {
+            if (NodeInternals.of(node).facts().hasDamagedRows()) {
                 log.warn("Database {} cannot prepare its tables until it has healed: {}", database.name(), reason);
             } else {
                 log.warn("Clients of database {} are refused: {}", database.name(), reason);
@@ -228,7 +228,7 @@ public final class NamedNode {
                 || (hasWaited
                         && !state.refused()
                         && !state.damaged()
-                        && NodeInternals.of(global).isOnlySeed())
+                        && NodeInternals.of(global).facts().isOnlySeed())
                 || (!database.failsAlone()
                         && state.unavailable().isEmpty()
                         && (hasWaited || (!moves && state.phase() == Phase.UNCONNECTED)));

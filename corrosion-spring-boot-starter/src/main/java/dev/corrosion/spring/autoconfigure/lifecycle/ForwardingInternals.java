@@ -2,6 +2,7 @@ package dev.corrosion.spring.autoconfigure.lifecycle;
 
 import dev.corrosion.Statement;
 import dev.corrosion.internal.AgentSession;
+import dev.corrosion.internal.NodeFacts;
 import dev.corrosion.internal.NodeInternals;
 import dev.corrosion.internal.OpenTransaction;
 import dev.corrosion.internal.QueryReport;
@@ -29,18 +30,8 @@ abstract class ForwardingInternals implements NodeInternals {
     }
 
     @Override
-    public boolean hasDiskFailure() {
-        return ofOpenNode().hasDiskFailure();
-    }
-
-    @Override
-    public boolean hasDamagedRows() {
-        return ofOpenNode().hasDamagedRows();
-    }
-
-    @Override
-    public Optional<InetAddress> advertisedHost() {
-        return ofOpenNode().advertisedHost();
+    public NodeFacts facts() {
+        return ofOpenNode().facts();
     }
 
     @Override
@@ -49,23 +40,8 @@ abstract class ForwardingInternals implements NodeInternals {
     }
 
     @Override
-    public boolean requiresData() {
-        return ofOpenNode().requiresData();
-    }
-
-    @Override
-    public boolean isOnlySeed() {
-        return ofOpenNode().isOnlySeed();
-    }
-
-    @Override
     public CompletableFuture<Boolean> noMemberHasMissingVersions() {
         return ofOpenNode().noMemberHasMissingVersions();
-    }
-
-    @Override
-    public boolean mayStopLast() {
-        return ofOpenNode().mayStopLast();
     }
 
     @Override

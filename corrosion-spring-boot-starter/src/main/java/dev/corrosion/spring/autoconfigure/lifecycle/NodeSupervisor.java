@@ -179,7 +179,7 @@ public final class NodeSupervisor implements ApplicationListener<ApplicationEven
                         .agent()
                         .map(AgentSession::isConnected)
                         .orElse(true)
-                && nodes().noneMatch(RestartableCorrosion::hasDiskFailure);
+                && nodes().noneMatch(node -> node.facts().hasDiskFailure());
     }
 
     /** Health is DOWN from now until the nodes are open again. */

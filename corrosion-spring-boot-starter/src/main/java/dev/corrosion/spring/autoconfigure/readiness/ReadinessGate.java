@@ -44,7 +44,7 @@ public final class ReadinessGate implements ApplicationRunner, Ordered {
         if (explicit != null) {
             return explicit;
         }
-        return NodeInternals.of(node).requiresData() ? WaitFor.SYNCED : WaitFor.NOTHING;
+        return NodeInternals.of(node).facts().requiresData() ? WaitFor.SYNCED : WaitFor.NOTHING;
     }
 
     @Override
@@ -65,7 +65,7 @@ public final class ReadinessGate implements ApplicationRunner, Ordered {
             // Others come to this node, so it must not fail without them. It waits briefly for those of its last run.
             awaitAvailable();
         } else if (readiness.waitFor() != WaitFor.JOINED
-                && NodeInternals.of(corrosion).requiresData()) {
+                && NodeInternals.of(corrosion).facts().requiresData()) {
             awaitRequiredData();
         } else if (!(readiness.waitFor() == WaitFor.JOINED ? awaitMember() : awaitData())) {
             timedOut(describe(corrosion.status()));
@@ -114,7 +114,7 @@ public final class ReadinessGate implements ApplicationRunner, Ordered {
 
     /** The first node of a cluster, or the first one after a stop of all, has nobody to reach. */
     private boolean mustFail() {
-        return readiness.failOnTimeout() && !NodeInternals.of(corrosion).isOnlySeed();
+        return readiness.failOnTimeout() && !NodeInternals.of(corrosion).facts().isOnlySeed();
     }
 
     private void timedOut(String state) {
