@@ -6,7 +6,6 @@ import dev.corrosion.ActorId;
 import dev.corrosion.AwaitTimeoutException;
 import dev.corrosion.Backup;
 import dev.corrosion.BackupProgress;
-import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.CorrosionOptions;
 import dev.corrosion.CorrosionOptions.SchemaSource;
@@ -85,7 +84,7 @@ import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 
 /** A running node: creates its components in the order of their dependencies, connects them, and closes them in reverse order. */
-final class CorrosionNode implements Corrosion, SupervisedNode {
+final class CorrosionNode implements SupervisedNode {
 
     private static final NodeLog log = new NodeLog(CorrosionNode.class);
 
@@ -243,11 +242,6 @@ final class CorrosionNode implements Corrosion, SupervisedNode {
     }
 
     @Override
-    public WriteResult write(Statement... statements) {
-        return write(CallOrigin.APPLICATION, statements);
-    }
-
-    @Override
     public WriteResult write(CallOrigin origin, Statement... statements) {
         antiEntropy.progress().gate().pass(origin);
         return Futures.join(queue(origin, List.of(statements)));
@@ -291,11 +285,6 @@ final class CorrosionNode implements Corrosion, SupervisedNode {
     @Override
     public boolean hasPriority(List<Statement> statements) {
         return replication.priority().areWrittenBy(statements);
-    }
-
-    @Override
-    public AcknowledgedWrite write(Acknowledgement wanted, Statement... statements) {
-        return write(CallOrigin.APPLICATION, wanted, statements);
     }
 
     @Override
@@ -356,11 +345,6 @@ final class CorrosionNode implements Corrosion, SupervisedNode {
     }
 
     @Override
-    public List<Row> query(Statement statement) {
-        return query(CallOrigin.APPLICATION, statement);
-    }
-
-    @Override
     public List<Row> query(CallOrigin origin, Statement statement) {
         return queries.query(origin, statement);
     }
@@ -372,18 +356,8 @@ final class CorrosionNode implements Corrosion, SupervisedNode {
     }
 
     @Override
-    public void forEachRow(Statement statement, Consumer<Row> action) {
-        forEachRow(CallOrigin.APPLICATION, statement, action);
-    }
-
-    @Override
     public void forEachRow(CallOrigin origin, Statement statement, Consumer<Row> action) {
         queries.forEachRow(origin, statement, action);
-    }
-
-    @Override
-    public Flux<SubscriptionEvent> subscribe(Statement statement, SubscriptionOptions subscribed) {
-        return subscribe(CallOrigin.APPLICATION, statement, subscribed);
     }
 
     @Override
@@ -406,11 +380,6 @@ final class CorrosionNode implements Corrosion, SupervisedNode {
     public SubscriptionPlan explain(Statement statement) {
         requireOpen();
         return subscriptions.explain(statement);
-    }
-
-    @Override
-    public Flux<List<Row>> live(Statement statement) {
-        return live(CallOrigin.APPLICATION, statement);
     }
 
     @Override
@@ -462,11 +431,6 @@ final class CorrosionNode implements Corrosion, SupervisedNode {
     public Operations operations() {
         requireOpen();
         return operations;
-    }
-
-    @Override
-    public Backup backup(Path target) {
-        return backup(target, BackupProgress.NONE);
     }
 
     @Override

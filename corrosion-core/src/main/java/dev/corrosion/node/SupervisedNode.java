@@ -1,8 +1,8 @@
 package dev.corrosion.node;
 
 import dev.corrosion.CorrosionException;
-import dev.corrosion.internal.AgentSession;
 import dev.corrosion.internal.DiskWait;
+import dev.corrosion.internal.LocalCorrosion;
 import dev.corrosion.internal.NodeFacts;
 import dev.corrosion.internal.NodeInternals;
 import dev.corrosion.store.Database;
@@ -13,7 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 
 /** The part of a node's {@link NodeInternals} with which an application watches, reopens and stops it. */
-interface SupervisedNode extends NodeInternals {
+interface SupervisedNode extends LocalCorrosion {
 
     NodeParts parts();
 
@@ -58,16 +58,6 @@ interface SupervisedNode extends NodeInternals {
     @Override
     default void markDisposable() {
         handOver().markDisposable();
-    }
-
-    @Override
-    default boolean isLocal() {
-        return true;
-    }
-
-    @Override
-    default Optional<AgentSession> agent() {
-        return Optional.empty();
     }
 
     @Override

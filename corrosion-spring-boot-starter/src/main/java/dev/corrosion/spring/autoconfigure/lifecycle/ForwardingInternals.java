@@ -1,7 +1,7 @@
 package dev.corrosion.spring.autoconfigure.lifecycle;
 
 import dev.corrosion.Statement;
-import dev.corrosion.internal.AgentSession;
+import dev.corrosion.internal.LocalCorrosion;
 import dev.corrosion.internal.NodeFacts;
 import dev.corrosion.internal.NodeInternals;
 import dev.corrosion.internal.OpenTransaction;
@@ -11,7 +11,6 @@ import java.nio.file.Path;
 import java.sql.Connection;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -19,7 +18,7 @@ import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
 /** The internals of a {@link RestartableCorrosion} that are simply those of its present node. */
-abstract class ForwardingInternals implements NodeInternals {
+abstract class ForwardingInternals implements LocalCorrosion {
 
     /** Returns the internals of the open node, or those without a node while it is closed. */
     abstract NodeInternals ofOpenNode();
@@ -72,16 +71,6 @@ abstract class ForwardingInternals implements NodeInternals {
     @Override
     public void markDisposable() {
         ofOpenNode().markDisposable();
-    }
-
-    @Override
-    public boolean isLocal() {
-        return true;
-    }
-
-    @Override
-    public Optional<AgentSession> agent() {
-        return Optional.empty();
     }
 
     @Override

@@ -72,7 +72,7 @@ import reactor.core.publisher.Mono;
  * LiveStreams} ends them. Otherwise they complete when the node is closed, or fail if that is for a new actor ID.
  */
 public final class RestartableCorrosion extends ForwardingInternals
-        implements Corrosion, SmartLifecycle, SmartInitializingSingleton {
+        implements SmartLifecycle, SmartInitializingSingleton {
 
     private static final Logger log = LoggerFactory.getLogger(RestartableCorrosion.class);
 
@@ -122,11 +122,6 @@ public final class RestartableCorrosion extends ForwardingInternals
     /** Returns the nodes of the named databases, and then this one. */
     public Stream<RestartableCorrosion> all() {
         return Stream.concat(named.stream(), Stream.of(this));
-    }
-
-    @Override
-    public Backup backup(Path target) {
-        return current().backup(target);
     }
 
     @Override
@@ -333,11 +328,6 @@ public final class RestartableCorrosion extends ForwardingInternals
     }
 
     @Override
-    public WriteResult write(Statement... statements) {
-        return write(CallOrigin.APPLICATION, statements);
-    }
-
-    @Override
     public WriteResult write(CallOrigin origin, Statement... statements) {
         return ConcurrencyFailures.translated(
                 () -> NodeInternals.of(forSql(origin)).write(origin, statements));
@@ -351,11 +341,6 @@ public final class RestartableCorrosion extends ForwardingInternals
     @Override
     public Flux<Void> followPeers(PeerRowsReader reader) {
         return streams.acrossRestarts(open -> NodeInternals.of(open).followPeers(reader));
-    }
-
-    @Override
-    public AcknowledgedWrite write(Acknowledgement wanted, Statement... statements) {
-        return write(CallOrigin.APPLICATION, wanted, statements);
     }
 
     @Override
@@ -389,11 +374,6 @@ public final class RestartableCorrosion extends ForwardingInternals
     }
 
     @Override
-    public List<Row> query(Statement statement) {
-        return query(CallOrigin.APPLICATION, statement);
-    }
-
-    @Override
     public List<Row> query(CallOrigin origin, Statement statement) {
         return NodeInternals.of(forSql(origin)).query(origin, statement);
     }
@@ -404,18 +384,8 @@ public final class RestartableCorrosion extends ForwardingInternals
     }
 
     @Override
-    public void forEachRow(Statement statement, Consumer<Row> action) {
-        forEachRow(CallOrigin.APPLICATION, statement, action);
-    }
-
-    @Override
     public void forEachRow(CallOrigin origin, Statement statement, Consumer<Row> action) {
         NodeInternals.of(forSql(origin)).forEachRow(origin, statement, action);
-    }
-
-    @Override
-    public Flux<SubscriptionEvent> subscribe(Statement statement, SubscriptionOptions options) {
-        return subscribe(CallOrigin.APPLICATION, statement, options);
     }
 
     @Override
@@ -448,11 +418,6 @@ public final class RestartableCorrosion extends ForwardingInternals
     @Override
     public SubscriptionPlan explain(Statement statement) {
         return current().explain(statement);
-    }
-
-    @Override
-    public Flux<List<Row>> live(Statement statement) {
-        return live(CallOrigin.APPLICATION, statement);
     }
 
     @Override
