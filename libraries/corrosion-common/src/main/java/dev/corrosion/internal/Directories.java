@@ -8,13 +8,11 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.Locale;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Makes names of files, and makes changes of names durable. A flushed file alone can lose its new name in a power failure. */
 public final class Directories {
 
-    private static final Logger log = LoggerFactory.getLogger(Directories.class);
+    private static final NodeLog log = new NodeLog(Directories.class);
 
     private static final int MAX_NAME_LENGTH = 60;
 

@@ -7,19 +7,13 @@ import java.util.function.Supplier;
  * The database for which a thread works. A {@link NodeLog} puts its name before each message, since Spring Boot's pattern shows no
  * MDC and cuts the names of threads. A {@link Pool} and a thread of {@link Threads} keep the context in which they were created.
  */
-public final class LogContext {
+public record LogContext(String prefix) {
 
     /** That of the global database, and of code that belongs to no database. */
     static final LogContext NONE = new LogContext("");
 
     /** Has only strings, which cannot keep the classes of a WAR. */
     private static final ThreadLocal<String> PREFIX = new ThreadLocal<>();
-
-    private final String prefix;
-
-    private LogContext(String prefix) {
-        this.prefix = prefix;
-    }
 
     public static LogContext of(String database) {
         return new LogContext("[database " + database + "] ");
