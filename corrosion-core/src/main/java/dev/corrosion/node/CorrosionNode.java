@@ -332,13 +332,6 @@ final class CorrosionNode implements SupervisedNode {
     }
 
     @Override
-    public DataSource dataSource(DataSourceOptions options) {
-        DataSource source = serverDataSource(options);
-        TransactionHook.acquire(this);
-        return source;
-    }
-
-    @Override
     public DataSource serverDataSource(DataSourceOptions options) {
         requireOpen();
         return dataSources.create(options);

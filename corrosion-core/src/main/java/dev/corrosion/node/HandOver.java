@@ -120,7 +120,7 @@ final class HandOver {
         limit = time;
     }
 
-    /** See {@link dev.corrosion.internal.NodeInternals#finishesWhen}. */
+    /** See {@link dev.corrosion.internal.NodeInternals#supervise}. */
     void finishesWhen(BooleanSupplier condition) {
         finishing = condition;
     }

@@ -96,7 +96,7 @@ final class IdentityRenewal implements MemberRuns.Listener {
         return givenUp && willReopen ? Optional.of(CAUSE + RENEWAL) : Optional.empty();
     }
 
-    /** See {@link dev.corrosion.internal.NodeInternals#whenRenewalIsDue}. */
+    /** See {@link dev.corrosion.internal.NodeInternals#supervise}. */
     @SuppressWarnings("FutureReturnValueIgnored") // it does not fail
     synchronized void whenDue(Runnable reopen) {
         if (!isNamed()) {

@@ -51,17 +51,13 @@ interface SupervisedNode extends LocalCorrosion {
     }
 
     @Override
-    default void finishesWhen(BooleanSupplier finishing) {
-        handOver().finishesWhen(finishing);
-    }
-
-    @Override
     default void markDisposable() {
         handOver().markDisposable();
     }
 
     @Override
-    default void whenRenewalIsDue(Runnable reopen) {
+    default void supervise(Runnable reopen, BooleanSupplier finishing) {
+        handOver().finishesWhen(finishing);
         parts().identity().whenDue(reopen);
         if (!parts().identity().isNamed()) { // healing takes a new ID too
             parts().damage().whenReopeningHelps(reopen);

@@ -51,7 +51,7 @@ class DamageTest {
             cluster.stop(b);
             Corrosion damaged = cluster.start("b");
             CompletableFuture<Boolean> due = new CompletableFuture<>();
-            ((NodeInternals) damaged).whenRenewalIsDue(() -> due.complete(true));
+            ((NodeInternals) damaged).supervise(() -> due.complete(true), () -> false);
 
             long page = damaged.query(Statement.of(
                             "SELECT max(pageno) AS p FROM dbstat WHERE name = 'todo' AND pagetype = 'leaf'"))

@@ -140,7 +140,7 @@ class FailingReadsTest {
 
     private static void outlasts(Corrosion node, String code, Runnable statement) throws IOException {
         AtomicBoolean reopened = new AtomicBoolean();
-        ((NodeInternals) node).whenRenewalIsDue(() -> reopened.set(true));
+        ((NodeInternals) node).supervise(() -> reopened.set(true), () -> false);
         failReads(code);
         assertThatThrownBy(statement::run).isInstanceOf(CorrosionException.class);
         await().until(() -> !node.syncState().isReady());

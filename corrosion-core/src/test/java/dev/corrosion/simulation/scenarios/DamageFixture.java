@@ -49,7 +49,7 @@ abstract class DamageFixture {
     /** Returns whether the first node has asked to be reopened since this call. */
     AtomicBoolean watchReopening() {
         AtomicBoolean reopened = new AtomicBoolean();
-        ((NodeInternals) a.process().node().corrosion()).whenRenewalIsDue(() -> reopened.set(true));
+        ((NodeInternals) a.process().node().corrosion()).supervise(() -> reopened.set(true), () -> false);
         return reopened;
     }
 

@@ -196,7 +196,7 @@ class HandOverTest {
     /** The application has got its signal, and finishes its work before it closes the node. */
     private static void finish(Machine... machines) {
         for (Machine machine : machines) {
-            NodeInternals.of(machine.process().node().corrosion()).finishesWhen(() -> true);
+            NodeInternals.of(machine.process().node().corrosion()).supervise(() -> {}, () -> true);
         }
     }
 

@@ -5,6 +5,7 @@ import dev.corrosion.Acknowledgement;
 import dev.corrosion.Backup;
 import dev.corrosion.BackupProgress;
 import dev.corrosion.Corrosion;
+import dev.corrosion.DataSourceOptions;
 import dev.corrosion.Row;
 import dev.corrosion.Statement;
 import dev.corrosion.SubscriptionEvent;
@@ -14,6 +15,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import javax.sql.DataSource;
 import reactor.core.publisher.Flux;
 
 /** A node in this process, or Spring's bean for it. Its public methods are the internal ones for a {@link CallOrigin#APPLICATION}. */
@@ -57,6 +59,13 @@ public interface LocalCorrosion extends Corrosion, NodeInternals {
     @Override
     default Flux<List<Row>> live(Statement statement) {
         return live(CallOrigin.APPLICATION, statement);
+    }
+
+    @Override
+    default DataSource dataSource(DataSourceOptions options) {
+        DataSource source = serverDataSource(options);
+        TransactionHook.acquire(this);
+        return source;
     }
 
     @Override

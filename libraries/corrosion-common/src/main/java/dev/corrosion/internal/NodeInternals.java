@@ -113,14 +113,6 @@ public interface NodeInternals extends PositionSupport {
     void limitHandOver(Duration limit);
 
     /**
-     * Tells the node how to see that its application has begun to stop, and only finishes its work. Members that stop too stay for
-     * the writes of that work.
-     *
-     * @param finishing called on the event loop, and must not block
-     */
-    void finishesWhen(BooleanSupplier finishing);
-
-    /**
      * Hands over for an application that is about to close the node, and needs the result before. Blocks.
      *
      * @return false if the node has warned that its transactions may be lost
@@ -165,8 +157,10 @@ public interface NodeInternals extends PositionSupport {
      *
      * @param reopen called at most once for each cause, also if the need arose earlier, and must not block. Not called if the
      *     configuration names the actor ID
+     * @param finishing whether the application has begun to stop, and only finishes its work. Members that stop too stay for the
+     *     writes of that work. Called on the event loop, and must not block
      */
-    void whenRenewalIsDue(Runnable reopen);
+    void supervise(Runnable reopen, BooleanSupplier finishing);
 
     /**
      * Returns whether the node must be reopened before it lets SQL through, because its database is an older copy. A restarted node

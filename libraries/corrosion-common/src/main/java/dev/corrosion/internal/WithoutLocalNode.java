@@ -137,9 +137,6 @@ public class WithoutLocalNode implements NodeInternals {
     public void limitHandOver(Duration limit) {}
 
     @Override
-    public void finishesWhen(BooleanSupplier finishing) {}
-
-    @Override
     public boolean handOverBeforeClose() {
         return true;
     }
@@ -169,7 +166,7 @@ public class WithoutLocalNode implements NodeInternals {
     public void reportIncident(String subject, String text) {}
 
     @Override
-    public void whenRenewalIsDue(Runnable reopen) {}
+    public void supervise(Runnable reopen, BooleanSupplier finishing) {}
 
     @Override
     public CompletableFuture<Boolean> mustReopenFirst() {

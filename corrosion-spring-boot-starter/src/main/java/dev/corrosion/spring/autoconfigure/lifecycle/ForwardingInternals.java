@@ -54,13 +54,8 @@ abstract class ForwardingInternals implements LocalCorrosion {
     }
 
     @Override
-    public void whenRenewalIsDue(Runnable reopen) {
-        ofOpenNode().whenRenewalIsDue(reopen);
-    }
-
-    @Override
-    public void finishesWhen(BooleanSupplier finishing) {
-        ofOpenNode().finishesWhen(finishing);
+    public void supervise(Runnable reopen, BooleanSupplier finishing) {
+        ofOpenNode().supervise(reopen, finishing);
     }
 
     @Override

@@ -146,8 +146,7 @@ public final class RestartableCorrosion extends ForwardingInternals
             failure = null;
             leftOpen = false;
             needsNewId = false;
-            NodeInternals.of(opened).whenRenewalIsDue(() -> needsNewId = true);
-            NodeInternals.of(opened).finishesWhen(endsForGood);
+            NodeInternals.of(opened).supervise(() -> needsNewId = true, endsForGood);
             operations.opened(opened.operations());
             streams.opened(opened);
         }
@@ -439,13 +438,6 @@ public final class RestartableCorrosion extends ForwardingInternals
     @Override
     public Flux<List<Row>> liveMemberRows(MemberQuery query) {
         return streams.acrossRestarts(query::live).transform(SubscriberErrors::signalled);
-    }
-
-    @Override
-    public DataSource dataSource(DataSourceOptions options) {
-        DataSource source = serverDataSource(options);
-        TransactionHook.acquire(this);
-        return source;
     }
 
     @Override
