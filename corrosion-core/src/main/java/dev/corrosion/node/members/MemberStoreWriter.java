@@ -60,7 +60,8 @@ public final class MemberStoreWriter {
         this.database = database;
         this.self = self;
         this.changed = changed;
-        this.rows = new MemberRows(database.read(connection -> Statements.query(connection, MemberQuery.DETAILS.statement())));
+        this.rows = new MemberRows(
+                database.read(connection -> Statements.query(connection, MemberQuery.DETAILS.statement())));
     }
 
     /** Any thread. */

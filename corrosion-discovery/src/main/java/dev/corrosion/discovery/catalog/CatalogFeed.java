@@ -125,8 +125,7 @@ final class CatalogFeed {
         // First, so that not even the first call goes to such a port.
         NodeInternals.of(corrosion).agent().map(AgentSession::refusedPorts).ifPresent(this::adopt);
         CatalogBuilder builder = builder();
-        builder.applyMembers(
-                hasAllNamespaces() ? NodeRows.read(corrosion) : MemberQuery.DETAILS.read(corrosion));
+        builder.applyMembers(hasAllNamespaces() ? NodeRows.read(corrosion) : MemberQuery.DETAILS.read(corrosion));
         builder.applyServices(RowChanges.ofCompleteResult(ModuleSql.query(corrosion, services)));
         return Objects.requireNonNull(builder.build());
     }

@@ -109,8 +109,7 @@ final class CatalogSwitch implements PeerRowsReader {
     @Override
     public synchronized void show(Rows rows) {
         if (shownVersions != null) {
-            PeerCatalog catalog =
-                    peer == null ? new PeerCatalog(feed, MemberQuery.DETAILS.read(corrosion)) : peer;
+            PeerCatalog catalog = peer == null ? new PeerCatalog(feed, MemberQuery.DETAILS.read(corrosion)) : peer;
             shownVersions = rows.versions();
             publish(new CatalogFeed.Update(catalog.applyRows(rows), rows.versions()));
             peer = catalog;

@@ -39,9 +39,7 @@ public final class NodeRows {
     /** Emits the rows now and after every change. */
     public static Flux<List<Row>> live(Corrosion corrosion) {
         return Flux.combineLatest(
-                        MemberQuery.DETAILS.live(corrosion),
-                        ModuleSql.live(corrosion, MACHINES),
-                        NodeRows::join)
+                        MemberQuery.DETAILS.live(corrosion), ModuleSql.live(corrosion, MACHINES), NodeRows::join)
                 .distinctUntilChanged()
                 .onBackpressureLatest();
     }

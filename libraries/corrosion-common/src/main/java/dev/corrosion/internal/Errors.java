@@ -99,7 +99,10 @@ public final class Errors {
         awaitRoom(failure);
         try {
             try {
-                log.error(LogContext.prefixed("A task of {} has failed"), Thread.currentThread().getName(), failure);
+                log.error(
+                        LogContext.prefixed("A task of {} has failed"),
+                        Thread.currentThread().getName(),
+                        failure);
             } finally {
                 if (listener != null) {
                     listener.accept(failure);

@@ -20,7 +20,12 @@ import org.jspecify.annotations.Nullable;
  * @param code null from agents of release 3269f15c
  */
 public record Failure(
-        Kind kind, String message, int statement, @Nullable String sqlMessage, int sqlCode, @Nullable Code code) {
+        Kind kind,
+        String message,
+        int statement,
+        @Nullable String sqlMessage,
+        int sqlCode,
+        @Nullable Code code) {
 
     /** Kind of an error. */
     public enum Kind {

@@ -96,8 +96,7 @@ public final class ImportCommand extends AgentCommand {
         } catch (CorrosionException | CharacterCodingException e) {
             String problem = e instanceof CorrosionException
                     ? e.getMessage()
-                    : data.name + " is not " + encoding
-                            + ": save it as UTF-8, or name its encoding with --encoding";
+                    : data.name + " is not " + encoding + ": save it as UTF-8, or name its encoding with --encoding";
             throw new CorrosionException(problem + ". " + batches.written() + " rows before it were imported", e);
         }
         data.printNotes(output.err());
