@@ -1,5 +1,6 @@
 package dev.corrosion.sql;
 
+import dev.corrosion.internal.NodeLog;
 import dev.corrosion.internal.Texts;
 import dev.corrosion.sql.ValuePath.Use;
 import java.time.DayOfWeek;
@@ -9,13 +10,11 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Warns once for each statement whose result may be wrong, since SQLite compares the stored form of a value. */
 final class BindingWarnings {
 
-    private static final Logger log = LoggerFactory.getLogger(ParameterBinder.class);
+    private static final NodeLog log = new NodeLog(ParameterBinder.class);
 
     /** Generated statements may all differ. */
     private static final int MAX_WARNINGS = 1000;

@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
 import org.springframework.context.ConfigurableApplicationContext;
 
 /** The message itself names the database, so that any pattern of the log shows it. */
-@Tag("medium")
+@Tag("long")
 class DatabaseLogTests {
 
     private static final String SHOP = "corrosion.database.name=shop";
