@@ -6,7 +6,6 @@ import dev.corrosion.ActorId;
 import dev.corrosion.AwaitTimeoutException;
 import dev.corrosion.Backup;
 import dev.corrosion.BackupProgress;
-import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.CorrosionOptions;
 import dev.corrosion.CorrosionOptions.SchemaSource;
@@ -26,6 +25,9 @@ import dev.corrosion.WriteException;
 import dev.corrosion.WriteResult;
 import dev.corrosion.crdt.ReplicatedTable;
 import dev.corrosion.internal.CallOrigin;
+import dev.corrosion.internal.LogContext;
+import dev.corrosion.internal.MemberQuery;
+import dev.corrosion.internal.NodeLog;
 import dev.corrosion.internal.OpenTransaction;
 import dev.corrosion.internal.PeerRowsReader;
 import dev.corrosion.internal.QueryReport;
@@ -58,7 +60,6 @@ import dev.corrosion.node.time.RowExpiry;
 import dev.corrosion.node.tombstones.HorizonAlignment;
 import dev.corrosion.node.tombstones.TombstoneCollector;
 import dev.corrosion.node.verify.Verifier;
-import dev.corrosion.sql.MemberQueries;
 import dev.corrosion.store.DatabaseOptions;
 import dev.corrosion.subscription.Subscriptions;
 import java.nio.file.Path;
@@ -80,14 +81,12 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import reactor.core.publisher.Flux;
 
 /** A running node: creates its components in the order of their dependencies, connects them, and closes them in reverse order. */
-final class CorrosionNode implements Corrosion, SupervisedNode {
+final class CorrosionNode implements SupervisedNode {
 
-    private static final Logger log = LoggerFactory.getLogger(CorrosionNode.class);
+    private static final NodeLog log = new NodeLog(CorrosionNode.class);
 
     private final CorrosionOptions options;
     private final NodeContext context;
@@ -106,6 +105,9 @@ final class CorrosionNode implements Corrosion, SupervisedNode {
     private final NodeOperations operations;
     private final NodeQueries queries;
     private final AtomicBoolean closed = new AtomicBoolean();
+
+    /** For the calls that log on the thread of their caller. */
+    private final LogContext logContext = LogContext.current();
 
     static CorrosionNode open(CorrosionOptions options, SnapshotPolicy policy, Host host) {
         return open(options, policy, host, null);
@@ -240,11 +242,6 @@ final class CorrosionNode implements Corrosion, SupervisedNode {
     }
 
     @Override
-    public WriteResult write(Statement... statements) {
-        return write(CallOrigin.APPLICATION, statements);
-    }
-
-    @Override
     public WriteResult write(CallOrigin origin, Statement... statements) {
         antiEntropy.progress().gate().pass(origin);
         return Futures.join(queue(origin, List.of(statements)));
@@ -288,11 +285,6 @@ final class CorrosionNode implements Corrosion, SupervisedNode {
     @Override
     public boolean hasPriority(List<Statement> statements) {
         return replication.priority().areWrittenBy(statements);
-    }
-
-    @Override
-    public AcknowledgedWrite write(Acknowledgement wanted, Statement... statements) {
-        return write(CallOrigin.APPLICATION, wanted, statements);
     }
 
     @Override
@@ -340,21 +332,9 @@ final class CorrosionNode implements Corrosion, SupervisedNode {
     }
 
     @Override
-    public DataSource dataSource(DataSourceOptions options) {
-        DataSource source = serverDataSource(options);
-        TransactionHook.acquire(this);
-        return source;
-    }
-
-    @Override
     public DataSource serverDataSource(DataSourceOptions options) {
         requireOpen();
         return dataSources.create(options);
-    }
-
-    @Override
-    public List<Row> query(Statement statement) {
-        return query(CallOrigin.APPLICATION, statement);
     }
 
     @Override
@@ -365,26 +345,12 @@ final class CorrosionNode implements Corrosion, SupervisedNode {
     @Override
     public void spool(Statement statement, SpooledRows rows) {
         rows.keepBeside(options.database());
-        if (MemberQueries.is(statement)) {
-            query(statement).forEach(rows::add);
-        } else {
-            forEachRow(statement, rows::add);
-        }
-    }
-
-    @Override
-    public void forEachRow(Statement statement, Consumer<Row> action) {
-        forEachRow(CallOrigin.APPLICATION, statement, action);
+        forEachRow(statement, rows::add);
     }
 
     @Override
     public void forEachRow(CallOrigin origin, Statement statement, Consumer<Row> action) {
         queries.forEachRow(origin, statement, action);
-    }
-
-    @Override
-    public Flux<SubscriptionEvent> subscribe(Statement statement, SubscriptionOptions subscribed) {
-        return subscribe(CallOrigin.APPLICATION, statement, subscribed);
     }
 
     @Override
@@ -410,11 +376,6 @@ final class CorrosionNode implements Corrosion, SupervisedNode {
     }
 
     @Override
-    public Flux<List<Row>> live(Statement statement) {
-        return live(CallOrigin.APPLICATION, statement);
-    }
-
-    @Override
     public Flux<List<Row>> live(CallOrigin origin, Statement statement) {
         return queries.live(origin, statement);
     }
@@ -422,6 +383,20 @@ final class CorrosionNode implements Corrosion, SupervisedNode {
     @Override
     public Flux<List<Member>> members() {
         return membership.changes(context.host().subscribers());
+    }
+
+    @Override
+    public List<Row> memberRows(MemberQuery query) {
+        requireOpen();
+        return membership.rows().query(query);
+    }
+
+    @Override
+    public Flux<List<Row>> liveMemberRows(MemberQuery query) {
+        return Flux.defer(() -> {
+            requireOpen();
+            return membership.rows().live(query, context.host().subscribers());
+        });
     }
 
     @Override
@@ -452,15 +427,10 @@ final class CorrosionNode implements Corrosion, SupervisedNode {
     }
 
     @Override
-    public Backup backup(Path target) {
-        return backup(target, BackupProgress.NONE);
-    }
-
-    @Override
     public Backup backup(Path target, BackupProgress progress) {
         requireOpen();
         parts.horizons().backingUp();
-        return parts.backups().write(target, progress);
+        return logContext.call(() -> parts.backups().write(target, progress));
     }
 
     @Override
@@ -483,14 +453,17 @@ final class CorrosionNode implements Corrosion, SupervisedNode {
     @Override
     public void revoke(Collection<String> entries) {
         requireOpen();
-        security.revoke(entries);
+        logContext.run(() -> security.revoke(entries));
     }
 
     @Override
     public void close() {
-        if (!closed.compareAndSet(false, true)) {
-            return;
+        if (closed.compareAndSet(false, true)) {
+            logContext.run(this::stop);
         }
+    }
+
+    private void stop() {
         NodeStop.close(context.database(), dataSources::close);
         TransactionHook.release(this);
         handOver().await(true);

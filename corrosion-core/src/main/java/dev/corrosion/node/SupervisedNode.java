@@ -1,8 +1,9 @@
 package dev.corrosion.node;
 
 import dev.corrosion.CorrosionException;
-import dev.corrosion.internal.AgentSession;
 import dev.corrosion.internal.DiskWait;
+import dev.corrosion.internal.LocalCorrosion;
+import dev.corrosion.internal.NodeFacts;
 import dev.corrosion.internal.NodeInternals;
 import dev.corrosion.store.Database;
 import java.net.InetAddress;
@@ -12,7 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 
 /** The part of a node's {@link NodeInternals} with which an application watches, reopens and stops it. */
-interface SupervisedNode extends NodeInternals {
+interface SupervisedNode extends LocalCorrosion {
 
     NodeParts parts();
 
@@ -50,32 +51,13 @@ interface SupervisedNode extends NodeInternals {
     }
 
     @Override
-    default void finishesWhen(BooleanSupplier finishing) {
-        handOver().finishesWhen(finishing);
-    }
-
-    @Override
     default void markDisposable() {
         handOver().markDisposable();
     }
 
     @Override
-    default boolean mayStopLast() {
-        return handOver().mayStopLast();
-    }
-
-    @Override
-    default boolean isLocal() {
-        return true;
-    }
-
-    @Override
-    default Optional<AgentSession> agent() {
-        return Optional.empty();
-    }
-
-    @Override
-    default void whenRenewalIsDue(Runnable reopen) {
+    default void supervise(Runnable reopen, BooleanSupplier finishing) {
+        handOver().finishesWhen(finishing);
         parts().identity().whenDue(reopen);
         if (!parts().identity().isNamed()) { // healing takes a new ID too
             parts().damage().whenReopeningHelps(reopen);
@@ -93,40 +75,27 @@ interface SupervisedNode extends NodeInternals {
     }
 
     @Override
-    default boolean hasDiskFailure() {
-        Database database = parts().context().database();
-        return database.writerError().isEmpty()
-                && (database.writerFailure().isPresent() || database.diskError().isPresent());
-    }
-
-    @Override
-    default boolean hasDamagedRows() {
-        return parts().damage().isDamaged();
-    }
-
-    @Override
     default void reportIncident(String subject, String text) {
         parts().context().host().incidents().report(subject, text);
     }
 
     @Override
-    default Optional<InetAddress> advertisedHost() {
-        return Optional.of(parts().context().transport().address().getAddress());
+    default NodeFacts facts() {
+        Database database = parts().context().database();
+        boolean hasDiskFailure = database.writerError().isEmpty()
+                && (database.writerFailure().isPresent() || database.diskError().isPresent());
+        return new NodeFacts(
+                Optional.of(parts().context().transport().address().getAddress()),
+                handOver().mayStopLast(),
+                parts().antiEntropy().progress().isStrict(),
+                parts().membership().isOnlySeed(),
+                hasDiskFailure,
+                parts().damage().isDamaged());
     }
 
     @Override
     default void moveTo(InetAddress address) {
         parts().context().transport().moveTo(address);
-    }
-
-    @Override
-    default boolean requiresData() {
-        return parts().antiEntropy().progress().isStrict();
-    }
-
-    @Override
-    default boolean isOnlySeed() {
-        return parts().membership().isOnlySeed();
     }
 
     @Override

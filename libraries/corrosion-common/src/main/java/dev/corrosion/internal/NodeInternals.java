@@ -63,6 +63,12 @@ public interface NodeInternals extends PositionSupport {
     /** Adds all rows of a query of the application. */
     void spool(Statement statement, SpooledRows rows);
 
+    /** Does not read the disk or wait for the node's data. */
+    List<Row> memberRows(MemberQuery query);
+
+    /** Emits {@link #memberRows} now and after every change. */
+    Flux<List<Row>> liveMemberRows(MemberQuery query);
+
     /** Returns a DataSource that the application does not get, and that therefore needs no {@link TransactionHook}. */
     DataSource serverDataSource(DataSourceOptions options);
 
@@ -107,14 +113,6 @@ public interface NodeInternals extends PositionSupport {
     void limitHandOver(Duration limit);
 
     /**
-     * Tells the node how to see that its application has begun to stop, and only finishes its work. Members that stop too stay for
-     * the writes of that work.
-     *
-     * @param finishing called on the event loop, and must not block
-     */
-    void finishesWhen(BooleanSupplier finishing);
-
-    /**
      * Hands over for an application that is about to close the node, and needs the result before. Blocks.
      *
      * @return false if the node has warned that its transactions may be lost
@@ -129,26 +127,14 @@ public interface NodeInternals extends PositionSupport {
      */
     List<String> examineBackups(List<Path> backups);
 
-    /** Returns the advertised IP address. Unlike the status, it does not read the database. */
-    Optional<InetAddress> advertisedHost();
+    /** Does not block. */
+    NodeFacts facts();
 
     /** Lets the node of a named database advertise the address to which the global node has moved. Does not block. */
     void moveTo(InetAddress address);
 
     /** Declares that the cluster belongs to a test. */
     void markDisposable();
-
-    /** Returns whether it needs no warning that no other node keeps the data: in tests, in development mode, and without a cluster. */
-    boolean mayStopLast();
-
-    /** Returns whether no timeout lets this node answer before it has had the data of its cluster. Its SQL waits meanwhile. */
-    boolean requiresData();
-
-    /**
-     * Returns whether this node has no present member, and all its seed nodes resolve to its own address. A name that lists the
-     * running nodes then shows that there is no other, whereas silence could also be a firewall. Does not block.
-     */
-    boolean isOnlySeed();
 
     /**
      * Asks all present members for the versions that this node knows to be missing. Does not block.
@@ -171,8 +157,10 @@ public interface NodeInternals extends PositionSupport {
      *
      * @param reopen called at most once for each cause, also if the need arose earlier, and must not block. Not called if the
      *     configuration names the actor ID
+     * @param finishing whether the application has begun to stop, and only finishes its work. Members that stop too stay for the
+     *     writes of that work. Called on the event loop, and must not block
      */
-    void whenRenewalIsDue(Runnable reopen);
+    void supervise(Runnable reopen, BooleanSupplier finishing);
 
     /**
      * Returns whether the node must be reopened before it lets SQL through, because its database is an older copy. A restarted node
@@ -182,12 +170,6 @@ public interface NodeInternals extends PositionSupport {
 
     /** Returns the failure of a thread after which the node must be closed and opened again. Does not block. */
     Optional<Throwable> threadFailure();
-
-    /** Returns whether the disk is full or has failed. The node still answers queries then, and might not open again. */
-    boolean hasDiskFailure();
-
-    /** Returns whether the node has found damaged rows, and therefore refuses all writes until it is opened again. */
-    boolean hasDamagedRows();
 
     /** Serves the reader for as long as the result has a subscriber. The result emits nothing. */
     Flux<Void> followPeers(PeerRowsReader reader);

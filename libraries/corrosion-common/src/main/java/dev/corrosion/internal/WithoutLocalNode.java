@@ -80,6 +80,16 @@ public class WithoutLocalNode implements NodeInternals {
     }
 
     @Override
+    public List<Row> memberRows(MemberQuery query) {
+        return query(CallOrigin.MODULE, query.statement());
+    }
+
+    @Override
+    public Flux<List<Row>> liveMemberRows(MemberQuery query) {
+        return live(CallOrigin.MODULE, query.statement());
+    }
+
+    @Override
     public DataSource serverDataSource(DataSourceOptions options) {
         return corrosion.dataSource(options);
     }
@@ -127,9 +137,6 @@ public class WithoutLocalNode implements NodeInternals {
     public void limitHandOver(Duration limit) {}
 
     @Override
-    public void finishesWhen(BooleanSupplier finishing) {}
-
-    @Override
     public boolean handOverBeforeClose() {
         return true;
     }
@@ -140,8 +147,8 @@ public class WithoutLocalNode implements NodeInternals {
     }
 
     @Override
-    public Optional<InetAddress> advertisedHost() {
-        return Optional.empty();
+    public NodeFacts facts() {
+        return new NodeFacts(Optional.empty(), /* mayStopLast= */ true, false, false, false, false);
     }
 
     @Override
@@ -149,21 +156,6 @@ public class WithoutLocalNode implements NodeInternals {
 
     @Override
     public void markDisposable() {}
-
-    @Override
-    public boolean mayStopLast() {
-        return true;
-    }
-
-    @Override
-    public boolean requiresData() {
-        return false;
-    }
-
-    @Override
-    public boolean isOnlySeed() {
-        return false;
-    }
 
     @Override
     public CompletableFuture<Boolean> noMemberHasMissingVersions() {
@@ -174,7 +166,7 @@ public class WithoutLocalNode implements NodeInternals {
     public void reportIncident(String subject, String text) {}
 
     @Override
-    public void whenRenewalIsDue(Runnable reopen) {}
+    public void supervise(Runnable reopen, BooleanSupplier finishing) {}
 
     @Override
     public CompletableFuture<Boolean> mustReopenFirst() {
@@ -184,16 +176,6 @@ public class WithoutLocalNode implements NodeInternals {
     @Override
     public Optional<Throwable> threadFailure() {
         return Optional.empty();
-    }
-
-    @Override
-    public boolean hasDiskFailure() {
-        return false;
-    }
-
-    @Override
-    public boolean hasDamagedRows() {
-        return false;
     }
 
     @Override

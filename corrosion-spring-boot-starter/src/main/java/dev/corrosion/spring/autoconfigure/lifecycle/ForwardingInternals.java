@@ -1,7 +1,8 @@
 package dev.corrosion.spring.autoconfigure.lifecycle;
 
 import dev.corrosion.Statement;
-import dev.corrosion.internal.AgentSession;
+import dev.corrosion.internal.LocalCorrosion;
+import dev.corrosion.internal.NodeFacts;
 import dev.corrosion.internal.NodeInternals;
 import dev.corrosion.internal.OpenTransaction;
 import dev.corrosion.internal.QueryReport;
@@ -10,7 +11,6 @@ import java.nio.file.Path;
 import java.sql.Connection;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -18,7 +18,7 @@ import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
 /** The internals of a {@link RestartableCorrosion} that are simply those of its present node. */
-abstract class ForwardingInternals implements NodeInternals {
+abstract class ForwardingInternals implements LocalCorrosion {
 
     /** Returns the internals of the open node, or those without a node while it is closed. */
     abstract NodeInternals ofOpenNode();
@@ -29,18 +29,8 @@ abstract class ForwardingInternals implements NodeInternals {
     }
 
     @Override
-    public boolean hasDiskFailure() {
-        return ofOpenNode().hasDiskFailure();
-    }
-
-    @Override
-    public boolean hasDamagedRows() {
-        return ofOpenNode().hasDamagedRows();
-    }
-
-    @Override
-    public Optional<InetAddress> advertisedHost() {
-        return ofOpenNode().advertisedHost();
+    public NodeFacts facts() {
+        return ofOpenNode().facts();
     }
 
     @Override
@@ -49,23 +39,8 @@ abstract class ForwardingInternals implements NodeInternals {
     }
 
     @Override
-    public boolean requiresData() {
-        return ofOpenNode().requiresData();
-    }
-
-    @Override
-    public boolean isOnlySeed() {
-        return ofOpenNode().isOnlySeed();
-    }
-
-    @Override
     public CompletableFuture<Boolean> noMemberHasMissingVersions() {
         return ofOpenNode().noMemberHasMissingVersions();
-    }
-
-    @Override
-    public boolean mayStopLast() {
-        return ofOpenNode().mayStopLast();
     }
 
     @Override
@@ -79,13 +54,8 @@ abstract class ForwardingInternals implements NodeInternals {
     }
 
     @Override
-    public void whenRenewalIsDue(Runnable reopen) {
-        ofOpenNode().whenRenewalIsDue(reopen);
-    }
-
-    @Override
-    public void finishesWhen(BooleanSupplier finishing) {
-        ofOpenNode().finishesWhen(finishing);
+    public void supervise(Runnable reopen, BooleanSupplier finishing) {
+        ofOpenNode().supervise(reopen, finishing);
     }
 
     @Override
@@ -96,16 +66,6 @@ abstract class ForwardingInternals implements NodeInternals {
     @Override
     public void markDisposable() {
         ofOpenNode().markDisposable();
-    }
-
-    @Override
-    public boolean isLocal() {
-        return true;
-    }
-
-    @Override
-    public Optional<AgentSession> agent() {
-        return Optional.empty();
     }
 
     @Override

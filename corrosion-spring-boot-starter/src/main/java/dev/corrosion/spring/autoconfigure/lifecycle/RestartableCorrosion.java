@@ -24,6 +24,7 @@ import dev.corrosion.WriteResult;
 import dev.corrosion.client.ContinuedSubscription;
 import dev.corrosion.internal.CallOrigin;
 import dev.corrosion.internal.DiskWait;
+import dev.corrosion.internal.MemberQuery;
 import dev.corrosion.internal.NodeInternals;
 import dev.corrosion.internal.PeerRowsReader;
 import dev.corrosion.internal.Pool;
@@ -71,7 +72,7 @@ import reactor.core.publisher.Mono;
  * LiveStreams} ends them. Otherwise they complete when the node is closed, or fail if that is for a new actor ID.
  */
 public final class RestartableCorrosion extends ForwardingInternals
-        implements Corrosion, SmartLifecycle, SmartInitializingSingleton {
+        implements SmartLifecycle, SmartInitializingSingleton {
 
     private static final Logger log = LoggerFactory.getLogger(RestartableCorrosion.class);
 
@@ -124,11 +125,6 @@ public final class RestartableCorrosion extends ForwardingInternals
     }
 
     @Override
-    public Backup backup(Path target) {
-        return current().backup(target);
-    }
-
-    @Override
     public Backup backup(Path target, BackupProgress progress) {
         return current().backup(target, progress);
     }
@@ -150,8 +146,7 @@ public final class RestartableCorrosion extends ForwardingInternals
             failure = null;
             leftOpen = false;
             needsNewId = false;
-            NodeInternals.of(opened).whenRenewalIsDue(() -> needsNewId = true);
-            NodeInternals.of(opened).finishesWhen(endsForGood);
+            NodeInternals.of(opened).supervise(() -> needsNewId = true, endsForGood);
             operations.opened(opened.operations());
             streams.opened(opened);
         }
@@ -332,11 +327,6 @@ public final class RestartableCorrosion extends ForwardingInternals
     }
 
     @Override
-    public WriteResult write(Statement... statements) {
-        return write(CallOrigin.APPLICATION, statements);
-    }
-
-    @Override
     public WriteResult write(CallOrigin origin, Statement... statements) {
         return ConcurrencyFailures.translated(
                 () -> NodeInternals.of(forSql(origin)).write(origin, statements));
@@ -350,11 +340,6 @@ public final class RestartableCorrosion extends ForwardingInternals
     @Override
     public Flux<Void> followPeers(PeerRowsReader reader) {
         return streams.acrossRestarts(open -> NodeInternals.of(open).followPeers(reader));
-    }
-
-    @Override
-    public AcknowledgedWrite write(Acknowledgement wanted, Statement... statements) {
-        return write(CallOrigin.APPLICATION, wanted, statements);
     }
 
     @Override
@@ -388,11 +373,6 @@ public final class RestartableCorrosion extends ForwardingInternals
     }
 
     @Override
-    public List<Row> query(Statement statement) {
-        return query(CallOrigin.APPLICATION, statement);
-    }
-
-    @Override
     public List<Row> query(CallOrigin origin, Statement statement) {
         return NodeInternals.of(forSql(origin)).query(origin, statement);
     }
@@ -403,18 +383,8 @@ public final class RestartableCorrosion extends ForwardingInternals
     }
 
     @Override
-    public void forEachRow(Statement statement, Consumer<Row> action) {
-        forEachRow(CallOrigin.APPLICATION, statement, action);
-    }
-
-    @Override
     public void forEachRow(CallOrigin origin, Statement statement, Consumer<Row> action) {
         NodeInternals.of(forSql(origin)).forEachRow(origin, statement, action);
-    }
-
-    @Override
-    public Flux<SubscriptionEvent> subscribe(Statement statement, SubscriptionOptions options) {
-        return subscribe(CallOrigin.APPLICATION, statement, options);
     }
 
     @Override
@@ -450,11 +420,6 @@ public final class RestartableCorrosion extends ForwardingInternals
     }
 
     @Override
-    public Flux<List<Row>> live(Statement statement) {
-        return live(CallOrigin.APPLICATION, statement);
-    }
-
-    @Override
     public Flux<List<Row>> live(CallOrigin origin, Statement statement) {
         return afterCheck(origin, streams.acrossRestarts(open -> open.live(statement)))
                 .transform(SubscriberErrors::signalled);
@@ -466,10 +431,13 @@ public final class RestartableCorrosion extends ForwardingInternals
     }
 
     @Override
-    public DataSource dataSource(DataSourceOptions options) {
-        DataSource source = serverDataSource(options);
-        TransactionHook.acquire(this);
-        return source;
+    public List<Row> memberRows(MemberQuery query) {
+        return query.read(current());
+    }
+
+    @Override
+    public Flux<List<Row>> liveMemberRows(MemberQuery query) {
+        return streams.acrossRestarts(query::live).transform(SubscriberErrors::signalled);
     }
 
     @Override
