@@ -147,7 +147,8 @@ class RegistrationWorkTests {
     }
 
     private static void register(ForeignRegistry registry, LiveCatalog catalog, String id) {
-        registry.register(service(id));
+        registry.local().register(new LocalService(service(id), false, "", ""), true);
+        registry.published().block();
         catalog.whenApplied(Objects.requireNonNull(registry.lastWrite())).block();
     }
 

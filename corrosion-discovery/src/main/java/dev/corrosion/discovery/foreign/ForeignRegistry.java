@@ -26,8 +26,7 @@ import reactor.core.scheduler.Scheduler;
  * their checks. Writes only changes of a status or of the reason of a failure, not every result. Registrations and checks are stored beside the database,
  * so they survive a restart of the node, and their rows are restored if anything else changes them.
  *
- * <p>Methods that change something return when the rows are written. If that fails, they throw a {@link dev.corrosion.CorrosionException};
- * the change stays, and is written later. Those of {@link #local()} do not wait.
+ * <p>Changes are made through {@link #local()}, and do not wait for their rows. If a write fails, the change stays, and is written later.
  *
  * <p>Thread-safe.
  */
@@ -82,7 +81,7 @@ public final class ForeignRegistry implements NodeFollower {
      */
     public record CheckState(String serviceId, ServiceCheck check, CheckStatus status, String output) {}
 
-    /** Returns the registrations, for callers that must not wait for the database. */
+    /** Returns the registrations. */
     public LocalServices local() {
         return local;
     }
@@ -95,81 +94,6 @@ public final class ForeignRegistry implements NodeFollower {
     /** Returns the last transaction that has changed the rows, or null if there is none. */
     public @Nullable WriteResult lastWrite() {
         return table.lastWrite();
-    }
-
-    /**
-     * Registers an instance or replaces it, with all of its checks. Registering an unchanged instance again has no effect
-     * except that it restarts its TTLs, since clients may do so every few seconds. Checks keep their status, and a
-     * maintenance mode stays on.
-     *
-     * @throws IllegalStateException if there are too many instances, or the ID of a check is used by another instance
-     */
-    public void register(ForeignService service) {
-        local.register(LocalService.of(service), true, /* keepMaintenance= */ true);
-        awaitRows(true);
-    }
-
-    /** Adds a check to an instance, or replaces it. Returns false if there is no such instance. */
-    public boolean addCheck(String serviceId, ServiceCheck check) {
-        return awaitRows(local.addCheck(serviceId, check));
-    }
-
-    /** Removes a check. Returns false if there is no such check. */
-    public boolean removeCheck(String checkId) {
-        return awaitRows(local.removeCheck(checkId));
-    }
-
-    /** Removes an instance. Returns false if there is no such instance. */
-    public boolean deregister(String id) {
-        return awaitRows(local.deregister(id));
-    }
-
-    /**
-     * Switches the maintenance mode of an instance on or off; in maintenance, it is not returned to callers. Returns
-     * false if there is no such instance.
-     */
-    public boolean maintenance(String id, boolean wanted) {
-        return awaitRows(local.maintenance(id, wanted, ""));
-    }
-
-    /**
-     * Reports the status of a TTL check. Returns false if there is no such check. Waits only for the row of a new status, and
-     * does not fail with its write.
-     *
-     * @throws IllegalStateException if the check is not a TTL check
-     */
-    public boolean report(String checkId, CheckStatus status, String output) {
-        boolean changes =
-                local.check(checkId).filter(check -> check.status() != status).isPresent();
-        boolean found = local.report(checkId, status, output);
-        if (changes) {
-            published().onErrorComplete().toFuture().join();
-        }
-        return found;
-    }
-
-    /** Joins a future, since Reactor refuses to block on some threads from which applications call. */
-    private boolean awaitRows(boolean changed) {
-        try {
-            if (changed) {
-                published().toFuture().join();
-            }
-            return changed;
-        } catch (CompletionException e) {
-            throw e.getCause() instanceof RuntimeException cause ? cause : e;
-        }
-    }
-
-    public List<ForeignService> services() {
-        return local.all().stream().map(LocalService::service).toList();
-    }
-
-    /** Returns the state of all checks, in the order of their services. */
-    public List<CheckState> checks() {
-        return services().stream()
-                .flatMap(service -> service.checks().stream())
-                .flatMap(check -> local.check(check.id()).stream())
-                .toList();
     }
 
     @Override

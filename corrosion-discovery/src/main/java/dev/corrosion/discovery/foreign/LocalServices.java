@@ -59,23 +59,20 @@ public final class LocalServices {
     }
 
     /**
-     * Registers an instance or replaces it. Its checks keep their status.
+     * Registers an instance or replaces it. Its checks keep their status. Registering an unchanged instance again has no effect
+     * except that it restarts its TTLs, since clients may do so every few seconds.
      *
      * @param replaceChecks whether to remove the checks that this definition lacks; as in Consul, its maintenance is one of them
      * @throws IllegalStateException if a limit is reached, or the ID of a check is used by another instance
      */
-    public void register(LocalService service, boolean replaceChecks) {
-        register(service, replaceChecks, !replaceChecks);
-    }
-
-    synchronized void register(LocalService service, boolean replaceChecks, boolean keepMaintenance) {
+    public synchronized void register(LocalService service, boolean replaceChecks) {
         LocalService before = services.get(service.id());
         List<ServiceCheck> defined = service.service().checks();
         LocalService now = service;
         if (before != null && !replaceChecks) {
             now = now.withChecks(merge(before, defined));
         }
-        if (before != null && keepMaintenance && before.service().maintenance()) {
+        if (before != null && !replaceChecks && before.service().maintenance()) {
             now = now.inMaintenance(true, before.reason());
         }
         requireRoom(now);
@@ -144,7 +141,11 @@ public final class LocalServices {
         return owner.maintenance();
     }
 
-    /** See {@link ForeignRegistry#report}. */
+    /**
+     * Reports the status of a TTL check. Returns false if there is no such check.
+     *
+     * @throws IllegalStateException if the check is not a TTL check
+     */
     public boolean report(String checkId, CheckStatus status, String output) {
         return checks.report(checkId, status, output);
     }

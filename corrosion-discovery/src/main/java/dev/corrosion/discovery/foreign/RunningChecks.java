@@ -119,7 +119,7 @@ final class RunningChecks {
         executor.stop();
     }
 
-    /** See {@link ForeignRegistry#report}. */
+    /** See {@link LocalServices#report}. */
     boolean report(String checkId, CheckStatus status, String output) {
         Runnable notification;
         synchronized (this) {

@@ -206,9 +206,9 @@ class ConsulAgentApiTests {
                    "success_before_passing": 2, "failures_before_critical": 3, "tls_skip_verify": true,
                    "deregister_critical_service_after": "1h30m"}]}""";
         assertThat(put("/v1/agent/service/register", body).statusCode()).isEqualTo(200);
-        assertThat(agent.registry.services().get(0).address().metadata())
+        assertThat(agent.registry.local().all().get(0).service().address().metadata())
                 .containsOnly(Map.entry("My_Key", "a"), Map.entry("my_key", "b"));
-        ServiceCheck check = agent.registry.checks().get(0).check();
+        ServiceCheck check = agent.registry.local().all().get(0).service().checks().get(0);
         assertThat(check.id()).isEqualTo("db:http");
         assertThat(check.name()).isEqualTo("ready");
         assertThat(check.thresholds()).isEqualTo(new Thresholds(2, 3, 3));
@@ -246,7 +246,7 @@ class ConsulAgentApiTests {
         assertThat(agent.node.query(Statement.of("SELECT host, port FROM services")))
                 .singleElement()
                 .satisfies(row -> assertThat(row.values()).containsExactly("127.0.0.1", 5432L));
-        assertThat(agent.registry.checks().get(0).check().kind().toString()).contains("host=::1, port=5432");
+        assertThat(agent.registry.local().all().get(0).service().checks().get(0).kind().toString()).contains("host=::1, port=5432");
     }
 
     private int countPassing() throws Exception {

@@ -102,7 +102,7 @@ class ConsulRecordingTests {
                 if (reads && status == 200) {
                     View view = new View(
                             path.startsWith("/v1/agent/"),
-                            agent.registry.services().isEmpty());
+                            agent.registry.local().all().isEmpty());
                     assertThat(view.of(JSON.readTree(answer.body().replace(agent.instance(""), ""))))
                             .as("%s", where)
                             .isEqualTo(view.of(step.get("answer")));

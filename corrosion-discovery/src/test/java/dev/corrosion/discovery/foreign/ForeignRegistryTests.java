@@ -60,27 +60,27 @@ class ForeignRegistryTests {
 
     @Test
     void ttlCheckIsCriticalWithoutReportInTime() {
-        registry.register(service("web", ttl("web:ttl", null)));
+        register(service("web", ttl("web:ttl", null)));
         assertThat(status("web:ttl")).isEqualTo("CRITICAL");
-        assertThat(registry.report("web:ttl", CheckStatus.PASSING, "fine")).isTrue();
+        assertThat(registry.local().report("web:ttl", CheckStatus.PASSING, "fine")).isTrue();
         assertThat(status("web:ttl")).isEqualTo("PASSING");
         time.advanceTimeBy(TTL.minusMillis(1));
-        assertThat(registry.report("web:ttl", CheckStatus.PASSING, "fine")).isTrue();
+        assertThat(registry.local().report("web:ttl", CheckStatus.PASSING, "fine")).isTrue();
         time.advanceTimeBy(TTL.minusMillis(1));
         assertThat(status("web:ttl")).isEqualTo("PASSING");
         time.advanceTimeBy(Duration.ofMillis(1));
         assertThat(status("web:ttl")).isEqualTo("CRITICAL");
-        assertThat(registry.report("unknown", CheckStatus.PASSING, "")).isFalse();
+        assertThat(registry.local().report("unknown", CheckStatus.PASSING, "")).isFalse();
     }
 
     @Test
     void doesNotWriteUnchangedResults() {
-        registry.register(service("web", ttl("web:ttl", null), http("web:http", null)));
-        registry.report("web:ttl", CheckStatus.PASSING, "fine");
+        register(service("web", ttl("web:ttl", null), http("web:http", null)));
+        registry.local().report("web:ttl", CheckStatus.PASSING, "fine");
         time.advanceTimeBy(Duration.ofSeconds(2));
         long before = version();
         for (int i = 0; i < 100; i++) {
-            registry.report("web:ttl", CheckStatus.PASSING, "fine " + i);
+            registry.local().report("web:ttl", CheckStatus.PASSING, "fine " + i);
             time.advanceTimeBy(Duration.ofSeconds(1));
         }
         assertThat(version()).isEqualTo(before);
@@ -89,8 +89,8 @@ class ForeignRegistryTests {
     @Test
     void writesWhyChecksFailThatHaveNeverPassed() {
         checkResult = CheckStatus.CRITICAL;
-        registry.register(service("web", http("a", null), tcp("b"), ttl("c", null), ttl("d", null)));
-        registry.report("c", CheckStatus.CRITICAL, "disk full");
+        register(service("web", http("a", null), tcp("b"), ttl("c", null), ttl("d", null)));
+        registry.local().report("c", CheckStatus.CRITICAL, "disk full");
         assertThat(column("SELECT output FROM checks WHERE check_id = 'c'")).containsExactly("disk full");
         time.advanceTimeBy(TTL);
         assertThat(column("SELECT output FROM checks WHERE check_id <> 'c' ORDER BY check_id"))
@@ -99,10 +99,10 @@ class ForeignRegistryTests {
 
     @Test
     void writesChangingReasonOnceInAMinuteAndKeepsItOverRestart() {
-        registry.register(service("web", ttl("c", null)));
+        register(service("web", ttl("c", null)));
         long before = version();
         for (int second = 0; second < 300; second++) {
-            registry.report("c", CheckStatus.CRITICAL, "attempt " + Math.min(second, 100));
+            registry.local().report("c", CheckStatus.CRITICAL, "attempt " + Math.min(second, 100));
             time.advanceTimeBy(Duration.ofSeconds(1));
         }
         assertThat(version() - before).isEqualTo(3);
@@ -114,7 +114,7 @@ class ForeignRegistryTests {
 
     @Test
     void httpCheckFollowsResults() {
-        registry.register(service("web", http("web:http", null)));
+        register(service("web", http("web:http", null)));
         time.advanceTimeBy(Duration.ofSeconds(1));
         assertThat(status("web:http")).isEqualTo("PASSING");
         checkResult = CheckStatus.CRITICAL;
@@ -122,15 +122,15 @@ class ForeignRegistryTests {
         assertThat(status("web:http")).isEqualTo("CRITICAL");
         assertThat(column("SELECT output FROM checks")).containsExactly("answered CRITICAL");
         assertThatIllegalStateException()
-                .isThrownBy(() -> registry.report("web:http", CheckStatus.PASSING, ""))
+                .isThrownBy(() -> registry.local().report("web:http", CheckStatus.PASSING, ""))
                 .withMessageContaining("only TTL checks accept reports");
     }
 
     @Test
     void deregistersServicesThatStayCritical() {
-        registry.register(service("a", ttl("a:ttl", PATIENCE)));
-        registry.register(service("b", http("b:http", PATIENCE)));
-        registry.report("a:ttl", CheckStatus.PASSING, "");
+        register(service("a", ttl("a:ttl", PATIENCE)));
+        register(service("b", http("b:http", PATIENCE)));
+        registry.local().report("a:ttl", CheckStatus.PASSING, "");
         checkResult = CheckStatus.CRITICAL;
         time.advanceTimeBy(PATIENCE.minusSeconds(5));
         assertThat(instances()).containsExactly("a@00000000", "b@00000000");
@@ -139,23 +139,23 @@ class ForeignRegistryTests {
         time.advanceTimeBy(TTL);
         assertThat(instances()).isEmpty();
         assertThat(cluster.query(Statement.of("SELECT * FROM checks"))).isEmpty();
-        assertThat(registry.services()).isEmpty();
+        assertThat(services()).isEmpty();
     }
 
     @Test
     void restoresServicesAndChecksAfterRestart() {
         ForeignService service = service("web", ttl("web:ttl", PATIENCE), http("web:http", null), tcp("web:tcp"));
-        registry.register(service);
-        registry.register(service("out", ttl("out:ttl", null)));
-        registry.maintenance("out", true);
-        registry.report("web:ttl", CheckStatus.PASSING, "");
+        register(service);
+        register(service("out", ttl("out:ttl", null)));
+        registry.local().maintenance("out", true, "");
+        registry.local().report("web:ttl", CheckStatus.PASSING, "");
         registry.stop();
         node = cluster.join(1, START.plusSeconds(60));
         registry = registry(node);
-        assertThat(registry.services())
+        assertThat(services())
                 .extracting(ForeignService::id, ForeignService::maintenance)
                 .containsExactly(tuple("out", true), tuple("web", false));
-        ForeignService again = registry.services().get(1);
+        ForeignService again = services().get(1);
         assertThat(again.address()).isEqualTo(service.address());
         assertThat(again.checks())
                 .extracting(ServiceCheck::kind)
@@ -172,85 +172,85 @@ class ForeignRegistryTests {
 
     @Test
     void checksDoNotEndMaintenance() {
-        registry.register(service("web", ttl("web:ttl", null)));
-        registry.report("web:ttl", CheckStatus.PASSING, "");
-        assertThat(registry.maintenance("web", true)).isTrue();
-        registry.report("web:ttl", CheckStatus.WARNING, "");
+        register(service("web", ttl("web:ttl", null)));
+        registry.local().report("web:ttl", CheckStatus.PASSING, "");
+        assertThat(registry.local().maintenance("web", true, "")).isTrue();
+        registry.local().report("web:ttl", CheckStatus.WARNING, "");
         assertThat(column("SELECT status FROM services")).containsExactly("OUT_OF_SERVICE");
         assertThat(status("web:ttl")).isEqualTo("WARNING");
-        registry.maintenance("web", false);
+        registry.local().maintenance("web", false, "");
         assertThat(column("SELECT status FROM services")).containsExactly("UP");
         assertThat(status("web:ttl")).isEqualTo("WARNING");
-        assertThat(registry.maintenance("other", true)).isFalse();
+        assertThat(registry.local().maintenance("other", true, "")).isFalse();
     }
 
     @Test
     void registeringAgainReplacesInstanceAndChecks() {
-        registry.register(service("web", ttl("old", null)));
-        registry.register(service("web", ttl("new", null)));
+        register(service("web", ttl("old", null)));
+        register(service("web", ttl("new", null)));
         assertThat(column("SELECT check_id FROM checks")).containsExactly("new");
-        assertThat(registry.report("old", CheckStatus.PASSING, "")).isFalse();
+        assertThat(registry.local().report("old", CheckStatus.PASSING, "")).isFalse();
         assertThatIllegalStateException()
-                .isThrownBy(() -> registry.register(service("other", ttl("new", null))))
+                .isThrownBy(() -> register(service("other", ttl("new", null))))
                 .withMessageContaining("already in use by service 'web'");
-        assertThat(registry.deregister("web")).isTrue();
-        assertThat(registry.deregister("web")).isFalse();
+        assertThat(registry.local().deregister("web")).isTrue();
+        assertThat(registry.local().deregister("web")).isFalse();
         assertThat(instances()).isEmpty();
     }
 
     @Test
     void registeringUnchangedInstanceKeepsItsState() {
-        registry.register(service("web", ttl("web:ttl", null), http("web:http", null)));
-        registry.report("web:ttl", CheckStatus.PASSING, "fine");
-        registry.maintenance("web", true);
+        register(service("web", ttl("web:ttl", null), http("web:http", null)));
+        registry.local().report("web:ttl", CheckStatus.PASSING, "fine");
+        registry.local().maintenance("web", true, "");
         time.advanceTimeBy(Duration.ofSeconds(1));
         long before = version();
-        registry.register(service("web", ttl("web:ttl", null), http("web:http", null)));
+        registry.local().register(LocalService.of(service("web", ttl("web:ttl", null), http("web:http", null))), false);
         assertThat(version()).isEqualTo(before);
         time.advanceTimeBy(TTL.minusMillis(1));
         assertThat(status("web:ttl")).isEqualTo("PASSING");
-        registry.register(service("web", ttl("web:ttl", PATIENCE)));
+        registry.local().register(LocalService.of(service("web", ttl("web:ttl", PATIENCE))), false);
         assertThat(status("web:ttl")).isEqualTo("PASSING");
         assertThat(column("SELECT status FROM services")).containsExactly("OUT_OF_SERVICE");
         // Another node has deleted the row, because this node was absent for long.
         node.write(Statement.of("DELETE FROM services"));
-        registry.register(service("web", ttl("web:ttl", PATIENCE)));
+        registry.local().register(LocalService.of(service("web", ttl("web:ttl", PATIENCE))), false);
         assertThat(instances()).containsExactly("web@00000000");
     }
 
     @Test
     void restoresRowsDeletedByOtherNodes() {
-        registry.register(service("web", ttl("web:ttl", null)));
-        registry.report("web:ttl", CheckStatus.PASSING, "");
+        register(service("web", ttl("web:ttl", null)));
+        registry.local().report("web:ttl", CheckStatus.PASSING, "");
         node.write(Statement.of("DELETE FROM services"), Statement.of("DELETE FROM checks"));
-        registry.report("web:ttl", CheckStatus.PASSING, "");
+        registry.local().report("web:ttl", CheckStatus.PASSING, "");
         time.advanceTimeBy(TTL.minusMillis(1));
-        registry.report("web:ttl", CheckStatus.PASSING, "");
+        registry.local().report("web:ttl", CheckStatus.PASSING, "");
         time.advanceTimeBy(Duration.ofMillis(1));
         assertThat(instances()).containsExactly("web@00000000");
         assertThat(status("web:ttl")).isEqualTo("PASSING");
-        registry.deregister("web");
+        registry.local().deregister("web");
         time.advanceTimeBy(TTL.multipliedBy(2));
         assertThat(instances()).isEmpty();
     }
 
     @Test
     void addsAndRemovesChecks() {
-        registry.register(service("web", ttl("web:ttl", null)));
-        registry.report("web:ttl", CheckStatus.PASSING, "");
-        assertThat(registry.addCheck("web", http("web:http", null))).isTrue();
-        assertThat(registry.addCheck("other", http("other:http", null))).isFalse();
+        register(service("web", ttl("web:ttl", null)));
+        registry.local().report("web:ttl", CheckStatus.PASSING, "");
+        assertThat(registry.local().addCheck("web", http("web:http", null))).isTrue();
+        assertThat(registry.local().addCheck("other", http("other:http", null))).isFalse();
         assertThat(column("SELECT check_id || ' ' || status FROM checks ORDER BY check_id"))
                 .containsExactly("web:http CRITICAL", "web:ttl PASSING");
-        assertThat(registry.removeCheck("web:ttl")).isTrue();
-        assertThat(registry.removeCheck("web:ttl")).isFalse();
+        assertThat(registry.local().removeCheck("web:ttl")).isTrue();
+        assertThat(registry.local().removeCheck("web:ttl")).isFalse();
         assertThat(column("SELECT check_id FROM checks")).containsExactly("web:http");
     }
 
     @Test
     void appliesThresholdsToHttpChecks() {
         ServiceCheck definition = http("web:http", null);
-        registry.register(service(
+        register(service(
                 "web",
                 new ServiceCheck(
                         "web:http", "", "", definition.kind(), CheckStatus.PASSING, new Thresholds(2, 3, 3), null)));
@@ -270,7 +270,7 @@ class ForeignRegistryTests {
     void instanceWithoutAddressFollowsNode(@TempDir Path directory) throws Exception {
         Path database = Files.createFile(directory.resolve("data.db"));
         restartWith(database);
-        registry.register(service("fixed"));
+        register(service("fixed"));
         registry.local().register(new LocalService(service("web"), true, "", ""), false);
         cluster.changeHost(node, "127.0.0.2");
         time.advanceTimeBy(TTL);
@@ -311,10 +311,10 @@ class ForeignRegistryTests {
         restartWith(database);
         ServiceCheck hourly = new ServiceCheck(
                 "long", "long", "", new CheckKind.Ttl(Duration.ofHours(1)), CheckStatus.PASSING, Thresholds.NONE, null);
-        registry.register(service("web", ttl("short", null), hourly, http("http", null)));
-        registry.report("short", CheckStatus.PASSING, "");
+        register(service("web", ttl("short", null), hourly, http("http", null)));
+        registry.local().report("short", CheckStatus.PASSING, "");
         time.advanceTimeBy(TTL.minusSeconds(1));
-        registry.report("short", CheckStatus.PASSING, "");
+        registry.local().report("short", CheckStatus.PASSING, "");
         assertThat(Files.getLastModifiedTime(log).toInstant())
                 .as("shows the last report")
                 .isEqualTo(clock.instant());
@@ -326,8 +326,16 @@ class ForeignRegistryTests {
         restartAfter(TTL.plusSeconds(2), log);
         assertThat(column("SELECT check_id FROM checks WHERE status <> 'PASSING'"))
                 .containsExactly("short");
-        registry.report("short", CheckStatus.PASSING, "");
+        registry.local().report("short", CheckStatus.PASSING, "");
         assertThat(status("short")).isEqualTo("PASSING");
+    }
+
+    private void register(ForeignService service) {
+        registry.local().register(LocalService.of(service), true);
+    }
+
+    private List<ForeignService> services() {
+        return registry.local().all().stream().map(LocalService::service).toList();
     }
 
     private void restartAfter(Duration downtime, Path log) throws Exception {
