@@ -49,10 +49,6 @@ public record KnownTables(List<Long> own, long digest, List<TableDeclaration> de
         declarations = List.copyOf(declarations);
     }
 
-    public KnownTables(List<Long> own, long digest, List<TableDeclaration> declarations) {
-        this(own, digest, declarations, Joining.NONE);
-    }
-
     void write(ByteWriter out) {
         out.list(own, out::fixed64);
         out.fixed64(digest);

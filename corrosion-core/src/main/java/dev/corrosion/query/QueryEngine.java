@@ -43,11 +43,6 @@ public final class QueryEngine {
     private final Map<String, QueryAnalysis> analyses = BoundedMap.lru(MAX_ANALYSES);
     private @Nullable DatabaseSchema catalog;
 
-    /** Creates an engine that measures no costs, and so prefers lookups by key. */
-    public QueryEngine(int maxRows) {
-        this(maxRows, () -> 0);
-    }
-
     /**
      * @param maxRows maximum number of rows of a result, which is kept in memory
      * @param clock monotonic nanoseconds

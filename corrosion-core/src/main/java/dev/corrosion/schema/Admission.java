@@ -28,12 +28,8 @@ public final class Admission {
     private final List<TableDeclaration> leftovers;
     private final DoubtfulConstraints doubtful;
 
-    /** @param previous the tables that this node has declared to the cluster until now */
-    public Admission(ProposedSchema schema, List<TableDeclaration> previous) {
-        this(schema, previous, List.of(), DoubtfulConstraints.NONE);
-    }
-
     /**
+     * @param previous the tables that this node has declared to the cluster until now
      * @param leftovers see {@link ProposedSchema#leftovers}
      * @param doubtful see {@link ProposedSchema#doubtfulConstraints}
      */

@@ -58,10 +58,6 @@ final class ChangeFeed {
         bytes += commit.bytes();
     }
 
-    synchronized boolean isEmpty() {
-        return waiting.isEmpty();
-    }
-
     /** Returns the commits that have not been routed. */
     synchronized Backlog backlog() {
         return taken.plus(untaken);

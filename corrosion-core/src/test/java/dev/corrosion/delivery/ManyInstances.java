@@ -154,7 +154,7 @@ final class ManyInstances implements AutoCloseable {
 
         @Override
         public Flux<SyncState> syncStates() {
-            return Flux.just(new SyncState(SyncState.Phase.CURRENT, true, false, ""));
+            return Flux.just(new SyncState(SyncState.Phase.CURRENT, true, false, "", false, false, false));
         }
 
         @Override

@@ -43,7 +43,7 @@ class SyncWaitTest {
     }
 
     private void enter(Phase phase, boolean isCopying) {
-        states.tryEmitNext(new SyncState(phase, phase == Phase.CURRENT, isCopying, "a reason"))
+        states.tryEmitNext(new SyncState(phase, phase == Phase.CURRENT, isCopying, "a reason", false, false, false))
                 .orThrow();
     }
 

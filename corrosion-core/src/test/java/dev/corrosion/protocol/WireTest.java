@@ -127,7 +127,7 @@ class WireTest {
                                         "größe",
                                         List.of(new TableShape.Column("id", "TEXT", 1, "''", "", "STRICT")),
                                         true),
-                                5))),
+                                5)), KnownTables.Joining.NONE),
                 new RowsIncomplete(List.of(new IncompleteRow("größe", KEY, 3, List.of("a", "b")))),
                 new RowsConfirmed(List.of(true, false)),
                 new SyncBuckets(List.of(1L, -1L, 0L, Long.MAX_VALUE), new Fingerprint(3, 4)),

@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class EvaluationTest {
 
-    private final QueryEngine engine = new QueryEngine(1000);
+    private final QueryEngine engine = new QueryEngine(1000, () -> 0);
     private Connection connection;
 
     @BeforeEach

@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class QueryEngineTest {
 
-    private final QueryEngine engine = new QueryEngine(1000);
+    private final QueryEngine engine = new QueryEngine(1000, () -> 0);
     private Connection connection;
 
     @BeforeEach
@@ -190,7 +190,7 @@ class QueryEngineTest {
         try (Connection writer = DriverManager.getConnection(url);
                 Connection reader = DriverManager.getConnection(url);
                 Statement ddl = writer.createStatement()) {
-            QueryEngine queries = new QueryEngine(10);
+            QueryEngine queries = new QueryEngine(10, () -> 0);
             ddl.executeUpdate("CREATE TABLE a (id TEXT); CREATE TABLE b (id TEXT)");
             queries.analyze(reader, dev.corrosion.Statement.of("SELECT * FROM b"));
             // A snapshot, too, has the same tables on other pages.

@@ -17,7 +17,7 @@ class QueryReadersTest {
 
     @Test
     void updatesEvaluationOnAnyReader(@TempDir Path directory) {
-        QueryEngine engine = new QueryEngine(1000);
+        QueryEngine engine = new QueryEngine(1000, () -> 0);
         try (Database database = Database.open(
                 directory.resolve("test.db"),
                 DatabaseOptions.DEFAULTS,

@@ -35,7 +35,7 @@ class QueryRouterTest {
     private static final Cause FIRST = new Cause(new ActorId(new UUID(0, 1)), 1);
     private static final Cause SECOND = new Cause(new ActorId(new UUID(0, 1)), 2);
 
-    private final QueryEngine engine = new QueryEngine(1000);
+    private final QueryEngine engine = new QueryEngine(1000, () -> 0);
     private final QueryRouter<Evaluation> router = engine.newRouter();
     private Connection connection;
 
@@ -202,7 +202,7 @@ class QueryRouterTest {
 
     @Test
     void keepsResultIfUpdateExceedsMaxRows() throws SQLException {
-        Evaluation small = new QueryEngine(2).evaluation(connection, dev.corrosion.Statement.of("SELECT id FROM s"));
+        Evaluation small = new QueryEngine(2, () -> 0).evaluation(connection, dev.corrosion.Statement.of("SELECT id FROM s"));
         small.start(connection);
         execute("INSERT INTO s VALUES ('3', 'c', 1, '')");
 

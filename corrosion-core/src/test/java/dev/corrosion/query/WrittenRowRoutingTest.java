@@ -27,7 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests which written rows the router can ignore without reading them from the database. */
 class WrittenRowRoutingTest {
 
-    private final QueryEngine engine = new QueryEngine(1000);
+    private final QueryEngine engine = new QueryEngine(1000, () -> 0);
     private final QueryRouter<Evaluation> router = engine.newRouter();
     private Connection connection;
 

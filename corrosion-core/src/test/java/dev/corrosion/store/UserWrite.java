@@ -14,7 +14,7 @@ public final class UserWrite {
     /** Returns the number of changed rows. */
     public static long execute(Connection connection, Statement statement) throws SQLException {
         try (PreparedStatements statements = new PreparedStatements(connection)) {
-            return Statements.execute(statements, statement, Statements.MAX_RETURNED_ROWS)
+            return Statements.execute(statements, statement, Statements.MAX_RETURNED_ROWS, false)
                     .rows();
         }
     }

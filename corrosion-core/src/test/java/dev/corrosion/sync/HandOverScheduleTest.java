@@ -18,7 +18,7 @@ class HandOverScheduleTest {
         HandOverSchedule handOver = new HandOverSchedule();
         for (int tick = 0; tick < 1000; tick++) {
             for (ActorId asked : handOver.tick(List.of(stalled))) {
-                handOver.answered(asked, OptionalLong.of(1), new HandOverReply(false, true));
+                handOver.answered(asked, OptionalLong.of(1), new HandOverReply(false, true, false));
                 handOver.ended(asked);
             }
         }

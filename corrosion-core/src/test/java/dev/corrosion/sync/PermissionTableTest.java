@@ -22,7 +22,7 @@ class PermissionTableTest {
                 .split("\\|", -1)[2];
 
         for (SyncState.Phase phase : SyncState.Phase.values()) {
-            assertThat(new SyncState(phase, false, false, "").may(permission))
+            assertThat(new SyncState(phase, false, false, "", false, false, false).may(permission))
                     .as("%s", phase)
                     .isEqualTo(states.contains(phase.name()) != states.contains("all but"));
         }

@@ -267,7 +267,7 @@ class CorrosionDiscoveryTests {
     }
 
     private void enter(Phase phase, String reason) {
-        states.tryEmitNext(new SyncState(phase, phase == Phase.CURRENT, false, reason))
+        states.tryEmitNext(new SyncState(phase, phase == Phase.CURRENT, false, reason, false, false, false))
                 .orThrow();
     }
 

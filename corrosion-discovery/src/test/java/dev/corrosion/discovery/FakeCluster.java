@@ -342,9 +342,9 @@ public final class FakeCluster implements AutoCloseable {
         @Override
         public SyncState syncState() {
             return others(id).isEmpty()
-                    ? new SyncState(SyncState.Phase.STANDALONE, false, false, "")
+                    ? new SyncState(SyncState.Phase.STANDALONE, false, false, "", false, false, false)
                     : new SyncState(
-                            SyncState.Phase.STALE, false, false, "this node has not caught up with another one");
+                            SyncState.Phase.STALE, false, false, "this node has not caught up with another one", false, false, false);
         }
 
         @Override

@@ -51,7 +51,7 @@ class FixedQueryTests {
     private static void assertSamePlan(Connection connection, String sql) throws SQLException {
         FixedQuery fixed = Objects.requireNonNull(FixedQuery.withText(sql), "not a FixedQuery: " + sql);
         Object[] parameters = Collections.nCopies(fixed.equal().size(), "").toArray();
-        QueryEngine engine = new QueryEngine(1);
+        QueryEngine engine = new QueryEngine(1, () -> 0);
         var parsed = engine.analyze(connection, Statement.of(sql.replace("SELECT", "select"), parameters));
         var planned = engine.analyze(connection, Statement.of(sql, parameters));
 

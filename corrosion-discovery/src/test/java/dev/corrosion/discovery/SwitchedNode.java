@@ -41,7 +41,7 @@ public final class SwitchedNode {
     }
 
     public void enter(SyncState.Phase phase) {
-        SyncState state = new SyncState(phase, false, false, "it is " + phase);
+        SyncState state = new SyncState(phase, false, false, "it is " + phase, false, false, false);
         unavailable = state.unavailable();
         states.tryEmitNext(state).orThrow();
     }

@@ -141,7 +141,7 @@ public final class StubCorrosion implements Corrosion {
 
     @Override
     public SyncState syncState() {
-        return new SyncState(SyncState.Phase.STANDALONE, false, false, "");
+        return new SyncState(SyncState.Phase.STANDALONE, false, false, "", false, false, false);
     }
 
     @Override

@@ -86,11 +86,6 @@ public record SyncState(
         }
     }
 
-    /** Creates the state of a node that is neither refused, damaged nor the first. */
-    public SyncState(Phase phase, boolean synced, boolean copying, String reason) {
-        this(phase, synced, copying, reason, false, false, false);
-    }
-
     public boolean may(Permission permission) {
         return permission.rule.test(this);
     }

@@ -18,9 +18,6 @@ record Stamp(long colVersion, long actor, long version, long seq, Timestamp ts) 
     /** Number of columns in the tables. */
     static final int COLUMNS = 5;
 
-    /** Column versions from this one on are times, since no cell is written that often. */
-    static final long MIN_TIME = 1_000_000_000_000L;
-
     static Stamp read(ResultSet rows, int column) throws SQLException {
         return new Stamp(
                 rows.getLong(column),

@@ -134,10 +134,6 @@ public final class Applier {
     }
 
     /** Returns the transaction that applies a batch. It fails as a whole if one version is rejected. */
-    WriteTask<Outcome> task(List<? extends ApplyEvent> batch) {
-        return task(batch, Method.SETS);
-    }
-
     WriteTask<Outcome> task(List<? extends ApplyEvent> batch, Method method) {
         long given = counters.timings.now();
         return new WriteTask<>() {

@@ -45,12 +45,6 @@ public final class RateLimitedLog {
         }
     }
 
-    public void error(String format, Object... arguments) {
-        if (mayLog(true)) {
-            log.error(format, arguments);
-        }
-    }
-
     /** Only a suppressed problem is worth a warning: the healthy start of a large cluster exceeds the limit too. */
     private synchronized boolean mayLog(boolean problem) {
         long now = nanoTime.getAsLong();

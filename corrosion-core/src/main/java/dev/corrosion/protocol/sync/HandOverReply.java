@@ -9,9 +9,4 @@ import dev.corrosion.protocol.message.Message;
  * @param fetching whether the sender is comparing with the receiver, fetching or applying its versions, or copying a snapshot
  * @param unfinished whether the sender's application has begun to stop, and the sender may still write or hand over to the receiver
  */
-public record HandOverReply(boolean stopping, boolean fetching, boolean unfinished) implements Message {
-
-    public HandOverReply(boolean stopping, boolean fetching) {
-        this(stopping, fetching, false);
-    }
-}
+public record HandOverReply(boolean stopping, boolean fetching, boolean unfinished) implements Message {}

@@ -46,14 +46,9 @@ public final class Statements {
      * Runs a statement that writes, and keeps it prepared: for a replicated table, preparing takes longer than running.
      *
      * @param maxReturned maximum number of rows that RETURNING may return
+     * @param copy whether the values stay as an earlier release has stored them, and are not rounded
      * @throws CorrosionException if it is another statement, its parameters do not match, or it returns more rows
      */
-    public static Executed execute(PreparedStatements statements, Statement statement, int maxReturned)
-            throws SQLException {
-        return execute(statements, statement, maxReturned, false);
-    }
-
-    /** With {@code copy}, the values stay as an earlier release has stored them, and are not rounded. */
     public static Executed execute(PreparedStatements statements, Statement statement, int maxReturned, boolean copy)
             throws SQLException {
         ParsedStatement parsed = ParsedStatement.parse(statement);

@@ -7,6 +7,7 @@ import dev.corrosion.CorrosionOptions.SchemaSource;
 import dev.corrosion.protocol.TableDeclaration;
 import dev.corrosion.schema.Admission;
 import dev.corrosion.schema.ClusterTables;
+import dev.corrosion.schema.DoubtfulConstraints;
 import dev.corrosion.schema.ProposedSchema;
 import java.time.Instant;
 import java.util.List;
@@ -26,7 +27,7 @@ class LateAdmissionTest {
                 List.of(new SchemaSource("test", "CREATE TABLE orders (id TEXT PRIMARY KEY, " + column + " TEXT)")),
                 application,
                 Instant.ofEpochSecond(second));
-        return new LateAdmission(new Admission(schema, List.of()), ClusterTables.NONE.plus(schema.ofApplication()));
+        return new LateAdmission(new Admission(schema, List.of(), List.of(), DoubtfulConstraints.NONE), ClusterTables.NONE.plus(schema.ofApplication()));
     }
 
     @Test

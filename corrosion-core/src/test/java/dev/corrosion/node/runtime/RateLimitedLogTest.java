@@ -32,7 +32,7 @@ class RateLimitedLogTest {
         log.warn("down");
         now.set(RateLimitedLog.QUIET.toNanos());
         log.warn("down");
-        log.error("failed");
+        log.warn("failed");
         log.info("joined");
 
         assertThat(lines.list)

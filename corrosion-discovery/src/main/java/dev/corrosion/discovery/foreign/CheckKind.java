@@ -97,11 +97,7 @@ public sealed interface CheckKind {
      * @param serverName server name for SNI and certificate verification, or an empty string for the host of the URL
      * @param skipVerify whether to accept any certificate
      */
-    record Tls(String serverName, boolean skipVerify) {
-
-        /** Verifies the certificate against the JVM's trust store and the host of the URL. */
-        public static final Tls DEFAULT = new Tls("", false);
-    }
+    record Tls(String serverName, boolean skipVerify) {}
 
     /**
      * The node opens a TCP connection. The check is passing if that succeeds.

@@ -154,7 +154,7 @@ class CheckExecutorTests {
         server.start();
         try {
             URI url = URI.create("https://127.0.0.1:" + server.getAddress().getPort() + "/");
-            assertThat(tls(url, CheckKind.Tls.DEFAULT)).satisfies(result -> {
+            assertThat(tls(url, new CheckKind.Tls("", false))).satisfies(result -> {
                 assertThat(result.status()).isEqualTo(CheckStatus.CRITICAL);
                 assertThat(result.output()).contains("certification path");
             });
@@ -214,7 +214,7 @@ class CheckExecutorTests {
                         method,
                         headers,
                         "hello",
-                        CheckKind.Tls.DEFAULT,
+                        new CheckKind.Tls("", false),
                         SHORT_INTERVAL,
                         LONG_TIMEOUT,
                         true))
@@ -240,7 +240,7 @@ class CheckExecutorTests {
                         "GET",
                         Map.of("X-Key", "token"),
                         "",
-                        CheckKind.Tls.DEFAULT,
+                        new CheckKind.Tls("", false),
                         INTERVAL,
                         timeout,
                         true))

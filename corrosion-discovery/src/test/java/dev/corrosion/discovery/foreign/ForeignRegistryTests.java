@@ -390,7 +390,7 @@ class ForeignRegistryTests {
                         "GET",
                         Map.of("X-A", "\"b\""),
                         "",
-                        CheckKind.Tls.DEFAULT,
+                        new CheckKind.Tls("", false),
                         interval,
                         interval,
                         true),

@@ -82,7 +82,7 @@ class ConfigTests {
         assertThat(FixedQuery.withText(parsed)).isNull();
         try (Connection connection =
                 DriverManager.getConnection("jdbc:sqlite:" + node.status().database())) {
-            QueryEngine engine = new QueryEngine(1);
+            QueryEngine engine = new QueryEngine(1, () -> 0);
             assertThat(engine.analyze(connection, Statement.of(sql, "")).plan())
                     .isEqualTo(
                             engine.analyze(connection, Statement.of(parsed, "")).plan());

@@ -39,17 +39,13 @@ public final class DnsServer implements AutoCloseable {
     }
 
     /**
-     * Binds the port and starts the server.
+     * Binds the port and starts the server. It answers SERVFAIL for the names of the zone while that is not available, and for names
+     * that it lacks while it is not conclusive.
      *
      * @param zones returns the latest zone; called for each query
      * @param counts counts the responses
      * @throws CorrosionException if the address cannot be bound
      */
-    public static DnsServer start(Supplier<Zone> zones, DnsServerOptions options, ResponseCounts counts) {
-        return start(zones, () -> true, () -> true, options, counts);
-    }
-
-    /** Starts a server that answers SERVFAIL for the names of the zone while that is not available, and for names that it lacks while it is not conclusive. */
     public static DnsServer start(
             Supplier<Zone> zones,
             BooleanSupplier available,

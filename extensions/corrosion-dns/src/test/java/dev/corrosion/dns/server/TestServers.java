@@ -23,7 +23,7 @@ public final class TestServers {
     }
 
     static DnsServer start(Supplier<Zone> zones, DnsServerOptions options) {
-        return DnsServer.start(zones, options, new ResponseCounts());
+        return DnsServer.start(zones, () -> true, () -> true, options, new ResponseCounts());
     }
 
     /** Returns options that permit two connections. */

@@ -252,7 +252,7 @@ class BrokenSessionTests {
     void keepsModulesFromAnAgentThatHasNotCaughtUp(@TempDir Path other) throws IOException {
         try (TestServer lagging = TestServer.start(other)) {
             Corrosion stale = mock(Corrosion.class, delegatesTo(lagging.corrosion));
-            doReturn(Flux.just(new SyncState(SyncState.Phase.STALE, false, false, "restarted"))
+            doReturn(Flux.just(new SyncState(SyncState.Phase.STALE, false, false, "restarted", false, false, false))
                             .concatWith(Flux.never()))
                     .when(stale)
                     .syncStates();

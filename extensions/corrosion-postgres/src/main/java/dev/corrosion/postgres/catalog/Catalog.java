@@ -27,13 +27,6 @@ public final class Catalog implements AutoCloseable {
      * closes it.
      *
      * <p>It may be kept for the whole session: it uses memory only while a result is open, and each query sees the present schema.
-     */
-    public Connection connect(SessionInfo session) throws SQLException {
-        return connect(session, new ConcurrentHashMap<>());
-    }
-
-    /**
-     * Returns a connection as {@link #connect(SessionInfo)} does.
      *
      * @param settings settings of the session by their names in lower case, for {@code current_setting}; {@code set_config} changes them
      */

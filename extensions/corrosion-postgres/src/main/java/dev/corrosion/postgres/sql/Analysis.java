@@ -24,9 +24,7 @@ final class Analysis {
 
     private static final int NODE_BYTES = 128;
 
-    /** Null if the tables are unknown. */
-    final @Nullable Tables tables;
-
+    final Tables tables;
     final ZoneId zone;
     final List<@Nullable PgType> declared;
     final List<@Nullable PgType> parameters = new ArrayList<>();
@@ -46,7 +44,7 @@ final class Analysis {
     private int depth;
     private int nodes;
 
-    Analysis(@Nullable Tables tables, ZoneId zone, List<@Nullable PgType> declared) {
+    Analysis(Tables tables, ZoneId zone, List<@Nullable PgType> declared) {
         this.tables = tables;
         this.zone = zone;
         this.declared = declared;

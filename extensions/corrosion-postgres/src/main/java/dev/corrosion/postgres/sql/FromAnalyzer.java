@@ -80,7 +80,7 @@ final class FromAnalyzer {
             return new Query.Table(null, common.name(), source);
         } else if (schema == null
                 && name.startsWith("pg_")
-                && (analysis.tables == null || analysis.tables.columns(name) == null)) {
+                && analysis.tables.columns(name) == null) {
             schema = "pg_catalog";
         }
         if (!"pg_catalog".equals(schema) && !"information_schema".equals(schema)) {
@@ -103,13 +103,13 @@ final class FromAnalyzer {
         return new PgException("42P01", "relation \"" + table + "\" does not exist");
     }
 
-    /** Adds a table of the node and returns its columns; none if the tables are unknown. */
+    /** Adds a table of the node and returns its columns. */
     List<Tables.Column> addTable(Syntax.Table table, String source) {
         Errors.require(
                 table.schema() == null || "public".equals(table.schema()),
                 "3F000",
                 "schema \"" + table.schema() + "\" does not exist; tables are in the schema public");
-        List<Tables.Column> columns = analysis.tables == null ? List.of() : analysis.tables.columns(table.name());
+        List<Tables.Column> columns = analysis.tables.columns(table.name());
         if (columns == null) {
             throw missing(table.name());
         }

@@ -43,13 +43,6 @@ public final class SchemaTables implements Tables {
     private SchemaTables() {}
 
     /** Reads the present schema. */
-    public static SchemaTables read(DataSource database) throws SQLException {
-        try (Connection connection = database.getConnection()) {
-            return read(connection);
-        }
-    }
-
-    /** Reads the present schema. */
     public static SchemaTables read(Connection connection) throws SQLException {
         SchemaTables schema = new SchemaTables();
         PlainSql.forEach(connection, COLUMNS, schema::add);

@@ -14,12 +14,7 @@ public final class SqlTranslator {
     /** Larger statements are refused; parameters have no such limit. */
     private static final int MAX_LENGTH = 16 << 20;
 
-    private final @Nullable Tables tables;
-
-    /** Translates without knowing the columns, so that literals and parameters beside them have no type. */
-    public SqlTranslator() {
-        this.tables = null;
-    }
+    private final Tables tables;
 
     /** @param tables the node's tables, by which values get the types of their columns */
     public SqlTranslator(Tables tables) {
@@ -49,15 +44,6 @@ public final class SqlTranslator {
             }
         }
         return statements;
-    }
-
-    /**
-     * Translates one statement.
-     *
-     * @throws PgException with the SQLSTATE of PostgreSQL if the statement is not understood or not supported
-     */
-    public PgStatement translate(String statement) {
-        return plan(statement, ZoneOffset.UTC, List.of()).statement();
     }
 
     /**

@@ -150,9 +150,6 @@ final class WriteAnalyzer {
 
     /** Without names, fewer values than columns are allowed. */
     private static List<Column> fitting(List<Column> targets, int values, boolean named) {
-        if (targets.isEmpty()) {
-            return Collections.nCopies(values, new Column("", null, false, false)); // the tables are unknown
-        }
         Errors.require(values <= targets.size(), "42601", "the statement has more values than columns");
         Errors.require(values == targets.size() || !named, "42601", "the statement has more columns than values");
         return targets.subList(0, values);

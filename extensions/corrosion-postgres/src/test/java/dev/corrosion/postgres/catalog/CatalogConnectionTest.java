@@ -36,7 +36,7 @@ class CatalogConnectionTest {
 
     @Test
     void statementsSeeTheSchemaOfTheirExecution() throws SQLException {
-        try (Connection session = node.catalog.connect(NodeDatabase.SESSION);
+        try (Connection session = node.catalog.connect(NodeDatabase.SESSION, new HashMap<>());
                 PreparedStatement statement = session.prepareStatement(COUNT)) {
             statement.setObject(1, "public");
             assertThat(number(statement)).isEqualTo(1);
@@ -54,7 +54,7 @@ class CatalogConnectionTest {
 
     @Test
     void anOpenResultOutlivesTheSchema() throws SQLException {
-        try (Connection session = node.catalog.connect(NodeDatabase.SESSION);
+        try (Connection session = node.catalog.connect(NodeDatabase.SESSION, new HashMap<>());
                 PreparedStatement names = session.prepareStatement("SELECT typname FROM pg_type ORDER BY oid");
                 ResultSet rows = names.executeQuery()) {
             assertThat(rows.next()).isTrue();
@@ -69,7 +69,7 @@ class CatalogConnectionTest {
 
     @Test
     void closingAnOldResultKeepsTheNextOneOpen() throws SQLException {
-        try (Connection session = node.catalog.connect(NodeDatabase.SESSION);
+        try (Connection session = node.catalog.connect(NodeDatabase.SESSION, new HashMap<>());
                 PreparedStatement statement = session.prepareStatement("SELECT typname FROM pg_type ORDER BY oid")) {
             ResultSet first = statement.executeQuery();
             ResultSet second = statement.executeQuery();
@@ -81,7 +81,7 @@ class CatalogConnectionTest {
 
     @Test
     void cancelsAQuery() throws Exception {
-        try (Connection session = node.catalog.connect(NodeDatabase.SESSION);
+        try (Connection session = node.catalog.connect(NodeDatabase.SESSION, new HashMap<>());
                 PreparedStatement statement = session.prepareStatement(
                         "SELECT count(*) FROM pg_attribute a, pg_attribute b, pg_attribute c, pg_attribute d")) {
             CompletableFuture<Void> running = CompletableFuture.runAsync(() -> {
@@ -101,7 +101,7 @@ class CatalogConnectionTest {
 
     @Test
     void describesStatementsWithoutRunningThem() throws SQLException {
-        try (Connection session = node.catalog.connect(NodeDatabase.SESSION);
+        try (Connection session = node.catalog.connect(NodeDatabase.SESSION, new HashMap<>());
                 PreparedStatement statement =
                         session.prepareStatement("SELECT oid, relname AS name, 1 FROM pg_class")) {
             assertThat(statement.getMetaData().getColumnCount()).isEqualTo(3);
@@ -136,7 +136,7 @@ class CatalogConnectionTest {
 
     @Test
     void aClosedConnectionRefusesStatements() throws SQLException {
-        Connection session = node.catalog.connect(NodeDatabase.SESSION);
+        Connection session = node.catalog.connect(NodeDatabase.SESSION, new HashMap<>());
         PreparedStatement statement = session.prepareStatement(COUNT);
         session.close();
         assertThatThrownBy(statement::executeQuery).hasMessageContaining("closed");

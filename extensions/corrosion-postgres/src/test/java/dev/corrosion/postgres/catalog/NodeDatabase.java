@@ -7,6 +7,7 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import org.sqlite.SQLiteDataSource;
 
@@ -34,7 +35,7 @@ final class NodeDatabase implements AutoCloseable {
 
     /** Returns the rows of a query on the catalogue with their values separated by a vertical bar; null is "-". */
     List<String> rows(String sql) throws SQLException {
-        try (Connection connection = catalog.connect(SESSION);
+        try (Connection connection = catalog.connect(SESSION, new HashMap<>());
                 Statement statement = connection.createStatement();
                 ResultSet rows = statement.executeQuery(sql)) {
             List<String> result = new ArrayList<>();

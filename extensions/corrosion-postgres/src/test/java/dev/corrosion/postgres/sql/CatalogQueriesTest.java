@@ -12,7 +12,9 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.time.ZoneOffset;
 import java.util.Arrays;
+import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -53,7 +55,7 @@ class CatalogQueriesTest {
     @ParameterizedTest
     @MethodSource("queries")
     void runs(String query) throws SQLException {
-        PgStatement translated = translator.translate(query);
+        PgStatement translated = translator.plan(query, ZoneOffset.UTC, List.of()).statement();
         assertThat(translated.kind()).isEqualTo(Kind.CATALOG_QUERY);
         try (Connection connection = CATALOG.connect(new SessionInfo("ann", "corrosion", 7));
                 PreparedStatement statement = connection.prepareStatement(translated.sql())) {
@@ -69,8 +71,8 @@ class CatalogQueriesTest {
 
     @Test
     void knowsTheTypesOfTheCatalogue() {
-        PgStatement query = translator.translate(
-                "SELECT oid, relname, relkind = 'r', oid::regclass FROM pg_class WHERE oid = $1 AND relname = $2");
+        PgStatement query = translator.plan(
+                "SELECT oid, relname, relkind = 'r', oid::regclass FROM pg_class WHERE oid = $1 AND relname = $2", ZoneOffset.UTC, List.of()).statement();
         assertThat(query.parameters()).containsExactly(PgType.OID, PgType.TEXT);
         assertThat(query.columns()).containsExactly(PgType.OID, PgType.NAME, PgType.BOOL, PgType.REGCLASS);
     }

@@ -7,6 +7,7 @@ import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -47,7 +48,7 @@ class DamagedStatementsTest {
 
     private static boolean translate(SqlTranslator translator, String sql) {
         try {
-            translator.translate(sql);
+            translator.plan(sql, ZoneOffset.UTC, List.of()).statement();
             return true;
         } catch (PgException e) {
             assertThat(e.sqlState()).as(sql).matches("[0-9A-Z]{5}");

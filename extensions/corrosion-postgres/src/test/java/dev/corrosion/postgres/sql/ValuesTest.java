@@ -12,6 +12,7 @@ import java.sql.DriverManager;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -83,7 +84,7 @@ class ValuesTest {
     private String run(String query) throws SQLException {
         PgStatement translated;
         try {
-            translated = translator.translate(query);
+            translated = translator.plan(query, ZoneOffset.UTC, List.of()).statement();
         } catch (PgException e) {
             return "ERROR " + e.sqlState();
         }

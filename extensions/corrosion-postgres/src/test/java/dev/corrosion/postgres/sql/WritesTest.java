@@ -12,6 +12,7 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -45,7 +46,7 @@ class WritesTest {
     private List<String> run(String sql, Object... parameters) throws SQLException {
         List<String> rows = new ArrayList<>();
         try (PreparedStatement statement =
-                database.prepareStatement(translator.translate(sql).sql())) {
+                database.prepareStatement(translator.plan(sql, ZoneOffset.UTC, List.of()).statement().sql())) {
             for (int i = 0; i < parameters.length; i++) {
                 statement.setObject(i + 1, parameters[i]);
             }
@@ -105,7 +106,7 @@ class WritesTest {
                 .containsExactly(
                         "3|7|2026-03-02T00:00:00.000000000Z", "a|3|2026-03-01T08:00:00.000000000Z", "b|3|null");
         assertThat(translator
-                        .translate("INSERT INTO notes (size, at) SELECT $1, $2")
+                        .plan("INSERT INTO notes (size, at) SELECT $1, $2", ZoneOffset.UTC, List.of()).statement()
                         .parameters())
                 .containsExactly(PgType.INT8, PgType.TIMESTAMPTZ);
     }
