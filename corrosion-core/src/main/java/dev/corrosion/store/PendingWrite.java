@@ -31,8 +31,6 @@ final class PendingWrite<T> implements Watchdog.Watched, QueuedWrite {
     /** Interrupts a task that will run again. */
     private static final class DelaysOthersException extends CorrosionException {
 
-        private static final long serialVersionUID = 1;
-
         DelaysOthersException() {
             super("takes too long to share a transaction");
         }

@@ -5,8 +5,6 @@ import org.jspecify.annotations.Nullable;
 /** Signals invalid input of the user. The message contains the remedy. */
 final class UsageException extends RuntimeException {
 
-    private static final long serialVersionUID = 1L;
-
     UsageException(String message) {
         super(message);
     }

@@ -5,8 +5,6 @@ import dev.corrosion.CorrosionException;
 /** A {@link SetMerge} cannot go on. The transaction must be rolled back, and its changes merged row by row. */
 public final class SetMergeException extends CorrosionException {
 
-    private static final long serialVersionUID = 1;
-
     public SetMergeException(String reason) {
         super(reason);
     }

@@ -65,7 +65,6 @@ final class LedgerComparison {
     /** The tombstone horizons differ and must be aligned before anything else can be compared. */
     static final class OtherHorizon extends RuntimeException {
 
-        private static final long serialVersionUID = 1;
         private final transient HorizonMismatch answer;
 
         OtherHorizon(HorizonMismatch answer) {

@@ -66,8 +66,6 @@ public final class SnapshotClient {
 
     /** The peer may not write to some of the tables. */
     private static final class UntrustedException extends CorrosionException {
-        private static final long serialVersionUID = 1L;
-
         UntrustedException() {
             super("the write rules do not allow a snapshot from this peer");
         }

@@ -69,8 +69,6 @@ public final class RowExpiry {
     /** Why this node must not delete now. */
     private static final class Obstacle extends RuntimeException {
 
-        private static final long serialVersionUID = 1;
-
         Obstacle(String reason) {
             super(reason, null, false, false);
         }

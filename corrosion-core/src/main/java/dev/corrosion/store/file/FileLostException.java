@@ -5,8 +5,6 @@ import dev.corrosion.CorrosionException;
 /** The file of an open database was deleted, moved, replaced or overwritten, or another node has opened it. */
 public final class FileLostException extends CorrosionException {
 
-    private static final long serialVersionUID = 1;
-
     FileLostException(String message) {
         super(message);
     }

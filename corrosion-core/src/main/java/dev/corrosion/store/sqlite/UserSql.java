@@ -37,7 +37,6 @@ public final class UserSql implements Rewrite.Schema {
 
     /** Carries a failure to read the schema through the rewriting. */
     private static final class Unread extends RuntimeException {
-        private static final long serialVersionUID = 1;
         private final SQLException failure;
 
         Unread(SQLException failure) {

@@ -5,8 +5,6 @@ import dev.corrosion.CorrosionException;
 /** Thrown if an application without a name is to be registered. */
 final class MissingServiceNameException extends CorrosionException {
 
-    private static final long serialVersionUID = 1;
-
     MissingServiceNameException() {
         super("The service has no name; set spring.application.name or corrosion.discovery.service-name");
     }

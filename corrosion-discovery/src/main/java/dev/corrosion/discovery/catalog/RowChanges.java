@@ -44,8 +44,6 @@ record RowChanges(boolean complete, List<RowChange> changes, Map<ActorId, Long> 
     /** Signals that subscriptions have completed because the node stopped. */
     static final class NodeStoppedException extends CorrosionException {
 
-        private static final long serialVersionUID = 1;
-
         NodeStoppedException() {
             super("The node is stopped");
         }

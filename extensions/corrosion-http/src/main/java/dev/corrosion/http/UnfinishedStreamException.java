@@ -6,8 +6,6 @@ package dev.corrosion.http;
  */
 public final class UnfinishedStreamException extends RuntimeException {
 
-    private static final long serialVersionUID = 1L;
-
     public UnfinishedStreamException() {
         super("stream interrupted", null, false, false);
     }

@@ -6,8 +6,6 @@ import org.jspecify.annotations.Nullable;
 /** A transaction was committed, but is not known to be on disk. It is no {@link dev.corrosion.WriteException}, which means a rollback. */
 public final class UnflushedWriteException extends CorrosionException {
 
-    private static final long serialVersionUID = 1;
-
     private static final String BEGINNING = "the outcome of the write is unknown: ";
 
     public UnflushedWriteException(String reason, @Nullable Throwable cause) {

@@ -5,8 +5,6 @@ import dev.corrosion.CorrosionException;
 /** SQL text contains several statements where one is expected. */
 public final class MultipleStatementsException extends CorrosionException {
 
-    private static final long serialVersionUID = 1;
-
     private final int offset;
 
     MultipleStatementsException(String sql, int offset) {

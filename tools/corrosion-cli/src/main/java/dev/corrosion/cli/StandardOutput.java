@@ -13,8 +13,6 @@ final class StandardOutput extends OutputStream {
     /** The output is incomplete. */
     static final class Failure extends RuntimeException {
 
-        private static final long serialVersionUID = 1;
-
         Failure(IOException cause) {
             super("cannot write to the standard output: " + cause.getMessage(), cause);
         }

@@ -21,8 +21,6 @@ final class EditedSql {
 
     /** The text is not as expected, which SQLite will explain better. */
     static final class Unreadable extends RuntimeException {
-        private static final long serialVersionUID = 1;
-
         Unreadable() {
             super(null, null, false, false);
         }

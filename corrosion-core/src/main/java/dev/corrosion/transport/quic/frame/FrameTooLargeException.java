@@ -5,8 +5,6 @@ import java.io.IOException;
 /** Signals that a peer has announced a frame that is larger than allowed. */
 public final class FrameTooLargeException extends IOException {
 
-    private static final long serialVersionUID = 1L;
-
     FrameTooLargeException(long bytes) {
         super("it announced a frame of " + bytes + " bytes, which is more than allowed");
     }

@@ -6,8 +6,6 @@ import org.jspecify.annotations.Nullable;
 /** Signals that a link is refused. The message contains the cause and the remedy for operators. */
 public final class RefusedException extends IOException {
 
-    private static final long serialVersionUID = 1L;
-
     public RefusedException(String message) {
         super(message);
     }

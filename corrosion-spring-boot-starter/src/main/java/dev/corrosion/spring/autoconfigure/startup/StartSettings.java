@@ -265,8 +265,6 @@ public final class StartSettings implements BeanDefinitionRegistryPostProcessor,
                 "Give the property the same value when you build the application and when you start"
                         + " it, or start it without spring.aot.enabled.";
 
-        private static final long serialVersionUID = 1;
-
         Refusal(Set<String> switches) {
             super("A property differs from the build, whose ahead-of-time processing has decided which beans exist. "
                     + String.join(". ", switches) + ".");

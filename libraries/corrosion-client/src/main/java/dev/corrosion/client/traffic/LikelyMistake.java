@@ -5,8 +5,6 @@ import dev.corrosion.CorrosionException;
 /** Refusal of a change of rules that may be forced. The message has advice for the command line. */
 public final class LikelyMistake extends CorrosionException {
 
-    private static final long serialVersionUID = 1;
-
     private final String reason;
 
     LikelyMistake(String reason, String message) {
