@@ -8,6 +8,7 @@ import dev.corrosion.sql.TimeFunctions;
 import dev.corrosion.store.sqlite.NativeLibrary;
 import dev.corrosion.store.sqlite.PreparedStatements;
 import dev.corrosion.store.sqlite.SizeLimits;
+import dev.corrosion.store.sqlite.ValueFunction;
 import java.nio.ByteBuffer;
 import java.security.SecureRandom;
 import java.sql.Connection;
@@ -214,7 +215,7 @@ public final class RepeatableFunctions implements AutoCloseable {
         }
     }
 
-    private final class TimeFunction extends Function {
+    private final class TimeFunction extends ValueFunction {
 
         private final String name;
         private final List<Integer> times;
@@ -233,16 +234,7 @@ public final class RepeatableFunctions implements AutoCloseable {
             for (int index : times) {
                 fixTime(arguments, index);
             }
-            Object value = callOriginal(name, arguments);
-            if (value instanceof Long number) {
-                result(number);
-            } else if (value instanceof Double number) {
-                result(number);
-            } else if (value != null) {
-                result((String) value);
-            } else {
-                result();
-            }
+            answer(callOriginal(name, arguments));
         }
 
         private void fixTime(List<@Nullable Object> arguments, int index) {

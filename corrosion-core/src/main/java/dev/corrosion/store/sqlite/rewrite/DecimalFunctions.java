@@ -3,6 +3,7 @@ package dev.corrosion.store.sqlite.rewrite;
 import dev.corrosion.internal.Texts;
 import dev.corrosion.sql.DecimalType;
 import dev.corrosion.sql.Decimals;
+import dev.corrosion.store.sqlite.ValueFunction;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.math.RoundingMode;
@@ -167,36 +168,17 @@ public final class DecimalFunctions {
     }
 
     /** A function of one row. Each look at an argument is a call into SQLite, which takes most of the time. */
-    private abstract static class Call extends Function {
+    private abstract static class Call extends ValueFunction {
 
         abstract @Nullable Object compute() throws SQLException;
 
         @Override
         protected final void xFunc() throws SQLException {
             try {
-                Object value = compute();
-                if (value instanceof Long whole) {
-                    result(whole.longValue());
-                } else if (value instanceof Double real) {
-                    result(real.doubleValue());
-                } else if (value instanceof byte[] bytes) {
-                    result(bytes);
-                } else if (value != null) {
-                    result((String) value);
-                }
+                answer(compute());
             } catch (ArithmeticException e) {
                 error(e.getMessage());
             }
-        }
-
-        final @Nullable Object value(int index) throws SQLException {
-            return switch (value_type(index)) {
-                case Codes.SQLITE_INTEGER -> value_long(index);
-                case Codes.SQLITE_FLOAT -> value_double(index);
-                case Codes.SQLITE_TEXT -> value_text(index);
-                case Codes.SQLITE_BLOB -> Objects.requireNonNullElse(value_blob(index), new byte[0]);
-                default -> null;
-            };
         }
 
         final int integer(int index) throws SQLException {

@@ -2,6 +2,7 @@ package dev.corrosion.store.sqlite.rewrite;
 
 import dev.corrosion.sql.StoredTimes;
 import dev.corrosion.sql.TimeSql;
+import dev.corrosion.store.sqlite.ValueFunction;
 import dev.corrosion.values.internal.TimeForms;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -128,7 +129,7 @@ public final class TimeRoutines {
         Function.create(connection, name, new OfText(body), 1, Function.FLAG_DETERMINISTIC);
     }
 
-    private static final class OfText extends Function {
+    private static final class OfText extends ValueFunction {
         private final UnaryOperator<String> body;
 
         OfText(UnaryOperator<String> body) {
@@ -138,13 +139,8 @@ public final class TimeRoutines {
         @Override
         protected void xFunc() throws SQLException {
             try {
-                switch (value_type(0)) {
-                    case Codes.SQLITE_TEXT -> result(body.apply(value_text(0)));
-                    case Codes.SQLITE_INTEGER -> result(value_long(0));
-                    case Codes.SQLITE_FLOAT -> result(value_double(0));
-                    case Codes.SQLITE_BLOB -> result(Objects.requireNonNullElse(value_blob(0), new byte[0]));
-                    default -> result();
-                }
+                Object value = value(0);
+                answer(value instanceof String text ? body.apply(text) : value);
             } catch (DateTimeException e) {
                 error(e.getMessage());
             }

@@ -10,6 +10,7 @@ import dev.corrosion.postgres.sql.routines.Values;
 import dev.corrosion.postgres.type.PgException;
 import dev.corrosion.postgres.type.PgType;
 import dev.corrosion.store.sqlite.ConnectionExtension;
+import dev.corrosion.store.sqlite.ValueFunction;
 import java.math.BigDecimal;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -44,13 +45,13 @@ public final class SqlFunctions implements ConnectionExtension {
     }
 
     /** Runs the routine whose id is the first argument. */
-    private static final class Call extends Function {
+    private static final class Call extends ValueFunction {
         @Override
         protected void xFunc() throws SQLException {
             try (HeapMeter meter = new HeapMeter()) {
                 List<@Nullable Object> values = new ArrayList<>();
                 for (int i = 1; i < args(); i++) {
-                    Object value = argument(i);
+                    Object value = value(i);
                     meter.reserve(EXPANSION * HeapMeter.sizeOf(value));
                     values.add(value);
                 }
@@ -59,30 +60,6 @@ public final class SqlFunctions implements ConnectionExtension {
                 error(RaisedErrors.message(e.sqlState(), e));
             } catch (HeapFullException e) {
                 error(RaisedErrors.message("53200", e));
-            }
-        }
-
-        private @Nullable Object argument(int index) throws SQLException {
-            return switch (value_type(index)) {
-                case Codes.SQLITE_INTEGER -> value_long(index);
-                case Codes.SQLITE_FLOAT -> value_double(index);
-                case Codes.SQLITE_TEXT -> value_text(index);
-                case Codes.SQLITE_BLOB -> Objects.requireNonNullElse(value_blob(index), new byte[0]);
-                default -> null;
-            };
-        }
-
-        private void answer(@Nullable Object value) throws SQLException {
-            if (value instanceof Long whole) {
-                result(whole.longValue());
-            } else if (value instanceof Double real) {
-                result(real.doubleValue());
-            } else if (value instanceof byte[] bytes) {
-                result(bytes);
-            } else if (value != null) {
-                result(value.toString());
-            } else {
-                result();
             }
         }
     }
