@@ -2,6 +2,7 @@ package dev.corrosion.jdbc;
 
 import dev.corrosion.jdbc.BorrowedConnection.DriverSql;
 import dev.corrosion.sql.PlainSql;
+import dev.corrosion.sql.SqlConsumer;
 import dev.corrosion.sql.SqlValues;
 import dev.corrosion.store.sqlite.UserSql;
 import dev.corrosion.store.sqlite.rewrite.ResultDecimals;
@@ -316,15 +317,11 @@ final class StatementExecution implements JdbcResultSet.Owner {
         return JdbcResultSet.forwarding(connection.lock(), current, ParameterMetaData.class, metaData);
     }
 
-    private interface Start {
-        void run(BorrowedConnection current) throws SQLException;
-    }
-
     /** Starts the execution on a connection, and gives the connection back if that fails. */
-    private void begin(BorrowedConnection current, Start start) throws SQLException {
+    private void begin(BorrowedConnection current, SqlConsumer<BorrowedConnection> start) throws SQLException {
         borrowed = current;
         try {
-            start.run(current);
+            start.accept(current);
         } catch (Throwable e) {
             fail();
             throw e;

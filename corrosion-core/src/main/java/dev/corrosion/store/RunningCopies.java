@@ -13,11 +13,6 @@ import java.sql.SQLException;
  */
 final class RunningCopies {
 
-    /** Copy of the database. */
-    interface Copy {
-        void write(CopyProgress progress) throws SQLException;
-    }
-
     /** Runs a checkpoint while the writer thread continues. */
     private final SqlConsumer<Connection> checkpoint;
 
@@ -36,10 +31,10 @@ final class RunningCopies {
      * @param connection of the copy
      * @throws CorrosionException if it was cancelled by {@link #cancel}
      */
-    void run(Connection connection, Copy copy, CopyProgress progress) throws SQLException {
+    void run(Connection connection, SqlConsumer<CopyProgress> copy, CopyProgress progress) throws SQLException {
         begin();
         try {
-            copy.write((written, expected) -> !cancelled && progress.onProgress(written, expected));
+            copy.accept((written, expected) -> !cancelled && progress.onProgress(written, expected));
         } catch (SQLException e) {
             if (cancelled) {
                 throw new CorrosionException(

@@ -2,6 +2,7 @@ package dev.corrosion.tls;
 
 import dev.corrosion.CertificateSource;
 import dev.corrosion.CorrosionException;
+import dev.corrosion.internal.FileMode;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -64,11 +65,8 @@ final class PemFiles {
         try {
             Files.createDirectories(directory);
             // Creates the file with its permissions, so that the key is never readable by others.
-            FileAttribute<?>[] attributes = supportsPermissions(directory)
-                    ? new FileAttribute<?>[] {
-                        PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(permissions))
-                    }
-                    : new FileAttribute<?>[0];
+            FileAttribute<?>[] attributes =
+                    FileMode.attributes(directory, PosixFilePermissions.fromString(permissions));
             try (var channel = Files.newByteChannel(
                     file, Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE), attributes)) {
                 channel.write(StandardCharsets.US_ASCII.encode(text));
@@ -76,11 +74,6 @@ final class PemFiles {
         } catch (IOException e) {
             throw new UsageException("cannot write " + file + ": " + e, e);
         }
-    }
-
-    /** Returns whether the file system supports POSIX permissions, which all except those of Windows do. */
-    static boolean supportsPermissions(Path directory) {
-        return directory.getFileSystem().supportedFileAttributeViews().contains("posix");
     }
 
     static Authority authority(Path directory) {

@@ -1,6 +1,7 @@
 package dev.corrosion.tls;
 
 import dev.corrosion.ActorId;
+import dev.corrosion.internal.FileMode;
 import dev.corrosion.transport.identity.CertificateFacts;
 import java.io.BufferedInputStream;
 import java.io.IOException;
@@ -141,7 +142,7 @@ public final class Tls {
     }
 
     private void warnIfPermissionsUnsupported(Path directory, String key) {
-        if (!PemFiles.supportsPermissions(directory)) {
+        if (!FileMode.isSupported(directory)) {
             err.println("tls: this file system does not support POSIX permissions: make sure that nobody else can read "
                     + directory.resolve(key));
         }

@@ -202,7 +202,8 @@ class QueryRouterTest {
 
     @Test
     void keepsResultIfUpdateExceedsMaxRows() throws SQLException {
-        Evaluation small = new QueryEngine(2, () -> 0).evaluation(connection, dev.corrosion.Statement.of("SELECT id FROM s"));
+        Evaluation small =
+                new QueryEngine(2, () -> 0).evaluation(connection, dev.corrosion.Statement.of("SELECT id FROM s"));
         small.start(connection);
         execute("INSERT INTO s VALUES ('3', 'c', 1, '')");
 

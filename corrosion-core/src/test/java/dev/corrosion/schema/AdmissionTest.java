@@ -46,7 +46,8 @@ class AdmissionTest {
     }
 
     private Optional<String> objection(ProposedSchema schema) {
-        return new Admission(schema, previous, List.of(), DoubtfulConstraints.NONE).objection(ClusterTables.NONE.plus(known), running);
+        return new Admission(schema, previous, List.of(), DoubtfulConstraints.NONE)
+                .objection(ClusterTables.NONE.plus(known), running);
     }
 
     private Optional<String> objection(String application, String columns) {

@@ -344,7 +344,13 @@ public final class FakeCluster implements AutoCloseable {
             return others(id).isEmpty()
                     ? new SyncState(SyncState.Phase.STANDALONE, false, false, "", false, false, false)
                     : new SyncState(
-                            SyncState.Phase.STALE, false, false, "this node has not caught up with another one", false, false, false);
+                            SyncState.Phase.STALE,
+                            false,
+                            false,
+                            "this node has not caught up with another one",
+                            false,
+                            false,
+                            false);
         }
 
         @Override

@@ -2,6 +2,7 @@ package dev.corrosion.crdt.replica;
 
 import dev.corrosion.CorrosionException;
 import dev.corrosion.crdt.PackedKey;
+import dev.corrosion.sql.SqlConsumer;
 import dev.corrosion.sql.UnicodeText;
 import dev.corrosion.store.sqlite.ConnectionFactory;
 import dev.corrosion.store.sqlite.SizeLimits;
@@ -71,17 +72,17 @@ final class LocalWrites {
     void register(Connection connection) throws SQLException {
         limits = (SQLiteConnection) connection;
         int perStatement = Function.FLAG_DETERMINISTIC;
-        Function.create(connection, Triggers.RECORDING, function(f -> f.number(skipsTriggers ? 0 : recording())), 0, 0);
-        Function.create(connection, Triggers.RECORDING, function(f -> f.number(recording(f))), 3, 0);
-        Function.create(connection, Triggers.LOCAL, function(f -> f.number(recording())), 0, 0);
-        Function.create(connection, Triggers.WRITTEN, function(f -> f.number(written(f))), 2, 0);
-        Function.create(connection, Triggers.VERSION, function(f -> f.number(version)), 0, perStatement);
-        Function.create(connection, Triggers.NOW, function(f -> f.number(micros)), 0, perStatement);
-        Function.create(connection, Triggers.REPLACED, function(this::replaced), -1, 0);
-        Function.create(connection, Triggers.MOVED, function(this::moved), -1, Function.FLAG_DETERMINISTIC);
-        Function.create(connection, BACKDATE, function(this::backdate), 0, 0);
-        Function.create(connection, Triggers.TS, function(f -> f.timestamp(ts)), 0, perStatement);
-        Function.create(connection, Triggers.SEQ, function(f -> f.number(nextSeq(f.argument(0), f.argument(1)))), 2, 0);
+        Function.create(connection, Triggers.RECORDING, new Call(f -> f.number(skipsTriggers ? 0 : recording())), 0, 0);
+        Function.create(connection, Triggers.RECORDING, new Call(f -> f.number(recording(f))), 3, 0);
+        Function.create(connection, Triggers.LOCAL, new Call(f -> f.number(recording())), 0, 0);
+        Function.create(connection, Triggers.WRITTEN, new Call(f -> f.number(written(f))), 2, 0);
+        Function.create(connection, Triggers.VERSION, new Call(f -> f.number(version)), 0, perStatement);
+        Function.create(connection, Triggers.NOW, new Call(f -> f.number(micros)), 0, perStatement);
+        Function.create(connection, Triggers.REPLACED, new Call(this::replaced), -1, 0);
+        Function.create(connection, Triggers.MOVED, new Call(this::moved), -1, Function.FLAG_DETERMINISTIC);
+        Function.create(connection, BACKDATE, new Call(this::backdate), 0, 0);
+        Function.create(connection, Triggers.TS, new Call(f -> f.timestamp(ts)), 0, perStatement);
+        Function.create(connection, Triggers.SEQ, new Call(f -> f.number(nextSeq(f.argument(0), f.argument(1)))), 2, 0);
     }
 
     /** Begins a transaction whose timestamp is the time in milliseconds since 1970, in decimal. */
@@ -246,26 +247,18 @@ final class LocalWrites {
         return first;
     }
 
-    private static Function function(Body body) {
-        return new Call(body);
-    }
-
-    private interface Body {
-        void run(Call call) throws SQLException;
-    }
-
     /** Adapts a lambda to a function of SQLite. */
     private static final class Call extends Function {
 
-        private final Body body;
+        private final SqlConsumer<Call> body;
 
-        Call(Body body) {
+        Call(SqlConsumer<Call> body) {
             this.body = body;
         }
 
         @Override
         protected void xFunc() throws SQLException {
-            body.run(this);
+            body.accept(this);
         }
 
         void number(long value) throws SQLException {

@@ -1,6 +1,7 @@
 package dev.corrosion.node.lookups;
 
 import dev.corrosion.crdt.ReplicatedTable;
+import dev.corrosion.crdt.Sql;
 import dev.corrosion.sql.SqlNames;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -25,7 +26,8 @@ record TableSql(long id, String name, List<String> key, List<String> columns) {
 
     /** The columns have no types, so that they keep the values of the source as they are. */
     String create() {
-        return "CREATE TABLE " + SqlNames.quote(name) + " (" + list(columns) + ", PRIMARY KEY (" + list(key) + "))";
+        return "CREATE TABLE " + SqlNames.quote(name) + " (" + Sql.names(columns) + ", PRIMARY KEY (" + Sql.names(key)
+                + "))";
     }
 
     String replace() {
@@ -37,7 +39,7 @@ record TableSql(long id, String name, List<String> key, List<String> columns) {
     }
 
     String select() {
-        return "SELECT " + list(columns) + " FROM " + SqlNames.quote(name);
+        return "SELECT " + Sql.names(columns) + " FROM " + SqlNames.quote(name);
     }
 
     String delete() {
@@ -48,9 +50,5 @@ record TableSql(long id, String name, List<String> key, List<String> columns) {
         return key.stream()
                 .map(column -> SqlNames.quote(column) + " IS ?")
                 .collect(Collectors.joining(" AND ", " WHERE ", ""));
-    }
-
-    private static String list(List<String> names) {
-        return names.stream().map(SqlNames::quote).collect(Collectors.joining(", "));
     }
 }

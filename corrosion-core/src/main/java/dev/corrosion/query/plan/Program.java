@@ -3,8 +3,6 @@ package dev.corrosion.query.plan;
 import dev.corrosion.memory.HeapMeter;
 import dev.corrosion.sql.PlainSql;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,15 +37,12 @@ record Program(List<Instruction> instructions) {
     /** @throws SQLException if SQLite does not accept the query */
     static Program of(Connection connection, String sql) throws SQLException {
         List<Instruction> instructions = new ArrayList<>();
-        try (PreparedStatement statement = PlainSql.prepare(connection, "EXPLAIN " + sql);
-                ResultSet rows = statement.executeQuery()) {
-            HeapMeter meter = new HeapMeter();
-            while (rows.next()) {
-                meter.allocated(INSTRUCTION_BYTES);
-                instructions.add(new Instruction(
-                        rows.getString("opcode"), rows.getLong("p2"), rows.getLong("p3"), rows.getString("p4")));
-            }
-        }
+        HeapMeter meter = new HeapMeter();
+        PlainSql.forEach(connection, "EXPLAIN " + sql, row -> {
+            meter.allocated(INSTRUCTION_BYTES);
+            instructions.add(new Instruction(
+                    row.getString("opcode"), row.getLong("p2"), row.getLong("p3"), row.getString("p4")));
+        });
         return new Program(List.copyOf(instructions));
     }
 

@@ -27,7 +27,9 @@ class LateAdmissionTest {
                 List.of(new SchemaSource("test", "CREATE TABLE orders (id TEXT PRIMARY KEY, " + column + " TEXT)")),
                 application,
                 Instant.ofEpochSecond(second));
-        return new LateAdmission(new Admission(schema, List.of(), List.of(), DoubtfulConstraints.NONE), ClusterTables.NONE.plus(schema.ofApplication()));
+        return new LateAdmission(
+                new Admission(schema, List.of(), List.of(), DoubtfulConstraints.NONE),
+                ClusterTables.NONE.plus(schema.ofApplication()));
     }
 
     @Test

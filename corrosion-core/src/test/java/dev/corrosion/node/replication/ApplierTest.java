@@ -54,7 +54,7 @@ class ApplierTest {
             List<ReceivedVersions> batch =
                     List.of(new ReceivedVersions(new ActorId(new UUID(0, 2)), new VersionHead(self, 7), null));
 
-            WriteTask<Applier.Outcome> failing = applier.task(batch, Method.SETS);
+            WriteTask<Applier.Outcome> failing = applier.task(batch, Applier.Method.SETS);
             assertThatThrownBy(() -> database.writeInternal(connection -> {
                                 failing.run(connection);
                                 throw new IllegalStateException("the batch fails");
@@ -63,7 +63,7 @@ class ApplierTest {
                     .hasRootCauseMessage("the batch fails");
             assertThat(alarms).hasValue(0);
 
-            database.writeInternal(applier.task(batch, Method.SETS)).join();
+            database.writeInternal(applier.task(batch, Applier.Method.SETS)).join();
             assertThat(alarms).hasValue(1);
         }
     }

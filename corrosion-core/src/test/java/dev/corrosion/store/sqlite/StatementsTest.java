@@ -174,7 +174,8 @@ class StatementsTest {
         }
         for (int i = 0; i < 2 * PreparedStatements.CAPACITY; i++) {
             String sql = "INSERT INTO t VALUES (?, " + i + ") RETURNING a";
-            assertThat(Statements.execute(prepared, Statement.of(sql, i), 1, false).rows())
+            assertThat(Statements.execute(prepared, Statement.of(sql, i), 1, false)
+                            .rows())
                     .isEqualTo(1);
             assertThatThrownBy(() -> Statements.execute(prepared, Statement.of(sql, 0), 1, false))
                     .hasMessageContaining("UNIQUE");

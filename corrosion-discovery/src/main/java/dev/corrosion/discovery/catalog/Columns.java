@@ -13,12 +13,6 @@ import org.springframework.boot.json.JsonParseException;
 /** Selects and reads the columns of the catalogue. Any program may write to the tables, so invalid values are ignored. */
 public final class Columns {
 
-    /** The columns of a node, from {@code corrosion_members c} and {@code machines m}. */
-    public static final String NODE = """
-            c.id AS node_id, coalesce(nullif(m.name, ''), nullif(c.name, ''), c.id) AS node_name,
-            coalesce(nullif(m.host, ''), c.host) AS node_host, coalesce(m.region, c.region) AS node_region,
-            m.zone AS node_zone, m.version AS node_version, m.metadata AS node_metadata, m.updated_at AS node_changed""";
-
     /** An element of the column {@code checks} of an instance, from {@code checks c}. JSON cannot hold a BLOB. */
     public static final String CHECK = "json_array(CAST(c.check_id AS TEXT), CAST(c.kind AS TEXT), iif("
             + CatalogTables.CRITICAL

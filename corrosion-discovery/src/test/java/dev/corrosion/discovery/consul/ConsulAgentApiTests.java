@@ -208,7 +208,8 @@ class ConsulAgentApiTests {
         assertThat(put("/v1/agent/service/register", body).statusCode()).isEqualTo(200);
         assertThat(agent.registry.local().all().get(0).service().address().metadata())
                 .containsOnly(Map.entry("My_Key", "a"), Map.entry("my_key", "b"));
-        ServiceCheck check = agent.registry.local().all().get(0).service().checks().get(0);
+        ServiceCheck check =
+                agent.registry.local().all().get(0).service().checks().get(0);
         assertThat(check.id()).isEqualTo("db:http");
         assertThat(check.name()).isEqualTo("ready");
         assertThat(check.thresholds()).isEqualTo(new Thresholds(2, 3, 3));
@@ -246,7 +247,16 @@ class ConsulAgentApiTests {
         assertThat(agent.node.query(Statement.of("SELECT host, port FROM services")))
                 .singleElement()
                 .satisfies(row -> assertThat(row.values()).containsExactly("127.0.0.1", 5432L));
-        assertThat(agent.registry.local().all().get(0).service().checks().get(0).kind().toString()).contains("host=::1, port=5432");
+        assertThat(agent.registry
+                        .local()
+                        .all()
+                        .get(0)
+                        .service()
+                        .checks()
+                        .get(0)
+                        .kind()
+                        .toString())
+                .contains("host=::1, port=5432");
     }
 
     private int countPassing() throws Exception {

@@ -16,8 +16,11 @@ import java.util.Map;
 /** Reads the catalogue from the views of the database, with SQL queries for each call. The oracle of {@link CatalogView}. */
 public final class CatalogReader {
 
-    private static final String NODES = "SELECT " + Columns.NODE + """
-            , CASE n.standing WHEN 0 THEN 'UP' WHEN 1 THEN 'SUSPECT' WHEN 2 THEN 'KEPT' ELSE 'OUT' END AS standing
+    private static final String NODES = """
+            SELECT c.id AS node_id, coalesce(nullif(m.name, ''), nullif(c.name, ''), c.id) AS node_name,
+                coalesce(nullif(m.host, ''), c.host) AS node_host, coalesce(m.region, c.region) AS node_region,
+                m.zone AS node_zone, m.version AS node_version, m.metadata AS node_metadata, m.updated_at AS node_changed,
+                CASE n.standing WHEN 0 THEN 'UP' WHEN 1 THEN 'SUSPECT' WHEN 2 THEN 'KEPT' ELSE 'OUT' END AS standing
             FROM corrosion_members c LEFT JOIN machines m ON m.node_id = c.id
                 LEFT JOIN service_nodes n ON n.node_id = c.id
             ORDER BY node_name, node_id""";

@@ -62,10 +62,12 @@ class ForeignRegistryTests {
     void ttlCheckIsCriticalWithoutReportInTime() {
         register(service("web", ttl("web:ttl", null)));
         assertThat(status("web:ttl")).isEqualTo("CRITICAL");
-        assertThat(registry.local().report("web:ttl", CheckStatus.PASSING, "fine")).isTrue();
+        assertThat(registry.local().report("web:ttl", CheckStatus.PASSING, "fine"))
+                .isTrue();
         assertThat(status("web:ttl")).isEqualTo("PASSING");
         time.advanceTimeBy(TTL.minusMillis(1));
-        assertThat(registry.local().report("web:ttl", CheckStatus.PASSING, "fine")).isTrue();
+        assertThat(registry.local().report("web:ttl", CheckStatus.PASSING, "fine"))
+                .isTrue();
         time.advanceTimeBy(TTL.minusMillis(1));
         assertThat(status("web:ttl")).isEqualTo("PASSING");
         time.advanceTimeBy(Duration.ofMillis(1));

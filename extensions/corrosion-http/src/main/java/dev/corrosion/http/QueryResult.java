@@ -4,6 +4,7 @@ import dev.corrosion.internal.access.BoundQuery;
 import dev.corrosion.memory.HeapFullException;
 import dev.corrosion.memory.HeapMeter;
 import dev.corrosion.sql.Decimals;
+import dev.corrosion.sql.PlainSql;
 import dev.corrosion.sql.SqlValues;
 import dev.corrosion.sql.SqliteMessages;
 import java.io.ByteArrayOutputStream;
@@ -11,7 +12,6 @@ import java.math.BigDecimal;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
-import java.sql.ResultSetMetaData;
 import java.sql.SQLException;
 import java.sql.SQLTimeoutException;
 import java.time.Duration;
@@ -90,12 +90,8 @@ final class QueryResult implements AutoCloseable {
         limit(prepared);
         ResultSet found = prepared.executeQuery();
         rows = found;
-        ResultSetMetaData meta = found.getMetaData();
-        columns = meta.getColumnCount();
-        List<String> names = new ArrayList<>(columns);
-        for (int i = 1; i <= columns; i++) {
-            names.add(meta.getColumnLabel(i));
-        }
+        List<String> names = PlainSql.columns(found);
+        columns = names.size();
         ahead.add(JsonLines.columns(names));
         int bytes = 0;
         HeapMeter meter = new HeapMeter();

@@ -72,7 +72,8 @@ public record FileMode(Set<PosixFilePermission> permissions) {
         return file.getFileSystem().supportedFileAttributeViews().contains("posix");
     }
 
-    private static FileAttribute<?>[] attributes(Path file, Set<PosixFilePermission> permissions) {
+    /** Returns the attributes that create a file with these permissions. */
+    public static FileAttribute<?>[] attributes(Path file, Set<PosixFilePermission> permissions) {
         return isSupported(file)
                 ? new FileAttribute<?>[] {PosixFilePermissions.asFileAttribute(permissions)}
                 : new FileAttribute<?>[0];

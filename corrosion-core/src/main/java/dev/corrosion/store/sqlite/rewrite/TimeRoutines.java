@@ -10,12 +10,10 @@ import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.LocalDateTime;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.UnaryOperator;
 import org.sqlite.Function;
-import org.sqlite.core.Codes;
 
 /** The SQL functions for the forms of times. Unless said otherwise, each returns a value that is no time as it is. */
 public final class TimeRoutines {

@@ -14,7 +14,6 @@ import dev.corrosion.sql.PlainSql;
 import dev.corrosion.store.sqlite.NativeLibrary;
 import java.nio.file.Path;
 import java.sql.Connection;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
@@ -37,13 +36,6 @@ public final class EarlyDatabase {
 
     private EarlyDatabase() {}
 
-    /** Maps a row of a result set. */
-    public interface Reader<T> {
-
-        /** Reads the current row. Columns are numbered from 1. */
-        T read(ResultSet row) throws SQLException;
-    }
-
     /**
      * Runs a query on the database file, which a node may have open. Returns empty if the file or the table does not
      * exist, or if the file is damaged.
@@ -52,7 +44,7 @@ public final class EarlyDatabase {
      * @throws CorrosionException if the file cannot be read
      */
     public static <T> Optional<List<T>> read(
-            Path database, String table, String query, List<String> parameters, Reader<T> reader) {
+            Path database, String table, String query, List<String> parameters, PlainSql.Mapping<T> reader) {
         if (isBuildTime() || database.toFile().length() == 0) { // SQLite would delete the WAL of an empty file
             return Optional.empty();
         }
@@ -64,7 +56,7 @@ public final class EarlyDatabase {
             PlainSql.execute(connection, "PRAGMA query_only = ON");
             return PlainSql.number(connection, TABLE, table) == 0
                     ? Optional.empty()
-                    : Optional.of(PlainSql.list(connection, query, reader::read, parameters.toArray()));
+                    : Optional.of(PlainSql.list(connection, query, reader, parameters.toArray()));
         } catch (SQLException e) {
             if (NodeProvider.isDamage(e)) {
                 // For other damage, the node repairs itself or says what to do when it is opened.
@@ -76,7 +68,7 @@ public final class EarlyDatabase {
         }
     }
 
-    /** Runs a query like {@link #read(Path, String, String, List, Reader)} and returns its rows. */
+    /** Runs a query like {@link #read(Path, String, String, List, PlainSql.Mapping)} and returns its rows. */
     public static Optional<List<Row>> read(Path database, String table, Statement query) {
         List<String> parameters =
                 query.parameters().stream().map(String::valueOf).toList();

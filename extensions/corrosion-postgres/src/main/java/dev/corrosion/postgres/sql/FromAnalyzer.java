@@ -78,9 +78,7 @@ final class FromAnalyzer {
         if (common != null) {
             add(table.alias(), source, new Query.Derived(common.query(), source).fields(), List.of());
             return new Query.Table(null, common.name(), source);
-        } else if (schema == null
-                && name.startsWith("pg_")
-                && analysis.tables.columns(name) == null) {
+        } else if (schema == null && name.startsWith("pg_") && analysis.tables.columns(name) == null) {
             schema = "pg_catalog";
         }
         if (!"pg_catalog".equals(schema) && !"information_schema".equals(schema)) {

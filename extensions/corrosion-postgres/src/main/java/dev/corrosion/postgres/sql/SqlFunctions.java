@@ -16,11 +16,9 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.sqlite.Collation;
 import org.sqlite.Function;
-import org.sqlite.core.Codes;
 
 /** Gives a connection of SQLite the functions and collations that translated statements use. A node finds it as a service. */
 public final class SqlFunctions implements ConnectionExtension {

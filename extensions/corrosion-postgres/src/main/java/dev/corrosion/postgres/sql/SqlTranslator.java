@@ -3,7 +3,6 @@ package dev.corrosion.postgres.sql;
 import dev.corrosion.postgres.type.PgException;
 import dev.corrosion.postgres.type.PgType;
 import java.time.ZoneId;
-import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

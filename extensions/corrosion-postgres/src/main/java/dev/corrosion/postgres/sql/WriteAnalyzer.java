@@ -102,11 +102,7 @@ final class WriteAnalyzer {
                 return column;
             }
         }
-        Errors.require(
-                columns.isEmpty(),
-                "42703",
-                "column \"" + name + "\" of relation \"" + table.name() + "\" does not exist");
-        return new Column(name, null, false, false);
+        throw new PgException("42703", "column \"" + name + "\" of relation \"" + table.name() + "\" does not exist");
     }
 
     private Expr assigned(Expr value, Column column) {
@@ -183,7 +179,7 @@ final class WriteAnalyzer {
             targets = fitting(targets, query.fields().size(), named);
             rows = analysis.queries.converted(query, targets, this::assigned);
         }
-        List<String> names = columns.isEmpty() && !named ? List.of() : Lists.map(targets, Column::name);
+        List<String> names = Lists.map(targets, Column::name);
         Syntax.Conflict clause = insert.conflict();
         Query.Conflict conflict = null;
         if (clause != null) {
@@ -204,7 +200,7 @@ final class WriteAnalyzer {
                 ? key
                 : Lists.map(conflict.columns(), name -> column(name).name());
         Errors.require(
-                named.isEmpty() || columns.isEmpty() || Set.copyOf(named).equals(Set.copyOf(key)),
+                named.isEmpty() || Set.copyOf(named).equals(Set.copyOf(key)),
                 "42P10",
                 "ON CONFLICT must name the columns of the primary key");
         NameScope both = new NameScope(outer);

@@ -14,6 +14,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.ZoneOffset;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -55,9 +56,10 @@ class CatalogQueriesTest {
     @ParameterizedTest
     @MethodSource("queries")
     void runs(String query) throws SQLException {
-        PgStatement translated = translator.plan(query, ZoneOffset.UTC, List.of()).statement();
+        PgStatement translated =
+                translator.plan(query, ZoneOffset.UTC, List.of()).statement();
         assertThat(translated.kind()).isEqualTo(Kind.CATALOG_QUERY);
-        try (Connection connection = CATALOG.connect(new SessionInfo("ann", "corrosion", 7));
+        try (Connection connection = CATALOG.connect(new SessionInfo("ann", "corrosion", 7), new HashMap<>());
                 PreparedStatement statement = connection.prepareStatement(translated.sql())) {
             for (int i = 0; i < translated.parameters().size(); i++) {
                 statement.setString(i + 1, "todos");
@@ -71,8 +73,12 @@ class CatalogQueriesTest {
 
     @Test
     void knowsTheTypesOfTheCatalogue() {
-        PgStatement query = translator.plan(
-                "SELECT oid, relname, relkind = 'r', oid::regclass FROM pg_class WHERE oid = $1 AND relname = $2", ZoneOffset.UTC, List.of()).statement();
+        PgStatement query = translator
+                .plan(
+                        "SELECT oid, relname, relkind = 'r', oid::regclass FROM pg_class WHERE oid = $1 AND relname = $2",
+                        ZoneOffset.UTC,
+                        List.of())
+                .statement();
         assertThat(query.parameters()).containsExactly(PgType.OID, PgType.TEXT);
         assertThat(query.columns()).containsExactly(PgType.OID, PgType.NAME, PgType.BOOL, PgType.REGCLASS);
     }

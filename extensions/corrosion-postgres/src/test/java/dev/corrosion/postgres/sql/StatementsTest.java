@@ -79,12 +79,18 @@ class StatementsTest {
 
     @Test
     void findsTypesOfParametersAndResults() {
-        PgStatement insert = translator.plan("INSERT INTO todos VALUES ($1, $2, $3) RETURNING id, size", ZoneOffset.UTC, List.of()).statement();
+        PgStatement insert = translator
+                .plan("INSERT INTO todos VALUES ($1, $2, $3) RETURNING id, size", ZoneOffset.UTC, List.of())
+                .statement();
         assertThat(insert.parameters()).containsExactly(PgType.TEXT, PgType.TEXT, PgType.TIMESTAMPTZ);
         assertThat(insert.columns()).containsExactly(PgType.TEXT, PgType.INT8);
 
-        PgStatement query = translator.plan(
-                "SELECT *, count(*), $4, $1::int FROM todos WHERE due > $2 AND size = ANY($3) GROUP BY id LIMIT $5", ZoneOffset.UTC, List.of()).statement();
+        PgStatement query = translator
+                .plan(
+                        "SELECT *, count(*), $4, $1::int FROM todos WHERE due > $2 AND size = ANY($3) GROUP BY id LIMIT $5",
+                        ZoneOffset.UTC,
+                        List.of())
+                .statement();
         assertThat(query.parameters())
                 .containsExactly(PgType.INT4, PgType.TIMESTAMPTZ, PgType.INT8_ARRAY, PgType.TEXT, PgType.INT8);
         assertThat(query.columns())
@@ -106,35 +112,49 @@ class StatementsTest {
 
     @Test
     void listensToQueries() {
-        PgStatement listen = translator.plan("LISTEN \"SELECT title FROM todos WHERE size > 3\"", ZoneOffset.UTC, List.of()).statement();
+        PgStatement listen = translator
+                .plan("LISTEN \"SELECT title FROM todos WHERE size > 3\"", ZoneOffset.UTC, List.of())
+                .statement();
         assertThat(listen.sql()).isEqualTo("SELECT title FROM todos WHERE size > 3");
         assertThat(listen.value()).startsWith("SELECT `todos`.`title`");
     }
 
     @Test
     void readsOptionsOfCopy() {
-        PgStatement in = translator.plan(
-                "COPY todos (id, size) FROM STDIN WITH (FORMAT csv, HEADER, DELIMITER ';', NULL 'x')", ZoneOffset.UTC, List.of()).statement();
+        PgStatement in = translator
+                .plan(
+                        "COPY todos (id, size) FROM STDIN WITH (FORMAT csv, HEADER, DELIMITER ';', NULL 'x')",
+                        ZoneOffset.UTC,
+                        List.of())
+                .statement();
         assertThat(in.kind()).isEqualTo(Kind.COPY_IN);
         assertThat(in.sql()).isEqualTo("INSERT INTO `todos`(`id`,`size`) VALUES (?1,?2)");
         assertThat(in.parameters()).containsExactly(PgType.TEXT, PgType.INT8);
         assertThat(in.copy())
                 .isEqualTo(new CopyOptions(CopyOptions.Format.CSV, true, ';', "x", '"', '"', List.of("id", "size")));
 
-        PgStatement out = translator.plan("COPY (SELECT 1 AS a) TO STDOUT", ZoneOffset.UTC, List.of()).statement();
+        PgStatement out = translator
+                .plan("COPY (SELECT 1 AS a) TO STDOUT", ZoneOffset.UTC, List.of())
+                .statement();
         assertThat(out.copy())
                 .isEqualTo(new CopyOptions(CopyOptions.Format.TEXT, false, '\t', "\\N", '"', '"', List.of("a")));
     }
 
     @Test
     void limitsDepthAndAcceptsLongConditions() {
-        assertThatThrownBy(() -> translator.plan("SELECT " + "(".repeat(100_000), ZoneOffset.UTC, List.of()).statement())
+        assertThatThrownBy(() -> translator
+                        .plan("SELECT " + "(".repeat(100_000), ZoneOffset.UTC, List.of())
+                        .statement())
                 .isInstanceOfSatisfying(
                         PgException.class, e -> assertThat(e.sqlState()).isEqualTo("54001"));
         String[] conditions = new String[20_000];
         Arrays.fill(conditions, "size = 1");
         assertThat(translator
-                        .plan("SELECT id FROM todos WHERE " + String.join(" OR ", conditions), ZoneOffset.UTC, List.of()).statement()
+                        .plan(
+                                "SELECT id FROM todos WHERE " + String.join(" OR ", conditions),
+                                ZoneOffset.UTC,
+                                List.of())
+                        .statement()
                         .kind())
                 .isEqualTo(Kind.QUERY);
     }

@@ -45,8 +45,8 @@ class WritesTest {
 
     private List<String> run(String sql, Object... parameters) throws SQLException {
         List<String> rows = new ArrayList<>();
-        try (PreparedStatement statement =
-                database.prepareStatement(translator.plan(sql, ZoneOffset.UTC, List.of()).statement().sql())) {
+        try (PreparedStatement statement = database.prepareStatement(
+                translator.plan(sql, ZoneOffset.UTC, List.of()).statement().sql())) {
             for (int i = 0; i < parameters.length; i++) {
                 statement.setObject(i + 1, parameters[i]);
             }
@@ -106,7 +106,8 @@ class WritesTest {
                 .containsExactly(
                         "3|7|2026-03-02T00:00:00.000000000Z", "a|3|2026-03-01T08:00:00.000000000Z", "b|3|null");
         assertThat(translator
-                        .plan("INSERT INTO notes (size, at) SELECT $1, $2", ZoneOffset.UTC, List.of()).statement()
+                        .plan("INSERT INTO notes (size, at) SELECT $1, $2", ZoneOffset.UTC, List.of())
+                        .statement()
                         .parameters())
                 .containsExactly(PgType.INT8, PgType.TIMESTAMPTZ);
     }

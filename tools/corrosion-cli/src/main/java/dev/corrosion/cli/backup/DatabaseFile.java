@@ -7,6 +7,7 @@ import dev.corrosion.internal.SqliteUri;
 import dev.corrosion.internal.WalFile;
 import dev.corrosion.node.damage.OldWal;
 import dev.corrosion.sql.PlainSql;
+import dev.corrosion.sql.SqlConsumer;
 import dev.corrosion.sql.SqlValues;
 import dev.corrosion.store.sqlite.NativeLibrary;
 import java.io.IOException;
@@ -15,7 +16,6 @@ import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
-import java.sql.ResultSetMetaData;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
@@ -67,13 +67,8 @@ public final class DatabaseFile {
         return OldWal.mismatch(file);
     }
 
-    /** Work with an open file. */
-    interface Work {
-        void run(Connection connection) throws SQLException;
-    }
-
     /** @throws CorrosionException if the file cannot be read */
-    static void open(Path file, Work work) {
+    static void open(Path file, SqlConsumer<Connection> work) {
         if (!Files.isRegularFile(file)) {
             throw new CorrosionException("there is no database file " + file);
         }
@@ -87,7 +82,7 @@ public final class DatabaseFile {
         try (Connection connection = NativeLibrary.connect(config, uri(file))) {
             PlainSql.execute(connection, "PRAGMA query_only = ON");
             PlainSql.execute(connection, "PRAGMA ignore_check_constraints = ON"); // a row that breaks one is no damage
-            work.run(connection);
+            work.accept(connection);
         } catch (SQLException | IOException e) {
             throw unreadable(file, e);
         }
@@ -114,11 +109,7 @@ public final class DatabaseFile {
     private static void rows(PreparedStatement select, int part, Consumer<List<Row>> receiver) throws SQLException {
         List<Row> rows = new ArrayList<>();
         try (ResultSet result = select.executeQuery()) {
-            ResultSetMetaData described = result.getMetaData();
-            List<String> columns = new ArrayList<>();
-            for (int i = 1; i <= described.getColumnCount(); i++) {
-                columns.add(described.getColumnLabel(i));
-            }
+            List<String> columns = PlainSql.columns(result);
             long bytes = 0;
             while (result.next()) {
                 @Nullable Object[] values = new @Nullable Object[columns.size()];
