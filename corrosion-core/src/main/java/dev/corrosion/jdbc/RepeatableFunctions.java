@@ -8,7 +8,7 @@ import dev.corrosion.sql.TimeFunctions;
 import dev.corrosion.store.sqlite.NativeLibrary;
 import dev.corrosion.store.sqlite.PreparedStatements;
 import dev.corrosion.store.sqlite.SizeLimits;
-import dev.corrosion.store.sqlite.ValueFunction;
+import dev.corrosion.store.sqlite.rewrite.ValueFunction;
 import java.nio.ByteBuffer;
 import java.security.SecureRandom;
 import java.sql.Connection;

@@ -3,7 +3,6 @@ package dev.corrosion.store.sqlite.rewrite;
 import dev.corrosion.internal.Texts;
 import dev.corrosion.sql.DecimalType;
 import dev.corrosion.sql.Decimals;
-import dev.corrosion.store.sqlite.ValueFunction;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.math.RoundingMode;

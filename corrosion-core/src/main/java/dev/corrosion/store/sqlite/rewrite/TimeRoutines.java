@@ -2,7 +2,6 @@ package dev.corrosion.store.sqlite.rewrite;
 
 import dev.corrosion.sql.StoredTimes;
 import dev.corrosion.sql.TimeSql;
-import dev.corrosion.store.sqlite.ValueFunction;
 import dev.corrosion.values.internal.TimeForms;
 import java.sql.Connection;
 import java.sql.SQLException;

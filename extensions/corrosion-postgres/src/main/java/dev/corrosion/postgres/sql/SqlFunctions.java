@@ -10,7 +10,7 @@ import dev.corrosion.postgres.sql.routines.Values;
 import dev.corrosion.postgres.type.PgException;
 import dev.corrosion.postgres.type.PgType;
 import dev.corrosion.store.sqlite.ConnectionExtension;
-import dev.corrosion.store.sqlite.ValueFunction;
+import dev.corrosion.store.sqlite.rewrite.ValueFunction;
 import java.math.BigDecimal;
 import java.sql.Connection;
 import java.sql.SQLException;

@@ -1,4 +1,4 @@
-package dev.corrosion.store.sqlite;
+package dev.corrosion.store.sqlite.rewrite;
 
 import java.sql.SQLException;
 import java.util.Objects;
