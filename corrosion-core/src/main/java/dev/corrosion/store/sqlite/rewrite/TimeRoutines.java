@@ -9,12 +9,10 @@ import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.LocalDateTime;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.UnaryOperator;
 import org.sqlite.Function;
-import org.sqlite.core.Codes;
 
 /** The SQL functions for the forms of times. Unless said otherwise, each returns a value that is no time as it is. */
 public final class TimeRoutines {
@@ -128,7 +126,7 @@ public final class TimeRoutines {
         Function.create(connection, name, new OfText(body), 1, Function.FLAG_DETERMINISTIC);
     }
 
-    private static final class OfText extends Function {
+    private static final class OfText extends ValueFunction {
         private final UnaryOperator<String> body;
 
         OfText(UnaryOperator<String> body) {
@@ -138,13 +136,8 @@ public final class TimeRoutines {
         @Override
         protected void xFunc() throws SQLException {
             try {
-                switch (value_type(0)) {
-                    case Codes.SQLITE_TEXT -> result(body.apply(value_text(0)));
-                    case Codes.SQLITE_INTEGER -> result(value_long(0));
-                    case Codes.SQLITE_FLOAT -> result(value_double(0));
-                    case Codes.SQLITE_BLOB -> result(Objects.requireNonNullElse(value_blob(0), new byte[0]));
-                    default -> result();
-                }
+                Object value = value(0);
+                answer(value instanceof String text ? body.apply(text) : value);
             } catch (DateTimeException e) {
                 error(e.getMessage());
             }

@@ -3,7 +3,6 @@ package dev.corrosion.postgres.catalog;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
@@ -27,13 +26,6 @@ public final class Catalog implements AutoCloseable {
      * closes it.
      *
      * <p>It may be kept for the whole session: it uses memory only while a result is open, and each query sees the present schema.
-     */
-    public Connection connect(SessionInfo session) throws SQLException {
-        return connect(session, new ConcurrentHashMap<>());
-    }
-
-    /**
-     * Returns a connection as {@link #connect(SessionInfo)} does.
      *
      * @param settings settings of the session by their names in lower case, for {@code current_setting}; {@code set_config} changes them
      */

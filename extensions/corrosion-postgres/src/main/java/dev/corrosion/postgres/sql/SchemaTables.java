@@ -16,7 +16,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
 /** Tables and views that a database had when this object was created. */
@@ -41,13 +40,6 @@ public final class SchemaTables implements Tables {
     private final Set<String> views = new HashSet<>();
 
     private SchemaTables() {}
-
-    /** Reads the present schema. */
-    public static SchemaTables read(DataSource database) throws SQLException {
-        try (Connection connection = database.getConnection()) {
-            return read(connection);
-        }
-    }
 
     /** Reads the present schema. */
     public static SchemaTables read(Connection connection) throws SQLException {
