@@ -16,7 +16,6 @@ import dev.corrosion.protocol.membership.MemberRecord;
 import dev.corrosion.store.Database;
 import dev.corrosion.store.ReadTask;
 import dev.corrosion.store.sqlite.SqlErrors;
-import dev.corrosion.store.sqlite.SqliteVersion;
 import dev.corrosion.store.sqlite.Statements;
 import java.time.Duration;
 import java.time.Instant;
@@ -135,7 +134,6 @@ final class StatusReport {
                         + ": it is requested again, but no connected member has the rest")));
         warnings.addAll(parts.antiEntropy().tables().conflicts());
 
-        warnings.addAll(read(parts.context().database(), SqliteVersion::warnings, List.of()));
         warnings.addAll(parts.lookups().warnings());
         warnings.addAll(parts.verifier().warnings());
         warnings.addAll(parts.stalls().stalled());

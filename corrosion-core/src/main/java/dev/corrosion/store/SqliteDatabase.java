@@ -13,7 +13,6 @@ import dev.corrosion.store.sqlite.CopyProgress;
 import dev.corrosion.store.sqlite.DamageSigns;
 import dev.corrosion.store.sqlite.DatabaseBackup;
 import dev.corrosion.store.sqlite.SqlErrors;
-import dev.corrosion.store.sqlite.SqliteVersion;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
@@ -118,7 +117,6 @@ final class SqliteDatabase implements Database {
         try {
             FileMode.createPrivate(real); // SQLite gives the mode of this file to the WAL and its index
             connection = ConnectionFactory.openWriter(real);
-            SqliteVersion.warnings(connection).forEach(log::warn);
             // Opened before the first commit, which could not be undone if this failed.
             wal = FileChannel.open(wal(real), StandardOpenOption.READ, StandardOpenOption.WRITE);
             files = FileGuard.of(real, lock);

@@ -14,6 +14,7 @@ public final class OpeningException extends CorrosionException {
         DATABASE_IN_USE,
         DAMAGED,
         NATIVE_LIBRARY,
+        UNSAFE_SQLITE,
         NO_CORE,
         MUSL,
         CERTIFICATES

@@ -7,25 +7,17 @@ import static org.awaitility.Awaitility.await;
 import dev.corrosion.Corrosion;
 import dev.corrosion.Statement;
 import dev.corrosion.discovery.consul.filter.FilterParser;
-import dev.corrosion.spring.actuate.CorrosionHealthIndicator;
 import dev.corrosion.spring.autoconfigure.CorrosionAutoConfiguration;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
-import org.springframework.boot.SpringBootVersion;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
-import org.springframework.boot.health.contributor.Health;
-import org.springframework.boot.health.contributor.Status;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
-import org.springframework.boot.test.system.CapturedOutput;
-import org.springframework.boot.test.system.OutputCaptureExtension;
 
-/** Real nodes with the Netty and the SQLite that this version of Spring Boot manages, and the older libraries of the pom. */
-@ExtendWith(OutputCaptureExtension.class)
+/** Real nodes with the Netty that this version of Spring Boot manages, and the older libraries of the pom. */
 class LibrariesTest {
 
     @TempDir
@@ -64,17 +56,5 @@ class LibrariesTest {
     void filtersWithTheOlderRe2jOfTheApplication() {
         assertThat(FilterParser.parse("ID matches `^web-\\d{2}$`").test(Map.of("ID", "web-12"))).isTrue();
         assertThatThrownBy(() -> FilterParser.parse("ID matches `(abc){1000}`")).hasMessageContaining("too complex");
-    }
-
-    @Test
-    void warnsOnlyOfAnOldSqlite(CapturedOutput output) {
-        boolean old = SpringBootVersion.getVersion().equals("4.0.0");
-        String line = "<sqlite-jdbc.version>";
-        withNode("node", "", node -> {
-            Health health = new CorrosionHealthIndicator(node).health();
-            assertThat(health.getStatus()).isEqualTo(Status.UP);
-            assertThat(health.getDetails().get("warnings").toString().contains(line)).isEqualTo(old);
-            assertThat(output.getAll().contains(line)).isEqualTo(old);
-        });
     }
 }

@@ -61,6 +61,7 @@ final class OpeningFailure {
                         + " database of its own.";
             case DAMAGED -> "Restore a backup as described above. Keep the damaged files until the node runs again.";
             case NATIVE_LIBRARY -> NATIVE_LIBRARY;
+            case UNSAFE_SQLITE -> "Change the version of sqlite-jdbc as described above.";
             case MUSL -> MUSL;
             case CERTIFICATES -> CERTIFICATES;
         };
