@@ -146,7 +146,7 @@ public final class CorrosionListenerPostProcessor implements BeanPostProcessor, 
             CorrosionListener annotation) {
         ListenerMethod listener = ListenerMethod.of(bean, type, method);
         if (factory.containsBeanDefinition(beanName) && !factory.isSingleton(beanName)) {
-            throw new InvalidListenerException(listener.name(), "its bean " + beanName + " is not a singleton", null);
+            throw notASingleton(listener.name(), beanName);
         }
         requireCallable(factory, listener, ScopedProxyUtils.getTargetBeanName(beanName));
         reportUnawaited(listener, type, method);
@@ -160,6 +160,10 @@ public final class CorrosionListenerPostProcessor implements BeanPostProcessor, 
         } else {
             register(listener, annotation);
         }
+    }
+
+    private static InvalidListenerException notASingleton(String method, String beanName) {
+        return new InvalidListenerException(method, "its bean " + beanName + " is not a singleton", null);
     }
 
     /** Returns the job of a method, which is the same for all beans behind a scoped proxy. */
@@ -179,9 +183,10 @@ public final class CorrosionListenerPostProcessor implements BeanPostProcessor, 
                     "@OncePerCluster method {} does not run, since Spring ignores @Scheduled on a method that is overridden: repeat it",
                     listener);
         } else if (factory != beans) {
-            log.warn(
-                    "@OncePerCluster method {} runs on every instance: move its bean from the parent context to that of Corrosion",
-                    listener);
+            throw new InvalidListenerException(
+                    listener.name(),
+                    "@OncePerCluster would run it on every instance: move its bean from the parent context to that of Corrosion",
+                    null);
         } else if (!ScheduledJobPostProcessor.isInstalled(beans)) {
             throw new InvalidListenerException(
                     listener.name(),
@@ -257,9 +262,11 @@ public final class CorrosionListenerPostProcessor implements BeanPostProcessor, 
                 continue;
             }
             if (!factory.isSingleton(name)) {
-                log.warn(
-                        "Ignoring @CorrosionListener methods of {} because its bean {} is not a singleton", type, name);
-                continue;
+                Method method = methods(ClassUtils.getUserClass(type))
+                        .keySet()
+                        .iterator()
+                        .next();
+                throw notASingleton(ListenerMethod.name(method.getDeclaringClass(), method), name);
             }
             Object bean = factory.getBean(name);
             // Post-processors do not see synthetic beans, such as the proxies of the refresh scope.

@@ -158,8 +158,9 @@ class CorrosionListenerTests {
 
     @Test
     void rejectsListenersOfPrototypeBeans() {
-        runner.withUserConfiguration(Many.class).run(context -> assertThat(
-                        org.assertj.core.api.Assertions.catchThrowable(() -> context.getBean(Many.class)))
+        runner.withUserConfiguration(Many.class).run(context -> assertThat(context)
+                .getFailure()
+                .hasStackTraceContaining(Many.class.getName() + ".onChange(")
                 .hasStackTraceContaining("not a singleton"));
     }
 

@@ -149,6 +149,17 @@ class JobSetupTests {
                         .hasMessageContaining("'create': Cron expression must consist of 6 fields"));
     }
 
+    @Test
+    void jobInAParentContextFailsTheStart() {
+        new ApplicationContextRunner()
+                .withUserConfiguration(Scheduling.class, Report.class)
+                .withBean(JobTable.Runs.class, () -> (job, seconds) -> {})
+                .run(parent -> instance("a").withParent(parent).run(context -> assertThat(context)
+                        .getFailure()
+                        .isInstanceOf(InvalidListenerException.class)
+                        .hasMessageContainingAll("create()", "move its bean from the parent context")));
+    }
+
     static class Deployed extends JobTable.Jobs {
         @Scheduled(initialDelay = 1000)
         @OncePerCluster("once")
