@@ -51,9 +51,11 @@ public final class ExportCommand extends AgentCommand {
         if (hidden > 0) {
             output.err()
                     .println(
-                            "Note: the export lacks " + hidden + (hidden == 1 ? " row" : " rows") + " of " + table
+                            "corrosion: the export lacks " + hidden + (hidden == 1 ? " row" : " rows") + " of " + table
                                     + " that this node hides; 'corrosion status' says why. Export on a node that shows all rows, or use 'corrosion backup', which keeps them.");
-        } else if (scan.count() == 0) {
+            return FAILURE;
+        }
+        if (scan.count() == 0) {
             output.err()
                     .println(
                             "Note: " + table

@@ -60,6 +60,7 @@ class HiddenRowsTests {
                 Result export = agent.run("export", "orders", "--token=" + token);
                 assertThat(export.out().lines()).containsExactly("id,size", "1,1");
                 assertThat(export.err()).contains("the export lacks 1 row of orders that this node hides");
+                assertThat(export.status()).isEqualTo(1);
             }
             assertThat(agent.run("query", ReadAccess.HIDDEN_KEYS, "orders", "--token=" + OTHER)
                             .err())
