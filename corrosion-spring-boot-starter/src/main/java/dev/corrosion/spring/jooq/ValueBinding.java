@@ -53,10 +53,14 @@ public final class ValueBinding implements ExecuteListener {
         }
     }
 
-    private static boolean isNode(ExecuteContext context) throws SQLException {
+    static boolean isNode(ExecuteContext context) throws SQLException {
         return context.family() == SQLDialect.SQLITE
                 && DataSources.DRIVER_NAME.equals(
                         context.connection().getMetaData().getDriverName());
+    }
+
+    static boolean isBoundAsText(Class<?> type) {
+        return KINDS.contains(ValueType.of(type).kind());
     }
 
     /** jOOQ parses the text of a time of day itself, and fails at a fraction. */
@@ -83,7 +87,7 @@ public final class ValueBinding implements ExecuteListener {
     private static void bind(ExecuteContext context, List<Object> values) throws SQLException {
         for (int i = 0; i < values.size(); i++) {
             Object value = values.get(i);
-            if (value != null && KINDS.contains(ValueType.of(value.getClass()).kind())) {
+            if (value != null && isBoundAsText(value.getClass())) {
                 context.statement().setObject(i + 1, value);
             }
         }
