@@ -2,18 +2,14 @@ package dev.corrosion.spring.autoconfigure;
 
 import dev.corrosion.Corrosion;
 import dev.corrosion.Internal;
-import dev.corrosion.spring.jooq.BatchBinding;
 import dev.corrosion.spring.jooq.ValueBinding;
 import org.jooq.DSLContext;
 import org.jooq.ExecuteListenerProvider;
-import org.jooq.SQLDialect;
 import org.jooq.impl.DefaultExecuteListenerProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
-import org.springframework.boot.jooq.autoconfigure.DefaultConfigurationCustomizer;
 import org.springframework.context.annotation.Bean;
-import org.springframework.context.annotation.Configuration;
 
 /** Auto-configuration of jOOQ, so that it binds values in the format in which the node stores them. */
 @AutoConfiguration(
@@ -27,19 +23,5 @@ public final class CorrosionJooqAutoConfiguration {
     @Bean
     ExecuteListenerProvider corrosionValueBinding() {
         return new DefaultExecuteListenerProvider(new ValueBinding());
-    }
-
-    @Configuration(proxyBeanMethods = false)
-    @ConditionalOnClass(DefaultConfigurationCustomizer.class)
-    static class Batches {
-
-        @Bean
-        DefaultConfigurationCustomizer corrosionBatchBinding() {
-            return configuration -> {
-                if (configuration.family() == SQLDialect.SQLITE) { // a visit listener slows down every query
-                    configuration.setAppending(new BatchBinding());
-                }
-            };
-        }
     }
 }

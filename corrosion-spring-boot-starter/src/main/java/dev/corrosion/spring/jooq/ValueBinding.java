@@ -53,14 +53,10 @@ public final class ValueBinding implements ExecuteListener {
         }
     }
 
-    static boolean isNode(ExecuteContext context) throws SQLException {
+    private static boolean isNode(ExecuteContext context) throws SQLException {
         return context.family() == SQLDialect.SQLITE
                 && DataSources.DRIVER_NAME.equals(
                         context.connection().getMetaData().getDriverName());
-    }
-
-    static boolean isBoundAsText(Class<?> type) {
-        return KINDS.contains(ValueType.of(type).kind());
     }
 
     /** jOOQ parses the text of a time of day itself, and fails at a fraction. */
@@ -87,7 +83,7 @@ public final class ValueBinding implements ExecuteListener {
     private static void bind(ExecuteContext context, List<Object> values) throws SQLException {
         for (int i = 0; i < values.size(); i++) {
             Object value = values.get(i);
-            if (value != null && isBoundAsText(value.getClass())) {
+            if (value != null && KINDS.contains(ValueType.of(value.getClass()).kind())) {
                 context.statement().setObject(i + 1, value);
             }
         }

@@ -6,24 +6,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.jooq.impl.DSL.field;
 import static org.jooq.impl.DSL.name;
-import static org.jooq.impl.DSL.param;
 import static org.jooq.impl.DSL.table;
 
-import dev.corrosion.spring.autoconfigure.CorrosionJooqAutoConfiguration;
-import java.math.BigDecimal;
 import java.nio.file.Path;
-import java.time.Instant;
-import java.time.LocalDateTime;
-import java.time.LocalTime;
 import java.util.List;
-import org.jooq.Converter;
 import org.jooq.DSLContext;
-import org.jooq.DataType;
 import org.jooq.Field;
 import org.jooq.Record;
 import org.jooq.SQLDialect;
 import org.jooq.Table;
-import org.jooq.impl.SQLDataType;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -79,44 +70,6 @@ class JooqTests {
             assertThat(jooq.deleteFrom(TASKS).where(DONE).execute()).isEqualTo(1);
             assertThat(titles(context)).containsExactly("b");
         });
-    }
-
-    @Test
-    void batchStoresValuesAsASingleStatementDoes(@TempDir Path directory) {
-        NodeContext.in(directory, JooqAutoConfiguration.class, CorrosionJooqAutoConfiguration.class)
-                .run(context -> {
-                    DSLContext jooq = context.getBean(DSLContext.class);
-                    Instant time = Instant.parse("2026-03-01T08:30:00Z");
-                    assertSameInBatch(jooq, SQLDataType.INSTANT, time);
-                    assertSameInBatch(jooq, SQLDataType.LOCALDATETIME, LocalDateTime.parse("2026-03-01T08:30:00"));
-                    assertSameInBatch(jooq, SQLDataType.LOCALTIME, LocalTime.NOON);
-
-                    // As text, a decimal would be greater than every number.
-                    jooq.batch("DELETE FROM todos WHERE ? < 2")
-                            .bind(new BigDecimal("1.5"))
-                            .execute();
-                    assertThat(titles(context)).isEmpty();
-
-                    DataType<Instant> seconds = SQLDataType.BIGINT.asConvertedDataType(Converter.ofNullable(
-                            Long.class, Instant.class, Instant::ofEpochSecond, Instant::getEpochSecond));
-                    insertInBatch(jooq, field(name("title"), seconds), time);
-                    assertThat(titles(context)).containsExactly(Long.toString(time.getEpochSecond()));
-                });
-    }
-
-    private static <T> void assertSameInBatch(DSLContext jooq, DataType<T> type, T value) {
-        Field<T> column = field(name("title"), type);
-        jooq.deleteFrom(TASKS).execute();
-        jooq.insertInto(TASKS, ID, column).values("single", value).execute();
-        insertInBatch(jooq, column, value);
-        List<String> stored = jooq.select(TITLE).from(TASKS).orderBy(ID).fetch(TITLE);
-        assertThat(stored).containsExactly(stored.get(1), stored.get(1));
-    }
-
-    private static <T> void insertInBatch(DSLContext jooq, Field<T> column, T value) {
-        jooq.batch(jooq.insertInto(TASKS, ID, column).values(param(ID), param(column)))
-                .bind("batch", value)
-                .execute();
     }
 
     private static void insert(DSLContext jooq, String id, String title) {
