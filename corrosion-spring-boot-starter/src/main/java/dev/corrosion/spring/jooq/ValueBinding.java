@@ -7,8 +7,10 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jooq.ExecuteContext;
 import org.jooq.ExecuteListener;
+import org.jooq.Param;
 import org.jooq.Query;
 import org.jooq.SQLDialect;
 import org.jooq.exception.DataAccessException;
@@ -34,7 +36,7 @@ public final class ValueBinding implements ExecuteListener {
         Query query = context.query();
         try {
             if (query != null && isNode(context)) {
-                bind(context, query.getBindValues());
+                bind(context, query);
             }
         } catch (SQLException e) {
             throw new DataAccessException("Failed to bind the parameters: " + e.getMessage(), e);
@@ -80,12 +82,38 @@ public final class ValueBinding implements ExecuteListener {
         }
     }
 
-    private static void bind(ExecuteContext context, List<Object> values) throws SQLException {
+    private static void bind(ExecuteContext context, Query query) throws SQLException {
+        List<Object> values = query.getBindValues();
+        if (values.stream().noneMatch(ValueBinding::isBoundAsText)) {
+            return;
+        }
+        List<Param<?>> params = query.getParams().values().stream()
+                .filter(param -> !param.isInline())
+                .toList();
         for (int i = 0; i < values.size(); i++) {
             Object value = values.get(i);
-            if (value != null && KINDS.contains(ValueType.of(value.getClass()).kind())) {
-                context.statement().setObject(i + 1, value);
+            if (isBoundAsText(value)) {
+                // A name that occurs twice has only one entry, and then the order does not tell the parameter.
+                Stream<Param<?>> candidates =
+                        params.size() == values.size() ? Stream.of(params.get(i)) : params.stream();
+                Param<?> param = candidates
+                        .filter(one -> value.equals(one.getValue()))
+                        .findFirst()
+                        .orElse(null);
+                Object stored = param == null ? value : converted(param);
+                if (isBoundAsText(stored)) {
+                    context.statement().setObject(i + 1, stored);
+                }
             }
         }
+    }
+
+    /** A converter of the application may store a time as a number, or a price in cents. */
+    private static <T> @Nullable Object converted(Param<T> param) {
+        return param.getConverter().to(param.getValue());
+    }
+
+    private static boolean isBoundAsText(@Nullable Object value) {
+        return value != null && KINDS.contains(ValueType.of(value.getClass()).kind());
     }
 }

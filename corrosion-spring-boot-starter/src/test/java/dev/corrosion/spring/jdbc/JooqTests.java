@@ -7,14 +7,22 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.jooq.impl.DSL.field;
 import static org.jooq.impl.DSL.name;
 import static org.jooq.impl.DSL.table;
+import static org.jooq.impl.DSL.val;
 
+import dev.corrosion.spring.autoconfigure.CorrosionJooqAutoConfiguration;
+import java.math.BigDecimal;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
+import org.jooq.Converter;
 import org.jooq.DSLContext;
+import org.jooq.DataType;
 import org.jooq.Field;
+import org.jooq.Param;
 import org.jooq.Record;
 import org.jooq.SQLDialect;
 import org.jooq.Table;
+import org.jooq.impl.SQLDataType;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -70,6 +78,35 @@ class JooqTests {
             assertThat(jooq.deleteFrom(TASKS).where(DONE).execute()).isEqualTo(1);
             assertThat(titles(context)).containsExactly("b");
         });
+    }
+
+    @Test
+    void storesWhatAConverterMakesOfAValue(@TempDir Path directory) {
+        NodeContext.in(directory, JooqAutoConfiguration.class, CorrosionJooqAutoConfiguration.class)
+                .run(context -> {
+                    DSLContext jooq = context.getBean(DSLContext.class);
+                    Instant time = Instant.parse("2026-03-01T08:30:00Z");
+                    DataType<Instant> seconds = SQLDataType.BIGINT.asConvertedDataType(Converter.ofNullable(
+                            Long.class, Instant.class, Instant::ofEpochSecond, Instant::getEpochSecond));
+                    DataType<BigDecimal> cents = SQLDataType.NUMERIC.asConvertedDataType(Converter.ofNullable(
+                            BigDecimal.class,
+                            BigDecimal.class,
+                            stored -> stored.movePointLeft(2),
+                            price -> price.movePointRight(2)));
+                    Param<Instant> repeated = val(time, seconds);
+
+                    jooq.insertInto(TASKS, field(name("id"), SQLDataType.INSTANT), field(name("title"), seconds))
+                            .values(time, time)
+                            .execute();
+
+                    assertThat(jooq.select(ID, TITLE).from(TASKS).fetchSingle().intoList())
+                            .containsExactly("2026-03-01T08:30:00.000000000Z", Long.toString(time.getEpochSecond()));
+                    assertThat(jooq.fetchValue(field("{0} + {1}", Long.class, repeated, repeated)))
+                            .isEqualTo(2 * time.getEpochSecond());
+                    assertThat(jooq.fetchValue(field(
+                                    "{0} between 1199 and 1201", Boolean.class, val(new BigDecimal("12.00"), cents))))
+                            .isTrue();
+                });
     }
 
     private static void insert(DSLContext jooq, String id, String title) {
