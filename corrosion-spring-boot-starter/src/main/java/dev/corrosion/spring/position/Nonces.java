@@ -1,30 +1,38 @@
 package dev.corrosion.spring.position;
 
+import java.nio.ByteBuffer;
 import java.security.GeneralSecurityException;
+import java.security.SecureRandom;
 import javax.crypto.Cipher;
-import javax.crypto.KeyGenerator;
+import javax.crypto.spec.IvParameterSpec;
+import javax.crypto.spec.SecretKeySpec;
 
 /**
- * Random bytes for nonces: the key stream of AES in counter mode with a random key. {@code SecureRandom} would read a file for each
- * nonce, on the event loops of the application. Thread-safe.
+ * Unpredictable bytes for nonces: the times of their use, encrypted as one chain with a random key. {@code SecureRandom} would read a
+ * file for each nonce, on the event loops of the application. The times keep the restored copies of a checkpoint apart. Thread-safe.
  */
 final class Nonces {
 
-    private static final byte[] BLOCK = new byte[16];
+    static final int BYTES = 16;
 
-    private final Cipher stream;
+    private final Cipher chain;
 
-    Nonces() {
+    static Nonces random() {
+        byte[] key = new byte[BYTES];
+        new SecureRandom().nextBytes(key);
+        return new Nonces(key);
+    }
+
+    Nonces(byte[] key) {
         try {
-            stream = Cipher.getInstance("AES/CTR/NoPadding");
-            stream.init(Cipher.ENCRYPT_MODE, KeyGenerator.getInstance("AES").generateKey());
+            chain = Cipher.getInstance("AES/CBC/NoPadding");
+            chain.init(Cipher.ENCRYPT_MODE, new SecretKeySpec(key, "AES"), new IvParameterSpec(new byte[BYTES]));
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("each JDK has AES in counter mode", e);
+            throw new IllegalStateException("each JDK has AES-CBC", e);
         }
     }
 
-    /** Returns 16 bytes. */
-    synchronized byte[] next() {
-        return stream.update(BLOCK);
+    synchronized byte[] next(long nanos) {
+        return chain.update(ByteBuffer.allocate(BYTES).putLong(nanos).array());
     }
 }

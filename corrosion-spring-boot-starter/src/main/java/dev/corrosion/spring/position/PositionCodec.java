@@ -58,7 +58,7 @@ final class PositionCodec {
     /** Looking a cipher up and expanding its key costs more than a text. There are no more of them than threads that use one at a time. */
     private final Queue<Cipher> idle = new ConcurrentLinkedQueue<>();
 
-    private final Nonces nonces = new Nonces();
+    private final Nonces nonces = Nonces.random();
     private final InstantSource clock;
 
     PositionCodec(InstantSource clock) {
@@ -78,7 +78,7 @@ final class PositionCodec {
         }
         ByteBuffer text = ByteBuffer.allocate(PLAIN_BYTES + secret.capacity() + TAG_BYTES)
                 .putInt(key.number())
-                .put(nonces.next(), 0, NONCE_BYTES);
+                .put(nonces.next(now), 0, NONCE_BYTES);
         try {
             text.put(apply(Cipher.ENCRYPT_MODE, key, text.array(), secret.array(), 0));
         } catch (GeneralSecurityException e) {

@@ -14,6 +14,7 @@ import org.springframework.web.server.WebFilter;
 import org.springframework.web.server.WebFilterChain;
 import org.springframework.web.server.WebSession;
 import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Scheduler;
 import reactor.core.scheduler.Schedulers;
 
 /** On WebFlux, lets a request wait for its position, and gives the response one. */
@@ -41,10 +42,13 @@ public final class PositionWebFilter implements WebFilter, Ordered {
         Exchange followed = new Exchange(exchange, received);
         followed.addPositionAtCommit();
         Mono<Void> wait = positions.await(received.position());
-        // A wait ends on a thread of the node, where no code of the application may run.
-        return wait == null
-                ? chain.filter(followed)
-                : wait.publishOn(Schedulers.parallel()).then(Mono.defer(() -> chain.filter(followed)));
+        if (wait == null) {
+            return chain.filter(followed);
+        }
+        // A wait ends on a thread of the node, where no code of the application may run. On Tomcat, that code may
+        // block.
+        Scheduler next = Schedulers.isInNonBlockingThread() ? Schedulers.parallel() : Schedulers.boundedElastic();
+        return wait.publishOn(next).then(Mono.defer(() -> chain.filter(followed)));
     }
 
     /** The actions before a commit run in the order of their registration, so the position is taken again after that of the session. */

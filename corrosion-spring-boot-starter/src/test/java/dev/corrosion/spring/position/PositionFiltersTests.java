@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.http.HttpHeaders;
 import org.springframework.http.HttpMethod;
 import org.springframework.http.ResponseCookie;
@@ -164,22 +165,27 @@ class PositionFiltersTests {
         });
     }
 
-    @Test
-    void reactiveRequestWaitsWithoutAThreadAndLeavesThatOfTheNode() {
+    /** WebFlux on Tomcat calls controllers on threads that may block. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void reactiveRequestWaitsWithoutAThreadAndGoesOnWithTheSameKindOfThread(boolean onEventLoop) {
         writer.global.writes(1);
         MockServerWebExchange request = MockServerWebExchange.from(
                 MockServerHttpRequest.get("/").header(Positions.HEADER, requireNonNull(writer.response(null))));
-        CompletableFuture<Boolean> onReactorThread = new CompletableFuture<>();
+        CompletableFuture<Thread> served = new CompletableFuture<>();
 
-        new PositionWebFilter(reader.positions)
-                .filter(request, exchange -> {
-                    onReactorThread.complete(Schedulers.isInNonBlockingThread());
-                    return Mono.empty();
-                })
-                .subscribe();
+        Mono.fromRunnable(() -> new PositionWebFilter(reader.positions)
+                        .filter(request, exchange -> {
+                            served.complete(Thread.currentThread());
+                            return Mono.empty();
+                        })
+                        .subscribe())
+                .subscribeOn(onEventLoop ? Schedulers.parallel() : Schedulers.immediate())
+                .block();
 
-        assertThat(onReactorThread).isNotDone();
+        assertThat(served).isNotDone();
         reader.global.applies(actor(2), 1);
-        assertThat(onReactorThread.join()).isTrue();
+        assertThat(served.join()).isNotSameAs(Thread.currentThread());
+        assertThat(Schedulers.isNonBlockingThread(served.join())).isEqualTo(onEventLoop);
     }
 }
