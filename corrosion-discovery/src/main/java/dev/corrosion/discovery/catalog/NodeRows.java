@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 
 /**
- * The members with their machines: the columns of {@link MemberQuery#DETAILS} and {@link Columns#NODE}. They are joined here and
+ * The members with their machines: the columns of {@link MemberQuery#DETAILS} and those of {@code machines}. They are joined here and
  * not in SQL, so that the members come from the memory of the node.
  */
 public final class NodeRows {

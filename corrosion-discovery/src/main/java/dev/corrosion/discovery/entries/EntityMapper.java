@@ -28,7 +28,7 @@ final class EntityMapper {
 
     private EntityMapper() {}
 
-    /** Converts the columns {@link Columns#NODE}. */
+    /** Converts the columns of a member and its machine, which begin with {@code node_}. */
     static Node node(Row row, Standing standing) {
         Map<String, String> metadata = Columns.map(text(row, "node_metadata"));
         putUnlessEmpty(metadata, "region", text(row, "node_region"));
