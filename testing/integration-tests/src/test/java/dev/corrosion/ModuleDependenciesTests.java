@@ -106,6 +106,7 @@ class ModuleDependenciesTests {
                             "dev.corrosion.spring",
                             "dev.corrosion.spring.autoconfigure",
                             "dev.corrosion.store.sqlite.NativeLibrary",
+                            "dev.corrosion.store.sqlite.rewrite.ValueFunction",
                             "dev.corrosion.store.sqlite.ConnectionExtension")),
             Map.entry(
                     "dns",
