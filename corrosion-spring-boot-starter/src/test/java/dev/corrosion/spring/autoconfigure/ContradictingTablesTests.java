@@ -13,6 +13,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Phaser;
+import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -39,6 +41,9 @@ class ContradictingTablesTests {
 
     private final Path directory;
     private final List<AutoCloseable> running = new CopyOnWriteArrayList<>();
+
+    /** Runs when Spring Boot has set up the logging of an application, which two threads must not do at once. */
+    private volatile Runnable afterLogging = () -> {};
 
     ContradictingTablesTests(@TempDir Path directory) {
         this.directory = directory;
@@ -69,6 +74,7 @@ class ContradictingTablesTests {
         ConfigurableApplicationContext context = new SpringApplicationBuilder(Application.class)
                 .web(WebApplicationType.NONE)
                 .initializers((GenericApplicationContext beans) -> {
+                    afterLogging.run();
                     beans.registerBean(CorrosionSchema.class, () -> new CorrosionSchema("orders", schema));
                     beans.registerBean(ApplicationRunner.class, () -> {
                         whileStarting.accept(beans.getBean(Corrosion.class));
@@ -104,10 +110,19 @@ class ContradictingTablesTests {
     @Test
     void oneOfTwoApplicationsThatStartTogetherInDevelopmentModeIsRefused() {
         String[] development = {"corrosion.development-mode=true", "corrosion.cluster.id=" + directory.getFileName()};
+        Semaphore logging = new Semaphore(1);
+        Phaser together = new Phaser(2);
+        afterLogging = () -> {
+            logging.release();
+            together.arriveAndAwaitAdvance();
+        };
 
         List<CompletableFuture<String>> starts = Stream.of("shop", "billing")
                 .map(name -> CompletableFuture.runAsync(
-                                () -> run(name, name.equals("shop") ? SHOP : BILLING, node -> {}, development),
+                                () -> {
+                                    logging.acquireUninterruptibly();
+                                    run(name, name.equals("shop") ? SHOP : BILLING, node -> {}, development);
+                                },
                                 task -> new Thread(task).start())
                         .handle((started, failure) -> failure == null
                                 ? "started"
