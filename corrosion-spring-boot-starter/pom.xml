@@ -149,6 +149,11 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-jooq</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
       <!-- The last line that runs on Java 17; the one that Boot manages needs 21. -->
       <groupId>org.jooq</groupId>
       <artifactId>jooq</artifactId>

@@ -12,17 +12,29 @@ import static org.jooq.impl.DSL.val;
 import dev.corrosion.spring.autoconfigure.CorrosionJooqAutoConfiguration;
 import java.math.BigDecimal;
 import java.nio.file.Path;
+import java.sql.Timestamp;
 import java.time.Instant;
+import java.time.LocalDate;
+import java.time.LocalDateTime;
+import java.time.LocalTime;
+import java.time.ZoneOffset;
 import java.util.List;
+import java.util.UUID;
+import java.util.function.Function;
+import org.jooq.CloseableQuery;
 import org.jooq.Converter;
 import org.jooq.DSLContext;
 import org.jooq.DataType;
 import org.jooq.Field;
 import org.jooq.Param;
+import org.jooq.Query;
 import org.jooq.Record;
 import org.jooq.SQLDialect;
 import org.jooq.Table;
+import org.jooq.impl.DSL;
 import org.jooq.impl.SQLDataType;
+import org.jooq.impl.TableImpl;
+import org.jooq.impl.TableRecordImpl;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -107,6 +119,139 @@ class JooqTests {
                                     "{0} between 1199 and 1201", Boolean.class, val(new BigDecimal("12.00"), cents))))
                             .isTrue();
                 });
+    }
+
+    @Test
+    void batchesStoreAndFindValuesAsSingleStatementsDo(@TempDir Path directory) {
+        NodeContext.in(directory, JooqAutoConfiguration.class, CorrosionJooqAutoConfiguration.class)
+                .run(context -> {
+                    DSLContext jooq = context.getBean(DSLContext.class);
+                    Instant time = Instant.parse("2026-03-01T08:30:00.250Z");
+                    assertSameInBatches(jooq, SQLDataType.INSTANT, time);
+                    assertSameInBatches(jooq, SQLDataType.OFFSETDATETIME, time.atOffset(ZoneOffset.UTC));
+                    assertSameInBatches(jooq, SQLDataType.LOCALDATETIME, LocalDateTime.parse("2026-03-01T08:30:00"));
+                    assertSameInBatches(jooq, SQLDataType.LOCALDATE, LocalDate.parse("2026-03-01"));
+                    assertSameInBatches(jooq, SQLDataType.LOCALTIME, LocalTime.NOON);
+                    assertSameInBatches(jooq, SQLDataType.TIMESTAMP, Timestamp.from(time));
+                    assertSameInBatches(jooq, SQLDataType.NUMERIC, new BigDecimal("12.50"));
+                    assertSameInBatches(jooq, SQLDataType.UUID, new UUID(1, 2));
+                    assertSameInBatches(
+                            jooq,
+                            SQLDataType.BIGINT.asConvertedDataType(Converter.ofNullable(
+                                    Long.class, Instant.class, Instant::ofEpochMilli, Instant::toEpochMilli)),
+                            time);
+                    assertSameInBatches(
+                            jooq,
+                            SQLDataType.NUMERIC.asConvertedDataType(Converter.ofNullable(
+                                    BigDecimal.class,
+                                    BigDecimal.class,
+                                    stored -> stored.movePointLeft(2),
+                                    price -> price.movePointRight(2))),
+                            new BigDecimal("12.00"));
+                });
+    }
+
+    private static <T> void assertSameInBatches(DSLContext jooq, DataType<T> type, T value) {
+        Field<T> column = field(name("title"), type);
+        Function<String, Query> insert = id -> jooq.insertInto(TASKS, ID, column).values(id, value);
+        insert.apply("single").execute();
+        assertThat(jooq.update(TASKS).set(column, value).returningResult(column).fetchSingle(column))
+                .isEqualTo(value);
+        jooq.batch(insert.apply("a"), insert.apply("b")).execute();
+        jooq.batch(jooq.insertInto(TASKS, ID, column).values((String) null, (T) null))
+                .bind("c", value)
+                .bind("d", value)
+                .execute();
+
+        assertThat(jooq.selectDistinct(TITLE).from(TASKS).fetch(TITLE)).hasSize(1);
+        assertThat(jooq.select(column).from(TASKS).fetch(column)).hasSize(5).containsOnly(value);
+        assertThat(jooq.batch(
+                                jooq.deleteFrom(TASKS).where(column.eq(value), ID.eq("single")),
+                                jooq.deleteFrom(TASKS).where(column.eq(value)))
+                        .execute())
+                .containsExactly(1, 4);
+    }
+
+    @Test
+    void batchesOfPlainSqlAndOfRecordsBindValuesUnchanged(@TempDir Path directory) {
+        NodeContext.in(directory, JooqAutoConfiguration.class, CorrosionJooqAutoConfiguration.class)
+                .run(context -> {
+                    DSLContext jooq = context.getBean(DSLContext.class);
+                    Instant time = Instant.parse("2026-03-01T08:30:00Z");
+                    jooq.batch("INSERT INTO todos (id, title, done) VALUES (?, ?, ?)")
+                            .bind("a", time, true)
+                            .execute();
+                    jooq.batchInsert(new Reminder("b", time), new Reminder("c", time))
+                            .execute();
+                    assertThat(titles(context)).hasSize(3).containsOnly("2026-03-01T08:30:00.000000000Z");
+
+                    // As text, a decimal would be greater than every number.
+                    assertThat(jooq.batch("DELETE FROM todos WHERE ? < 2")
+                                    .bind(new BigDecimal("1.5"))
+                                    .execute())
+                            .containsExactly(3);
+                });
+    }
+
+    @Test
+    void keptStatementBindsValuesUnchangedEachTime(@TempDir Path directory) {
+        NodeContext.in(directory, JooqAutoConfiguration.class, CorrosionJooqAutoConfiguration.class)
+                .run(context -> {
+                    try (CloseableQuery kept = context.getBean(DSLContext.class)
+                            .insertInto(TASKS, ID, Reminders.TABLE.at)
+                            .values("a", Instant.EPOCH)
+                            .keepStatement(true)) {
+                        kept.execute();
+                        kept.bind(1, "b").execute();
+                    }
+                    assertThat(titles(context)).hasSize(2).containsOnly("1970-01-01T00:00:00.000000000Z");
+                });
+    }
+
+    @Test
+    void batchOfSeveralStatementsIsOneTransaction(@TempDir Path directory) {
+        NodeContext.in(directory, JooqAutoConfiguration.class, CorrosionJooqAutoConfiguration.class)
+                .run(context -> {
+                    DSLContext jooq = context.getBean(DSLContext.class);
+                    Function<String, Query> insert =
+                            id -> jooq.insertInto(TASKS, ID, Reminders.TABLE.at).values(id, Instant.EPOCH);
+
+                    assertThatThrownBy(jooq.batch(insert.apply("a"), insert.apply("a"))::execute)
+                            .isInstanceOf(DuplicateKeyException.class);
+                    new TransactionTemplate(context.getBean(PlatformTransactionManager.class))
+                            .executeWithoutResult(status -> {
+                                jooq.batch(insert.apply("a"), insert.apply("b")).execute();
+                                assertThat(jooq.fetchCount(TASKS)).isEqualTo(2);
+                                status.setRollbackOnly();
+                            });
+
+                    assertThat(titles(context)).isEmpty();
+                });
+    }
+
+    /** A table as jOOQ's generator writes it. */
+    private static final class Reminders extends TableImpl<Reminder> {
+
+        private static final long serialVersionUID = 1;
+        static final Reminders TABLE = new Reminders();
+
+        final transient Field<String> id = createField(DSL.name("id"), SQLDataType.VARCHAR);
+        final transient Field<Instant> at = createField(DSL.name("title"), SQLDataType.INSTANT);
+
+        Reminders() {
+            super(DSL.name("todos"));
+        }
+    }
+
+    private static final class Reminder extends TableRecordImpl<Reminder> {
+
+        private static final long serialVersionUID = 1;
+
+        Reminder(String id, Instant at) {
+            super(Reminders.TABLE);
+            set(Reminders.TABLE.id, id);
+            set(Reminders.TABLE.at, at);
+        }
     }
 
     private static void insert(DSLContext jooq, String id, String title) {
