@@ -23,7 +23,7 @@ public final class Catalog implements AutoCloseable {
 
     /**
      * Returns a connection for the queries of one session, which answers functions such as {@code current_user} for it. Its caller
-     * closes it.
+     * closes it. It only runs prepared queries, whose parameters are set by {@code setObject}.
      *
      * <p>It may be kept for the whole session: it uses memory only while a result is open, and each query sees the present schema.
      *

@@ -4,7 +4,6 @@ import java.lang.reflect.Method;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
@@ -30,33 +29,17 @@ final class CatalogConnection extends PartialJdbcProxy {
     }
 
     @Override
-    @Nullable Object call(Method method, @Nullable Object[] arguments) throws SQLException {
-        switch (method.getName()) {
+    Object call(Method method, @Nullable Object[] arguments) throws SQLException {
+        return switch (method.getName()) {
             case "close" -> {
                 closed = true;
                 running.forEach(CatalogStatement::release);
-                return null;
+                yield null;
             }
-            case "isClosed" -> {
-                return closed;
-            }
-            case "isWrapperFor" -> {
-                return false;
-            }
-            case "prepareStatement" -> {
-                return proxy(PreparedStatement.class, new CatalogStatement(this, (String) arguments[0]));
-            }
-            case "createStatement" -> {
-                return proxy(Statement.class, new CatalogStatement(this, null));
-            }
-            case "getAutoCommit", "isReadOnly", "isValid" -> {
-                return !closed;
-            }
-            case "setAutoCommit", "setReadOnly", "commit", "rollback", "clearWarnings", "getWarnings" -> {
-                return null; // nothing can be written
-            }
+            case "prepareStatement" ->
+                proxy(PreparedStatement.class, new CatalogStatement(this, String.valueOf(arguments[0])));
             default -> throw unsupported(method);
-        }
+        };
     }
 
     Lease borrow(CatalogStatement statement) throws SQLException {

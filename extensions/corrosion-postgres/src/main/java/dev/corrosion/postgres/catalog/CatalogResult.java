@@ -29,7 +29,6 @@ final class CatalogResult extends PartialJdbcProxy {
                 statement.closed(this);
                 yield null;
             }
-            case "getMetaData" -> CatalogColumns.copy(rows.getMetaData());
             case "getStatement" -> throw unsupported(method);
             case "getObject", "getString" -> named(forward(rows, method, arguments), arguments[0]);
             default -> forward(rows, method, arguments);

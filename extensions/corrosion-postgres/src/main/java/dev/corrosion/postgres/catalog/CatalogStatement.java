@@ -5,12 +5,10 @@ import dev.corrosion.sql.PlainSql;
 import java.lang.reflect.Method;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
-import java.sql.ResultSetMetaData;
 import java.sql.SQLException;
-import java.util.Arrays;
-import java.util.LinkedHashMap;
-import java.util.List;
+import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,119 +17,66 @@ import org.jspecify.annotations.Nullable;
  */
 final class CatalogStatement extends PartialJdbcProxy {
 
-    private record Setter(Method method, List<@Nullable Object> arguments) {}
-
     private final CatalogConnection connection;
-    private final @Nullable String sql;
+    private final String sql;
 
-    /** Last call of each setter, and of those of parameters for each parameter. */
-    private final Map<String, Setter> setters = new LinkedHashMap<>();
+    /** Values by the numbers of their parameters. */
+    private final Map<Integer, @Nullable Object> parameters = new HashMap<>();
 
     private @Nullable Lease lease;
     private @Nullable PreparedStatement running;
-    private @Nullable ResultSet result;
     private @Nullable CatalogResult open;
     private boolean closed;
 
-    /** @param sql text of a prepared statement; otherwise null */
-    CatalogStatement(CatalogConnection connection, @Nullable String sql) {
+    CatalogStatement(CatalogConnection connection, String sql) {
         this.connection = connection;
         this.sql = sql;
     }
 
     @Override
-    @Nullable Object call(Method method, @Nullable Object[] arguments) throws Throwable {
-        String name = method.getName();
-        if (name.startsWith("set")) {
-            boolean parameter = arguments.length > 1;
-            setters.put(parameter ? "parameter " + arguments[0] : name, new Setter(method, Arrays.asList(arguments)));
-            return null;
-        }
-        switch (name) {
-            case "executeQuery", "execute" -> {
-                String text = arguments.length > 0 ? (String) arguments[0] : sql;
-                ResultSet rows = execute(text == null ? "" : text);
-                return name.equals("execute") ? (Object) true : rows;
+    Object call(Method method, @Nullable Object[] arguments) throws SQLException {
+        switch (method.getName()) {
+            case "executeQuery" -> {
+                return execute();
             }
-            case "getResultSet" -> {
-                return result;
-            }
-            case "getMetaData" -> {
-                return metaData();
-            }
-            case "clearParameters" -> {
-                setters.clear();
-                return null;
-            }
-            case "cancel" -> {
-                cancel();
-                return null;
-            }
+            case "setObject" -> parameters.put((Integer) Objects.requireNonNull(arguments[0]), arguments[1]);
+            case "cancel" -> cancel();
             case "close" -> {
                 closed = true;
                 release();
-                return null;
-            }
-            case "isClosed" -> {
-                return closed;
-            }
-            case "getUpdateCount" -> {
-                return -1;
-            }
-            case "getLargeUpdateCount" -> {
-                return -1L;
-            }
-            case "getMoreResults" -> {
-                return false;
-            }
-            case "getWarnings", "clearWarnings" -> {
-                return null;
             }
             default -> throw unsupported(method);
         }
+        return null;
     }
 
-    private ResultSet execute(String text) throws Throwable {
+    private ResultSet execute() throws SQLException {
         try {
-            PreparedStatement prepared = prepare(text);
-            for (Setter setter : setters.values()) {
-                forward(prepared, setter.method, setter.arguments.toArray());
+            PreparedStatement prepared = prepare();
+            for (Map.Entry<Integer, @Nullable Object> parameter : parameters.entrySet()) {
+                prepared.setObject(parameter.getKey(), parameter.getValue());
             }
             CatalogResult found = new CatalogResult(this, prepared.executeQuery());
-            ResultSet rows = proxy(ResultSet.class, found);
             open = found;
-            result = rows;
-            return rows;
+            return proxy(ResultSet.class, found);
         } catch (Throwable e) {
             release();
             throw e;
         }
     }
 
-    private PreparedStatement prepare(String text) throws SQLException {
+    private PreparedStatement prepare() throws SQLException {
         if (closed) {
             throw new SQLException("the statement is closed", "08003");
         }
         release();
         Lease borrowed = connection.borrow(this);
         lease = borrowed;
-        PreparedStatement prepared = PlainSql.prepare(borrowed.connection(), text);
+        PreparedStatement prepared = PlainSql.prepare(borrowed.connection(), sql);
         synchronized (this) {
             running = prepared;
         }
         return prepared;
-    }
-
-    /** Returns a copy, which needs no connection. */
-    private ResultSetMetaData metaData() throws SQLException {
-        if (sql == null) {
-            throw new SQLException("the statement is not prepared");
-        }
-        try {
-            return CatalogColumns.copy(prepare(sql).getMetaData());
-        } finally {
-            release();
-        }
     }
 
     /** Returns the name of a function by its number; {@code -} for none. */
@@ -158,7 +103,6 @@ final class CatalogStatement extends PartialJdbcProxy {
     void release() {
         Lease borrowed = lease;
         lease = null;
-        result = null;
         open = null;
         if (borrowed == null) {
             return;

@@ -100,17 +100,6 @@ class CatalogConnectionTest {
     }
 
     @Test
-    void describesStatementsWithoutRunningThem() throws SQLException {
-        try (Connection session = node.catalog.connect(NodeDatabase.SESSION, new HashMap<>());
-                PreparedStatement statement =
-                        session.prepareStatement("SELECT oid, relname AS name, 1 FROM pg_class")) {
-            assertThat(statement.getMetaData().getColumnCount()).isEqualTo(3);
-            assertThat(statement.getMetaData().getColumnLabel(2)).isEqualTo("name");
-            assertThat(statement.getMetaData().getTableName(1)).isEqualTo("pg_class");
-        }
-    }
-
-    @Test
     void showsNamesOfFunctions() throws SQLException {
         assertThat(node.rows("SELECT typinput, typreceive, typmodin FROM pg_type WHERE typname = '_int4'"))
                 .containsExactly("array_in|array_recv|-");

@@ -3,6 +3,7 @@ package dev.corrosion.postgres.catalog;
 import dev.corrosion.postgres.catalog.Catalog.SessionInfo;
 import java.nio.file.Path;
 import java.sql.Connection;
+import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -36,8 +37,8 @@ final class NodeDatabase implements AutoCloseable {
     /** Returns the rows of a query on the catalogue with their values separated by a vertical bar; null is "-". */
     List<String> rows(String sql) throws SQLException {
         try (Connection connection = catalog.connect(SESSION, new HashMap<>());
-                Statement statement = connection.createStatement();
-                ResultSet rows = statement.executeQuery(sql)) {
+                PreparedStatement statement = connection.prepareStatement(sql);
+                ResultSet rows = statement.executeQuery()) {
             List<String> result = new ArrayList<>();
             while (rows.next()) {
                 List<String> values = new ArrayList<>();
