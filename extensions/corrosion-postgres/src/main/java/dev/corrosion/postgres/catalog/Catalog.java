@@ -49,7 +49,7 @@ public final class Catalog implements AutoCloseable {
         if (last != null && last.version() == version) {
             return last.borrow(session);
         }
-        CatalogContent next = CatalogContent.of(NodeSchemaReader.read(connection));
+        CatalogContent next = new CatalogContent(NodeSchemaReader.read(connection));
         content = next;
         if (last != null) {
             last.close();

@@ -22,7 +22,7 @@ final class CatalogContent implements AutoCloseable {
     private final Deque<Lease> idle = new ArrayDeque<>();
     private boolean closed;
 
-    private CatalogContent(NodeSchema schema) throws SQLException {
+    CatalogContent(NodeSchema schema) throws SQLException {
         this.version = schema.version();
         this.database = new MemoryDatabase(Lease.functions(objects, () -> SessionContext.NONE));
         try {
@@ -31,10 +31,6 @@ final class CatalogContent implements AutoCloseable {
             close();
             throw e;
         }
-    }
-
-    static CatalogContent of(NodeSchema schema) throws SQLException {
-        return new CatalogContent(schema);
     }
 
     /** Returns the version of the schema that it describes. */

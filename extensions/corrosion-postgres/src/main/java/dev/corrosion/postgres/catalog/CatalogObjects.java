@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Names and definitions of the objects in the catalogue, for functions that are asked for them. Filled once, then only read. */
@@ -50,11 +51,7 @@ final class CatalogObjects {
     }
 
     private static <T> T of(Map<Kind, T> maps, Kind kind) {
-        T map = maps.get(kind);
-        if (map == null) {
-            throw new IllegalStateException(kind.toString());
-        }
-        return map;
+        return Objects.requireNonNull(maps.get(kind));
     }
 
     /** Sets the definition of an index, constraint, view or trigger. */

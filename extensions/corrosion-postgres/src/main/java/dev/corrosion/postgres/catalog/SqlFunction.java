@@ -2,6 +2,7 @@ package dev.corrosion.postgres.catalog;
 
 import dev.corrosion.postgres.catalog.CatalogFunction.Arguments;
 import dev.corrosion.postgres.type.PgException;
+import dev.corrosion.store.sqlite.rewrite.ValueFunction;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Arrays;
@@ -11,7 +12,7 @@ import org.sqlite.Function;
 import org.sqlite.core.Codes;
 
 /** Makes a {@link CatalogFunction} callable in SQL. */
-final class SqlFunction extends Function {
+final class SqlFunction extends ValueFunction {
 
     private static final int ANY_NUMBER_OF_ARGUMENTS = -1;
 
@@ -37,38 +38,19 @@ final class SqlFunction extends Function {
     protected void xFunc() throws SQLException {
         @Nullable Object[] arguments = new @Nullable Object[args()];
         for (int i = 0; i < arguments.length; i++) {
-            arguments[i] = argument(i);
+            arguments[i] = value_type(i) == Codes.SQLITE_BLOB ? value_blob(i) : value(i); // an empty BLOB is null
         }
         try {
-            answer(function.call(new Arguments(Arrays.asList(arguments))));
+            Object value = function.call(new Arguments(Arrays.asList(arguments)));
+            if (value instanceof Boolean bool) {
+                result(bool ? 1 : 0);
+            } else if (value instanceof Integer number) {
+                result(number.longValue());
+            } else {
+                answer(value);
+            }
         } catch (PgException e) {
             error(e.getMessage());
-        }
-    }
-
-    private @Nullable Object argument(int index) throws SQLException {
-        return switch (value_type(index)) {
-            case Codes.SQLITE_INTEGER -> value_long(index);
-            case Codes.SQLITE_FLOAT -> value_double(index);
-            case Codes.SQLITE_TEXT -> value_text(index);
-            case Codes.SQLITE_BLOB -> value_blob(index);
-            default -> null;
-        };
-    }
-
-    private void answer(@Nullable Object value) throws SQLException {
-        if (value == null) {
-            result();
-        } else if (value instanceof Boolean bool) {
-            result(bool ? 1 : 0);
-        } else if (value instanceof Double number) {
-            result(number);
-        } else if (value instanceof Number number) {
-            result(number.longValue());
-        } else if (value instanceof byte[] bytes) {
-            result(bytes);
-        } else {
-            result(value.toString());
         }
     }
 }
