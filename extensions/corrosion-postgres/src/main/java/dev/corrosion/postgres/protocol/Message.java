@@ -4,6 +4,7 @@ import dev.corrosion.postgres.type.PgException;
 import dev.corrosion.postgres.type.TextCodec;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /** A message of the client, read from front to back. Valid until the next one is requested from its {@link MessageReader}. */
@@ -70,10 +71,8 @@ public final class Message {
     /** Reads a number of bytes. */
     public byte[] readBytes(int count) {
         require(count);
-        byte[] read = new byte[count];
-        System.arraycopy(bytes, at, read, 0, count);
         at += count;
-        return read;
+        return Arrays.copyOfRange(bytes, at - count, at);
     }
 
     /** Reads a value after its length; null if the length is -1. */

@@ -1,10 +1,9 @@
 package dev.corrosion.postgres.sql;
 
 import dev.corrosion.postgres.type.PgException;
+import dev.corrosion.postgres.type.TextCodec;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
-import java.nio.charset.StandardCharsets;
 
 /** Escapes in the texts {@code E'..'} and {@code U&'..'}. */
 final class Escapes {
@@ -80,11 +79,7 @@ final class Escapes {
             bytes.write(Integer.parseInt(sql, start, end, radix));
             at = end;
         }
-        try {
-            out.append(StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes.toByteArray())));
-        } catch (CharacterCodingException e) {
-            throw new PgException("22021", "invalid byte sequence for encoding \"UTF8\"");
-        }
+        out.append(TextCodec.decode(ByteBuffer.wrap(bytes.toByteArray())));
         return at;
     }
 

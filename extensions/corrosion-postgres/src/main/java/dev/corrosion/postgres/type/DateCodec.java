@@ -69,9 +69,7 @@ final class DateCodec implements Codec {
 
     @Override
     public Object read(ByteBuffer in) {
-        if (in.remaining() != Integer.BYTES) {
-            throw Codec.invalidBinary(NAME);
-        }
+        Codec.requireSize(in, Integer.BYTES, NAME);
         int day = in.getInt();
         if (day == Integer.MAX_VALUE || day == Integer.MIN_VALUE) {
             throw new PgException("22008", "infinite dates are not supported; use NULL");

@@ -76,9 +76,7 @@ final class FloatCodec implements Codec {
 
     @Override
     public Object read(ByteBuffer in) {
-        if (in.remaining() != (single ? Float.BYTES : Double.BYTES)) {
-            throw Codec.invalidBinary(name);
-        }
+        Codec.requireSize(in, single ? Float.BYTES : Double.BYTES, name);
         return stored(single ? in.getFloat() : in.getDouble());
     }
 

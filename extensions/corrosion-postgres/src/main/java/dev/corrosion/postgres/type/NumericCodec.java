@@ -95,11 +95,8 @@ final class NumericCodec implements Codec {
     public Object parse(String text) {
         String number = text.strip();
         String special = number.toLowerCase(Locale.ROOT);
-        if (special.equals("nan")) {
-            throw new PgException("0A000", "SQLite has no NaN; use NULL");
-        }
-        if (special.endsWith("inf") || special.endsWith("infinity")) {
-            return INFINITE.parse(number);
+        if (special.equals("nan") || special.endsWith("inf") || special.endsWith("infinity")) {
+            return INFINITE.parse(number); // which refuses NaN
         }
         try {
             return stored(bounded(new BigDecimal(number.replace("_", "")), text));

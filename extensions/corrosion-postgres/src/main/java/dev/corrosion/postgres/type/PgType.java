@@ -93,9 +93,6 @@ public enum PgType {
         BY_NAME.put("decimal", NUMERIC);
         BY_NAME.put("float", FLOAT8);
         BY_NAME.put("char", BPCHAR);
-        BY_NAME.put("character varying", VARCHAR);
-        BY_NAME.put("time", TIME);
-        BY_NAME.put("timestamp", TIMESTAMP);
     }
 
     private final int oid;
@@ -228,22 +225,13 @@ public enum PgType {
     }
 
     /**
-     * Decodes a parameter to the value that is bound in SQLite. Arrays become JSON arrays.
+     * Decodes a parameter of a session in a time zone to the value that is bound in SQLite. Arrays become JSON arrays.
      *
      * @throws PgException if the bytes are invalid
      */
-    public Object decode(byte[] value, boolean binary) {
-        return decode(ByteBuffer.wrap(value), binary);
-    }
-
-    /** Decodes a parameter of a session in a time zone. */
     public Object decode(byte[] value, boolean binary, ZoneId zone) {
-        return binary ? decode(value, true) : parse(TextCodec.decode(ByteBuffer.wrap(value)), zone);
-    }
-
-    /** Decodes the remaining bytes of a buffer. */
-    public Object decode(ByteBuffer value, boolean binary) {
-        return binary ? codec.read(value) : codec.parse(TextCodec.decode(value));
+        ByteBuffer in = ByteBuffer.wrap(value);
+        return binary ? codec.read(in) : parse(TextCodec.decode(in), zone);
     }
 
     /** Reads a literal of this type to the value that SQLite stores. */

@@ -3,7 +3,6 @@ package dev.corrosion.postgres.type;
 import java.nio.ByteBuffer;
 import java.time.DateTimeException;
 import java.time.LocalTime;
-import org.jspecify.annotations.Nullable;
 
 /** Times of day. */
 final class TimeCodec implements Codec {
@@ -22,20 +21,15 @@ final class TimeCodec implements Codec {
     }
 
     private static LocalTime time(Object value) {
-        LocalTime time = value instanceof String text ? read(text) : null;
-        if (time == null) {
+        try {
+            DateTimeText found = value instanceof String text ? DateTimeText.parseTime(text, 0, 0) : null;
+            if (found != null && found.offset() == DateTimeText.NONE) {
+                return LocalTime.ofNanoOfDay(found.nanos());
+            }
+        } catch (DateTimeException e) {
             throw Codec.misfit(value, NAME);
         }
-        return time;
-    }
-
-    private static @Nullable LocalTime read(String text) {
-        try {
-            DateTimeText found = DateTimeText.parseTime(text, 0, 0);
-            return found == null || found.offset() != DateTimeText.NONE ? null : LocalTime.ofNanoOfDay(found.nanos());
-        } catch (DateTimeException e) {
-            return null;
-        }
+        throw Codec.misfit(value, NAME);
     }
 
     @Override
@@ -45,9 +39,7 @@ final class TimeCodec implements Codec {
 
     @Override
     public Object read(ByteBuffer in) {
-        if (in.remaining() != Long.BYTES) {
-            throw Codec.invalidBinary(NAME);
-        }
+        Codec.requireSize(in, Long.BYTES, NAME);
         long micros = in.getLong();
         if (micros < 0 || micros >= DAY_MICROS) {
             throw new PgException("22008", "no such time of day");

@@ -10,7 +10,6 @@ final class UuidCodec implements Codec {
 
     private static final String NAME = "uuid";
     private static final int SIZE = 16;
-    private static final Pattern HEX = Pattern.compile("[0-9a-f]{32}");
     private static final Pattern GROUPED = Pattern.compile("(?:[0-9a-f]{4}-?){7}[0-9a-f]{4}");
 
     @Override
@@ -61,7 +60,7 @@ final class UuidCodec implements Codec {
         String lower = text.strip().toLowerCase(Locale.ROOT);
         String inner = lower.startsWith("{") && lower.endsWith("}") ? lower.substring(1, lower.length() - 1) : lower;
         String hex = inner.replace("-", "");
-        if (!GROUPED.matcher(inner).matches() || !HEX.matcher(hex).matches()) {
+        if (!GROUPED.matcher(inner).matches()) {
             throw Codec.invalid(text, NAME);
         }
         return new UUID(Long.parseUnsignedLong(hex, 0, SIZE, 16), Long.parseUnsignedLong(hex, SIZE, 2 * SIZE, 16))

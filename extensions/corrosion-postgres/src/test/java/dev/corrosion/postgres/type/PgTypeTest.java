@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.time.ZoneOffset;
 import java.util.HexFormat;
 import java.util.Random;
 import org.junit.jupiter.api.Tag;
@@ -98,7 +99,7 @@ class PgTypeTest {
             """)
     void readsTextOfClients(PgType type, String text, String stored) {
         String sent = text.replace("\\\\", "\\").replace("'", "");
-        assertThat(type.decode(sent.getBytes(UTF_8), false)).isEqualTo(value(stored.replace("\\\\", "\\")));
+        assertThat(type.decode(sent.getBytes(UTF_8), false, ZoneOffset.UTC)).isEqualTo(value(stored.replace("\\\\", "\\")));
     }
 
     @ParameterizedTest
@@ -116,7 +117,7 @@ class PgTypeTest {
             TEXT_ARRAY  | {a,}                | 22P02
             """)
     void refusesInvalidText(PgType type, String text, String sqlState) {
-        assertThatThrownBy(() -> type.decode(text.getBytes(UTF_8), false))
+        assertThatThrownBy(() -> type.decode(text.getBytes(UTF_8), false, ZoneOffset.UTC))
                 .isInstanceOfSatisfying(
                         PgException.class, e -> assertThat(e.sqlState()).isEqualTo(sqlState));
     }
@@ -150,7 +151,7 @@ class PgTypeTest {
 
     private static void requireSame(PgType type, Object value) {
         for (boolean binary : new boolean[] {false, true}) {
-            assertThat(type.decode(type.encode(value, binary), binary))
+            assertThat(type.decode(type.encode(value, binary), binary, ZoneOffset.UTC))
                     .as("%s %s", type, value)
                     .isEqualTo(value);
         }
