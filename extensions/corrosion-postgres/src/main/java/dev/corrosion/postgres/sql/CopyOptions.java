@@ -1,7 +1,5 @@
 package dev.corrosion.postgres.sql;
 
-import java.util.List;
-
 /**
  * Format of the rows of a COPY statement.
  *
@@ -11,10 +9,8 @@ import java.util.List;
  * @param nullText text for null
  * @param quote character around values, only for CSV
  * @param escape character before a quote in a value, only for CSV
- * @param columns columns of the table, in the order of the statement; empty if they are unknown
  */
-public record CopyOptions(
-        Format format, boolean header, char delimiter, String nullText, char quote, char escape, List<String> columns) {
+public record CopyOptions(Format format, boolean header, char delimiter, String nullText, char quote, char escape) {
 
     /** Formats of rows. */
     public enum Format {

@@ -87,17 +87,14 @@ final class CopyParser {
         boolean csv = format == Format.CSV;
         char quote = character("quote", '"');
         String header = options.getOrDefault("header", "false").toLowerCase(Locale.ROOT);
-        if (!header.matches("true|false|on|off|1|0")) {
-            throw new PgException("0A000", "HEADER must be true or false");
-        }
+        Errors.require(header.matches("true|false|on|off|1|0"), "0A000", "HEADER must be true or false");
         CopyOptions copy = new CopyOptions(
                 format,
                 header.matches("true|on|1"),
                 character("delimiter", csv ? ',' : '\t'),
                 options.getOrDefault("null", csv ? "" : "\\N"),
                 quote,
-                character("escape", quote),
-                columns);
+                character("escape", quote));
         return analysis.plan(
                 new PgStatement(kind, sql, null, in ? types : List.of(), in ? List.of() : types, "COPY", copy, false),
                 in ? List.of() : columns);

@@ -1,5 +1,6 @@
 package dev.corrosion.postgres.sql;
 
+import dev.corrosion.postgres.sql.routines.Errors;
 import dev.corrosion.postgres.type.PgException;
 import dev.corrosion.postgres.type.TextCodec;
 import java.io.ByteArrayOutputStream;
@@ -17,9 +18,7 @@ final class Escapes {
      * @return offset of the next character
      */
     static int read(String sql, int at, StringBuilder out) {
-        if (at >= sql.length()) {
-            throw new PgException("42601", "a quotation mark is not closed");
-        }
+        Errors.require(at < sql.length(), "42601", "a quotation mark is not closed");
         char c = sql.charAt(at);
         switch (c) {
             case 'b' -> out.append('\b');

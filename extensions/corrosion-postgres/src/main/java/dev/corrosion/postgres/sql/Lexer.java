@@ -2,6 +2,7 @@ package dev.corrosion.postgres.sql;
 
 import dev.corrosion.memory.HeapMeter;
 import dev.corrosion.postgres.sql.Token.Kind;
+import dev.corrosion.postgres.sql.routines.Errors;
 import dev.corrosion.postgres.type.PgException;
 import dev.corrosion.sql.SqlNames;
 import java.math.BigInteger;
@@ -81,10 +82,7 @@ final class Lexer {
 
     private void symbol(char c, char after) {
         int start = at;
-        if (c == ':' && after == ':') {
-            at += 2;
-            add(Kind.OPERATOR, "::", start);
-        } else if ((c == ':' && after == '=') || (c == '=' && after == '>')) {
+        if ((c == ':' && (after == ':' || after == '=')) || (c == '=' && after == '>')) {
             at += 2;
             add(Kind.OPERATOR, sql.substring(start, at), start);
         } else if ("()[],;:.".indexOf(c) >= 0) {
@@ -192,9 +190,7 @@ final class Lexer {
             name.append('"');
             at++;
         }
-        if (name.isEmpty()) {
-            throw new PgException("42601", "a quoted name is empty");
-        }
+        Errors.require(!name.isEmpty(), "42601", "a quoted name is empty");
         add(Kind.QUOTED, name.toString(), start);
     }
 

@@ -1,8 +1,8 @@
 package dev.corrosion.postgres.sql;
 
 import dev.corrosion.postgres.sql.PgStatement.Kind;
+import dev.corrosion.postgres.sql.routines.Errors;
 import dev.corrosion.postgres.type.PgException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
@@ -111,13 +111,9 @@ final class SessionParser {
 
     private PgStatement end(Kind kind, String tag) {
         tokens.next();
-        if (tokens.at("prepared")) {
-            throw new PgException("0A000", "two-phase commit is not supported");
-        }
+        Errors.require(!tokens.at("prepared"), "0A000", "two-phase commit is not supported");
         skipTransaction();
-        if (tokens.accept("and", "chain")) {
-            throw new PgException("0A000", "AND CHAIN is not supported; send BEGIN");
-        }
+        Errors.require(!tokens.accept("and", "chain"), "0A000", "AND CHAIN is not supported; send BEGIN");
         tokens.accept("and", "no", "chain");
         return of(kind, "", null, tag);
     }
@@ -203,8 +199,7 @@ final class SessionParser {
         if (tokens.accept("default")) {
             return null;
         }
-        List<String> values = new ArrayList<>();
-        do {
+        return String.join(", ", tokens.list(() -> {
             String sign = tokens.accept("-") ? "-" : "";
             Token token = tokens.next();
             if (token.kind() == Token.Kind.END
@@ -212,9 +207,8 @@ final class SessionParser {
                     || token.kind() == Token.Kind.OPERATOR) {
                 throw new PgException("42601", "syntax error: a value is missing after SET");
             }
-            values.add(sign + token.text());
-        } while (tokens.accept(","));
-        return String.join(", ", values);
+            return sign + token.text();
+        }));
     }
 
     private PgStatement listen() {

@@ -95,12 +95,10 @@ final class TokenReader {
 
     /** Returns a name, which may be a keyword. */
     String name() {
-        Token token = next();
-        if (!token.isName()) {
-            at -= token.kind() == Kind.END ? 0 : 1;
+        if (!peek().isName()) {
             throw unexpected();
         }
-        return token.text();
+        return next().text();
     }
 
     String text() {

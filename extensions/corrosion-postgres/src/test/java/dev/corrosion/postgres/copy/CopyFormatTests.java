@@ -21,9 +21,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class CopyFormatTests {
 
-    private static final CopyOptions TEXT = new CopyOptions(Format.TEXT, false, '\t', "\\N", '"', '"', List.of());
-    private static final CopyOptions CSV = new CopyOptions(Format.CSV, false, ',', "", '"', '"', List.of());
-    private static final CopyOptions BINARY = new CopyOptions(Format.BINARY, false, '\t', "", '"', '"', List.of());
+    private static final CopyOptions TEXT = new CopyOptions(Format.TEXT, false, '\t', "\\N", '"', '"');
+    private static final CopyOptions CSV = new CopyOptions(Format.CSV, false, ',', "", '"', '"');
+    private static final CopyOptions BINARY = new CopyOptions(Format.BINARY, false, '\t', "", '"', '"');
 
     private static List<List<@Nullable String>> decode(CopyOptions options, Random random, byte[] data) {
         List<List<@Nullable String>> rows = new ArrayList<>();
@@ -95,7 +95,7 @@ class CopyFormatTests {
 
     @Test
     void readsCsv() {
-        CopyOptions options = new CopyOptions(Format.CSV, true, ';', "NULL", '\'', '\\', List.of());
+        CopyOptions options = new CopyOptions(Format.CSV, true, ';', "NULL", '\'', '\\');
 
         assertThat(decode(options, "id;title\r\n1;NULL\r\n2;'NULL'\r\n'a\\'b;\nc';\r\n;last"))
                 .isEqualTo(List.of(
@@ -104,7 +104,7 @@ class CopyFormatTests {
 
     @Test
     void writesHeaderAndQuotes() {
-        CopyOptions options = new CopyOptions(Format.CSV, true, ',', "", '"', '"', List.of());
+        CopyOptions options = new CopyOptions(Format.CSV, true, ',', "", '"', '"');
 
         assertThat(new String(
                         encode(options, List.of(List.of("x,\"y\"", ""), Arrays.asList("z", null))),
