@@ -12,6 +12,8 @@ public final class ApiException extends RuntimeException {
     static final int FORBIDDEN = 403;
     static final int NOT_FOUND = 404;
     static final int METHOD_NOT_ALLOWED = 405;
+    static final int TOO_SLOW = 408;
+    static final int TOO_LARGE = 413;
     static final int UNSUPPORTED_MEDIA_TYPE = 415;
     static final int MISDIRECTED = 421;
     static final int FAILED = 500;
@@ -68,7 +70,18 @@ public final class ApiException extends RuntimeException {
                 METHOD_NOT_ALLOWED, Map.of("allow", allowed), "method not allowed: use " + allowed, null);
     }
 
-    static ApiException overloaded(String message) {
+    /** Returns an exception for a body that exceeds a limit, with status 413. */
+    public static ApiException bodyTooLarge(long maxBytes) {
+        return new ApiException(TOO_LARGE, "the body exceeds the limit of " + maxBytes + " bytes: split the request");
+    }
+
+    /** Returns an exception for a body that was not received in time or whose connection was closed, with status 408. */
+    public static ApiException bodyIncomplete() {
+        return new ApiException(TOO_SLOW, "timeout while reading the body");
+    }
+
+    /** Returns an exception for a request that may be repeated later, with status 503. */
+    public static ApiException overloaded(String message) {
         return new ApiException(UNAVAILABLE, Map.of("retry-after", RETRY_AFTER), message, null);
     }
 

@@ -77,7 +77,7 @@ public interface ApiRequest {
 
     /**
      * Reads the complete body. The body is not read before the mono is subscribed to, which may happen once. The mono fails with
-     * a {@link RequestBodyException} if the body cannot be read.
+     * an {@link ApiException} if the body cannot be read.
      *
      * @param maxBytes maximum size of the body
      */

@@ -347,12 +347,6 @@ public final class HttpApi implements ApiHandler, AutoCloseable {
         if (e instanceof RefusedException refused) {
             return ApiException.of(refused);
         }
-        if (e instanceof RequestBodyException body) {
-            String reason = String.valueOf(e.getMessage());
-            return body.status() == ApiException.UNAVAILABLE
-                    ? ApiException.overloaded(reason)
-                    : new ApiException(body.status(), reason, e);
-        }
         if ((e instanceof HeapFullException full && !full.isTemporary()) || SqliteMessages.isTooBig(e)) {
             return ApiException.badRequest(String.valueOf(e.getMessage()));
         }

@@ -1,7 +1,7 @@
 package dev.corrosion.console.mvc;
 
+import dev.corrosion.http.ApiException;
 import dev.corrosion.http.ApiRequest;
-import dev.corrosion.http.RequestBodyException;
 import dev.corrosion.internal.access.Scope;
 import jakarta.servlet.http.HttpServletRequest;
 import java.io.IOException;
@@ -54,10 +54,10 @@ record MvcRequest(
         return Mono.fromCallable(() -> {
                     byte[] bytes = request.getInputStream().readNBytes((int) Math.min(maxBytes + 1, Integer.MAX_VALUE));
                     if (bytes.length > maxBytes) {
-                        throw RequestBodyException.tooLarge(maxBytes);
+                        throw ApiException.bodyTooLarge(maxBytes);
                     }
                     return bytes;
                 })
-                .onErrorMap(IOException.class, e -> RequestBodyException.incomplete());
+                .onErrorMap(IOException.class, e -> ApiException.bodyIncomplete());
     }
 }

@@ -1,6 +1,6 @@
 package dev.corrosion.http.server;
 
-import dev.corrosion.http.RequestBodyException;
+import dev.corrosion.http.ApiException;
 import dev.corrosion.memory.HeapFullException;
 import dev.corrosion.memory.HeapMeter;
 import io.netty.buffer.ByteBuf;
@@ -91,17 +91,18 @@ final class RequestBody {
     private void begin(MonoSink<byte[]> sink, long limit) {
         maxBytes = limit;
         if (discarding) {
-            sink.error(RequestBodyException.incomplete());
+            sink.error(ApiException.bodyIncomplete());
         } else if (HttpUtil.getContentLength(request, 0L) > limit || collected.readableBytes() > limit) {
-            sink.error(RequestBodyException.tooLarge(limit));
+            sink.error(ApiException.bodyTooLarge(limit));
         } else if (complete) {
             deliver(sink);
         } else if (uploads != null && !uploads.begin()) {
-            sink.error(RequestBodyException.tooMany());
+            sink.error(ApiException.overloaded(
+                    "too many unfinished request bodies on this connection: complete some of them first"));
         } else {
             reader = sink;
             deadline = context.executor()
-                    .schedule(() -> fail(RequestBodyException.incomplete()), timeout.toMillis(), TimeUnit.MILLISECONDS);
+                    .schedule(() -> fail(ApiException.bodyIncomplete()), timeout.toMillis(), TimeUnit.MILLISECONDS);
             if (HttpUtil.is100ContinueExpected(request)) {
                 context.writeAndFlush(new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.CONTINUE));
             }
@@ -114,7 +115,7 @@ final class RequestBody {
         ByteBuf bytes = content.content();
         complete = complete || content instanceof LastHttpContent;
         if (!content.decoderResult().isSuccess()) {
-            fail(RequestBodyException.incomplete());
+            fail(ApiException.bodyIncomplete());
             context.close();
         } else if (discarding) {
             discarded += bytes.readableBytes();
@@ -122,7 +123,7 @@ final class RequestBody {
                 owner.read();
             }
         } else if (reader != null && size + bytes.readableBytes() > maxBytes) {
-            fail(RequestBodyException.tooLarge(maxBytes));
+            fail(ApiException.bodyTooLarge(maxBytes));
         } else {
             keep(bytes);
             collect();
@@ -177,7 +178,7 @@ final class RequestBody {
         return bytes;
     }
 
-    private void fail(RequestBodyException error) {
+    private void fail(ApiException error) {
         MonoSink<byte[]> sink = reader;
         end();
         if (sink != null) {

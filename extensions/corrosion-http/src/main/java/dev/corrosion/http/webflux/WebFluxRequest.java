@@ -1,7 +1,7 @@
 package dev.corrosion.http.webflux;
 
+import dev.corrosion.http.ApiException;
 import dev.corrosion.http.ApiRequest;
-import dev.corrosion.http.RequestBodyException;
 import dev.corrosion.internal.access.Scope;
 import dev.corrosion.internal.access.TokenFile;
 import java.nio.charset.StandardCharsets;
@@ -59,8 +59,8 @@ record WebFluxRequest(
                 .map(WebFluxRequest::bytes)
                 .defaultIfEmpty(new byte[0])
                 .timeout(timeout)
-                .onErrorMap(DataBufferLimitException.class, e -> RequestBodyException.tooLarge(maxBytes))
-                .onErrorMap(TimeoutException.class, e -> RequestBodyException.incomplete());
+                .onErrorMap(DataBufferLimitException.class, e -> ApiException.bodyTooLarge(maxBytes))
+                .onErrorMap(TimeoutException.class, e -> ApiException.bodyIncomplete());
     }
 
     private static byte[] bytes(DataBuffer buffer) {
