@@ -25,6 +25,7 @@ import io.netty.util.AttributeKey;
 import io.netty.util.concurrent.ImmediateEventExecutor;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -39,6 +40,12 @@ final class Connections extends ChannelInitializer<SocketChannel> {
 
     /** Maximum number of streams of an HTTP/2 connection. Clients usually open all their subscriptions on one connection. */
     static final long MAX_STREAMS = 2048;
+
+    /**
+     * Maximum number of unfinished request bodies of an HTTP/2 connection; further requests are rejected with status 503. Each of them
+     * counts as an active request, so without the limit a single connection could block all others.
+     */
+    static final int MAX_UPLOADS = 32;
 
     /**
      * Maximum number of stream resets per time window, both by the client (CVE-2023-44487) and caused by it (CVE-2025-8671). The
@@ -131,7 +138,7 @@ final class Connections extends ChannelInitializer<SocketChannel> {
     }
 
     void http2(ChannelPipeline pipeline) {
-        Uploads uploads = new Uploads();
+        Semaphore uploads = new Semaphore(MAX_UPLOADS);
         // Small CONTINUATION frames are limited to 16 by default, in the versions of Netty that can limit them.
         Http2FrameCodec codec = Http2FrameCodecBuilder.forServer()
                 .initialSettings(new Http2Settings()

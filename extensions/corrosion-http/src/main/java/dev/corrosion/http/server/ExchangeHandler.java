@@ -8,6 +8,7 @@ import io.netty.handler.codec.http.HttpRequest;
 import io.netty.util.ReferenceCountUtil;
 import io.netty.util.concurrent.Future;
 import java.util.Objects;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -26,7 +27,7 @@ final class ExchangeHandler extends ChannelInboundHandlerAdapter {
 
     private final Connections connections;
     private final boolean http2;
-    private final @Nullable Uploads uploads;
+    private final @Nullable Semaphore uploads;
 
     /** This and the following fields are confined to the event loop. */
     private @Nullable ChannelHandlerContext context;
@@ -40,7 +41,7 @@ final class ExchangeHandler extends ChannelInboundHandlerAdapter {
     private @Nullable Future<?> idle;
 
     /** @param uploads limit of the HTTP/2 connection; null for HTTP/1.1 */
-    ExchangeHandler(Connections connections, @Nullable Uploads uploads) {
+    ExchangeHandler(Connections connections, @Nullable Semaphore uploads) {
         this.connections = connections;
         this.http2 = uploads != null;
         this.uploads = uploads;

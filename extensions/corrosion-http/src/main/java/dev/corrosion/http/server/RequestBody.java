@@ -18,6 +18,7 @@ import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.util.concurrent.EventExecutor;
 import io.netty.util.concurrent.Future;
 import java.time.Duration;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
@@ -41,7 +42,7 @@ final class RequestBody {
     private final ChannelHandlerContext context;
     private final HttpRequest request;
     private final Duration timeout;
-    private final @Nullable Uploads uploads;
+    private final @Nullable Semaphore uploads;
     private final CompositeByteBuf collected;
     private long maxBytes;
     private long discarded;
@@ -61,7 +62,7 @@ final class RequestBody {
             ChannelHandlerContext context,
             HttpRequest request,
             Duration timeout,
-            @Nullable Uploads uploads) {
+            @Nullable Semaphore uploads) {
         this.owner = owner;
         this.context = context;
         this.request = request;
@@ -96,7 +97,7 @@ final class RequestBody {
             sink.error(ApiException.bodyTooLarge(limit));
         } else if (complete) {
             deliver(sink);
-        } else if (uploads != null && !uploads.begin()) {
+        } else if (uploads != null && !uploads.tryAcquire()) {
             sink.error(ApiException.overloaded(
                     "too many unfinished request bodies on this connection: complete some of them first"));
         } else {
@@ -188,7 +189,7 @@ final class RequestBody {
 
     private void end() {
         if (reader != null && uploads != null) {
-            uploads.end();
+            uploads.release();
         }
         reader = null;
         if (deadline != null) {

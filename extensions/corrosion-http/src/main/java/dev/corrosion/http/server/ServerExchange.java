@@ -19,6 +19,7 @@ import io.netty.handler.codec.http.HttpVersion;
 import io.netty.util.AsciiString;
 import io.netty.util.concurrent.Future;
 import java.nio.charset.StandardCharsets;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -53,7 +54,7 @@ final class ServerExchange {
             Connections connections,
             ChannelHandlerContext context,
             HttpRequest request,
-            @Nullable Uploads uploads) {
+            @Nullable Semaphore uploads) {
         this.owner = owner;
         this.connections = connections;
         this.context = context;

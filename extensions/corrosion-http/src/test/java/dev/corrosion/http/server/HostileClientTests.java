@@ -172,9 +172,9 @@ class HostileClientTests {
 
     @Test
     void limitsUnfinishedRequestsPerConnection() throws Exception {
-        restart(Uploads.MAX + 2);
+        restart(Connections.MAX_UPLOADS + 2);
         ByteArrayOutputStream unfinished = new ByteArrayOutputStream();
-        for (int i = 0; i < 2 * Uploads.MAX; i++) {
+        for (int i = 0; i < 2 * Connections.MAX_UPLOADS; i++) {
             frame(unfinished, HEADERS, END_HEADERS, 2 * i + 1, unfinishedQuery());
         }
         try (Http2Client other = new Http2Client(node.port());
@@ -183,13 +183,13 @@ class HostileClientTests {
             assertThat(written(socket, unfinished.toByteArray())).isTrue();
 
             AtomicInteger rejected = new AtomicInteger();
-            await().until(() -> rejected.addAndGet(countResponsesUntilIdle(socket)) >= Uploads.MAX);
-            assertThat(rejected).hasValue(Uploads.MAX);
+            await().until(() -> rejected.addAndGet(countResponsesUntilIdle(socket)) >= Connections.MAX_UPLOADS);
+            assertThat(rejected).hasValue(Connections.MAX_UPLOADS);
             requireServed();
             assertThat(other.send("POST", "/v1/queries", "\"SELECT 1\"").status())
                     .isEqualTo(200);
             // Requests that hold permits time out, and the connection may start others.
-            await().until(() -> other.ping() && countResponsesUntilIdle(socket) >= Uploads.MAX);
+            await().until(() -> other.ping() && countResponsesUntilIdle(socket) >= Connections.MAX_UPLOADS);
             assertThat(isClosed(socket)).isFalse();
         }
         requireServed();
