@@ -20,12 +20,8 @@ final class Coalescing extends Flux<byte[]> {
 
     private final Flux<byte[]> lines;
 
-    private Coalescing(Flux<byte[]> lines) {
+    Coalescing(Flux<byte[]> lines) {
         this.lines = lines;
-    }
-
-    static Flux<byte[]> of(Flux<byte[]> lines) {
-        return new Coalescing(lines);
     }
 
     @Override

@@ -17,16 +17,11 @@ public final class LocalHost {
      * @throws ApiException with status 421 if it has another name
      */
     public static void require(@Nullable String host) {
-        if (!accepts(host)) {
+        if (host != null && !isAddressOrLocalhost(host)) {
             throw new ApiException(
                     ApiException.MISDIRECTED,
                     "unexpected host " + host + ": without access tokens, use localhost or an IP address");
         }
-    }
-
-    /** Returns whether {@link #require} accepts a Host header. */
-    public static boolean accepts(@Nullable String host) {
-        return host == null || isAddressOrLocalhost(host);
     }
 
     private static boolean isAddressOrLocalhost(String host) {

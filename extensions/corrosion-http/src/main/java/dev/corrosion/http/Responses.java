@@ -53,7 +53,7 @@ final class Responses {
     }
 
     private static ApiResponse endless(Map<String, String> headers, Flux<byte[]> lines) {
-        return new ApiResponse(200, with(headers, LINES), new ApiResponse.Stream(Coalescing.of(lines), true));
+        return new ApiResponse(200, with(headers, LINES), new ApiResponse.Stream(new Coalescing(lines), true));
     }
 
     private static ApiResponse json(int status, Map<String, String> headers, Consumer<JsonGenerator> properties) {

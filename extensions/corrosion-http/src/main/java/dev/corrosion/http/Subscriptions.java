@@ -46,16 +46,15 @@ final class Subscriptions {
     /**
      * Position from which the client wants to receive events.
      *
-     * @param from ID of the last change that the client has received; null or 0 to begin with the current rows
+     * @param change ID of the last change that the client has received; 0 to begin with the current rows
      * @param skipRows whether to omit the current rows
      * @param loop event loop of the connection, if there is one
      */
-    private record Start(
-            @Nullable Long from, boolean skipRows, @Nullable Executor loop) {
+    private record Start(long change, boolean skipRows, @Nullable Executor loop) {
 
         static Start of(ApiRequest request) {
-            return new Start(
-                    Parameters.number(request, "from"), Parameters.flag(request, "skip_rows"), request.eventLoop());
+            Long from = Parameters.number(request, "from");
+            return new Start(from == null ? 0 : from, Parameters.flag(request, "skip_rows"), request.eventLoop());
         }
 
         /** Has the events delivered on the thread that writes them, which saves a hand-over. */
@@ -63,11 +62,6 @@ final class Subscriptions {
             return loop == null
                     ? events
                     : events.contextWrite(DeliveryScheduler.context(Schedulers.fromExecutor(loop)));
-        }
-
-        /** Returns the ID of the last change that the client has received, or 0 to begin with the current rows. */
-        long change() {
-            return from == null ? 0 : from;
         }
     }
 

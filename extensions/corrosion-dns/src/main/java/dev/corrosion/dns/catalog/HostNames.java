@@ -45,11 +45,6 @@ final class HostNames implements HostLookup, AutoCloseable {
     }
 
     @Override
-    public void need(String host) {
-        lookUp(host);
-    }
-
-    @Override
     public void release(String host) {
         addresses.remove(host);
     }
@@ -57,10 +52,11 @@ final class HostNames implements HostLookup, AutoCloseable {
     /** Looks up the needed names again, whose addresses may have changed, and forgets late answers for others. */
     void refresh(Set<String> hosts) {
         addresses.keySet().retainAll(hosts);
-        hosts.forEach(this::lookUp);
+        hosts.forEach(this::need);
     }
 
-    private synchronized void lookUp(String host) {
+    @Override
+    public synchronized void need(String host) {
         if (!threads.isShutdown() && running.add(host)) {
             threads.execute(() -> {
                 try {

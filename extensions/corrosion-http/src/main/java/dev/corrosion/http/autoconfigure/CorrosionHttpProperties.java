@@ -142,7 +142,7 @@ public record CorrosionHttpProperties(
                                 + limits.maxBodySize() + "; a number without a unit is bytes: write 8MB");
             }
             return new HttpApiOptions(
-                    tokenList(),
+                    accessTokens(),
                     durableSubscriptions,
                     new HttpApiLimits(
                             limits.maxBodySize().toBytes(),
@@ -163,14 +163,10 @@ public record CorrosionHttpProperties(
      */
     public List<AccessToken> accessTokens() {
         try {
-            return tokenList();
+            return IntStream.range(0, tokens.size()).mapToObj(this::accessToken).toList();
         } catch (IllegalArgumentException e) {
             throw invalid(e);
         }
-    }
-
-    private List<AccessToken> tokenList() {
-        return IntStream.range(0, tokens.size()).mapToObj(this::accessToken).toList();
     }
 
     private AccessToken accessToken(int index) {

@@ -7,7 +7,6 @@ import dev.corrosion.http.ApiExtension;
 import dev.corrosion.http.ApiResponse;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.springframework.boot.json.JsonWriter;
 
@@ -45,13 +44,10 @@ final class SchemaEndpoint implements ApiExtension {
         call.permissions().requireWrite("*");
         Supplier<SchemaPlan> reloader = "false".equals(call.query().get("named")) ? alone : withNamed;
         try {
-            Map<String, Object> response = new TreeMap<>();
-            response.put(
-                    "steps",
-                    reloader.get().steps().stream()
-                            .map(SchemaPlan.Step::description)
-                            .toList());
-            return ApiResponse.json(OK, JsonWriter.standard().writeToString(response));
+            List<String> steps = reloader.get().steps().stream()
+                    .map(SchemaPlan.Step::description)
+                    .toList();
+            return ApiResponse.json(OK, JsonWriter.standard().writeToString(Map.of("steps", steps)));
         } catch (SchemaException e) {
             throw ApiException.badRequest(String.valueOf(e.getMessage()));
         }

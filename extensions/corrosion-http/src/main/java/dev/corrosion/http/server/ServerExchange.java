@@ -111,7 +111,7 @@ final class ServerExchange {
     void content(HttpContent content) {
         body.received(content);
         if (body.isComplete() && answered) {
-            finish();
+            owner.ended(keepsAlive);
         }
     }
 
@@ -185,16 +185,12 @@ final class ServerExchange {
     private void answered() {
         answered = true;
         if (body.isComplete()) {
-            finish();
+            owner.ended(keepsAlive);
         } else if (http2) {
             Ending.stopUpload(context.channel());
         } else {
             lingering = context.executor().schedule(() -> context.close(), LINGER_MILLIS, TimeUnit.MILLISECONDS);
         }
-    }
-
-    private void finish() {
-        owner.ended(keepsAlive);
     }
 
     /** Aborts the response, so that the client notices that it is incomplete. */
