@@ -6,7 +6,6 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -38,7 +37,7 @@ record ConfigList(Database database, Supplier<NodeStatus> status) {
         }
         List<@Nullable Object> after = KeyCursor.decode(Page.text(call, "after"));
         boolean first = after.size() != 4;
-        List<Map<String, @Nullable Object>> rows = database.query(
+        List<Fields> rows = database.query(
                 QUERY,
                 ConfigList::row,
                 first ? "" : after.get(0),
@@ -50,23 +49,21 @@ record ConfigList(Database database, Supplier<NodeStatus> status) {
                 .with("history", database.query(HISTORY, ConfigList::change));
     }
 
-    private static Map<String, @Nullable Object> row(ResultSet row) throws SQLException {
+    private static Fields row(ResultSet row) throws SQLException {
         return new Fields()
                 .with("namespace", row.getString("namespace"))
                 .with("application", row.getString("application"))
                 .with("profile", row.getString("profile"))
                 .with("key", row.getString("key"))
                 .with("value", CellText.of(row.getString("value")))
-                .with("format", row.getString("format"))
-                .map();
+                .with("format", row.getString("format"));
     }
 
-    private static Map<String, @Nullable Object> change(ResultSet row) throws SQLException {
+    private static Fields change(ResultSet row) throws SQLException {
         return new Fields()
                 .with("row", row.getString("pk"))
                 .with("at", row.getLong("at"))
                 .with("deleted", row.getBoolean("deleted"))
-                .with("node", row.getString("node"))
-                .map();
+                .with("node", row.getString("node"));
     }
 }

@@ -98,6 +98,6 @@ final class ConsoleData implements ApiExtension {
     }
 
     private static ApiResponse json(Fields answer) {
-        return ApiResponse.json(OK, JsonWriter.standard().writeToString(answer.map()));
+        return ApiResponse.json(OK, JsonWriter.standard().writeToString(answer));
     }
 }

@@ -6,7 +6,6 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -30,7 +29,7 @@ record FailureList(Database database, Supplier<NodeStatus> status) {
         }
         List<@Nullable Object> after = KeyCursor.decode(Page.text(call, "after"));
         boolean first = after.size() != 2;
-        List<Map<String, @Nullable Object>> rows = database.query(
+        List<Fields> rows = database.query(
                 QUERY,
                 FailureList::row,
                 Page.text(call, "listener"),
@@ -40,7 +39,7 @@ record FailureList(Database database, Supplier<NodeStatus> status) {
         return Page.ofQuery(rows, KeyCursor.of("at", "key"));
     }
 
-    private static Map<String, @Nullable Object> row(ResultSet row) throws SQLException {
+    private static Fields row(ResultSet row) throws SQLException {
         return new Fields()
                 .with("key", row.getString("row_key"))
                 .with("change", row.getString("change"))
@@ -48,7 +47,6 @@ record FailureList(Database database, Supplier<NodeStatus> status) {
                 .with("error", CellText.of(row.getString("error")))
                 .with("attempts", row.getLong("attempts"))
                 .with("at", row.getString("at"))
-                .with("retry", row.getBoolean("retry"))
-                .map();
+                .with("retry", row.getBoolean("retry"));
     }
 }

@@ -1,20 +1,13 @@
 package dev.corrosion.console;
 
 import java.util.LinkedHashMap;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** JSON object in the making. */
-final class Fields {
-
-    private final Map<String, @Nullable Object> values = new LinkedHashMap<>();
+final class Fields extends LinkedHashMap<String, @Nullable Object> {
 
     Fields with(String name, @Nullable Object value) {
-        values.put(name, value);
+        put(name, value);
         return this;
-    }
-
-    Map<String, @Nullable Object> map() {
-        return values;
     }
 }

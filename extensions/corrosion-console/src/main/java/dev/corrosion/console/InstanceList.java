@@ -7,7 +7,6 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** {@code instances}: instances in the order of their IDs, each with the reason why it is not called. */
@@ -35,7 +34,7 @@ record InstanceList(Database database) {
 
     /** Parameters: {@code after} an ID, {@code service}, {@code node} by its ID, {@code only=out}, {@code text}. */
     Fields answer(Call call) {
-        List<Map<String, @Nullable Object>> rows = database.query(
+        List<Fields> rows = database.query(
                 QUERY,
                 InstanceList::view,
                 Page.text(call, "after"),
@@ -46,7 +45,7 @@ record InstanceList(Database database) {
         return Page.ofQuery(rows, row -> String.valueOf(row.get("id")));
     }
 
-    private static Map<String, @Nullable Object> view(ResultSet row) throws SQLException {
+    private static Fields view(ResultSet row) throws SQLException {
         boolean callable = row.getBoolean("callable");
         return new Fields()
                 .with("id", row.getString("instance_id"))
@@ -63,8 +62,7 @@ record InstanceList(Database database) {
                 .with("tags", detail(row.getString("tags")))
                 .with("metadata", detail(row.getString("metadata")))
                 .with("checks", detail(row.getString("checks")))
-                .with("updatedAt", row.getLong("updated_at"))
-                .map();
+                .with("updatedAt", row.getLong("updated_at"));
     }
 
     private static String detail(@Nullable String text) {

@@ -7,7 +7,6 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -64,7 +63,7 @@ final class KeyCursor {
     }
 
     /** Returns the function that encodes these fields of a row, as texts. */
-    static Function<Map<String, Object>, String> of(String... fields) {
+    static Function<Fields, String> of(String... fields) {
         return row -> encode(Stream.of(fields)
                 .<Object>map(field -> String.valueOf(row.get(field)))
                 .toList());

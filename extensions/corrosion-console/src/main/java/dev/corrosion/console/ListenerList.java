@@ -46,8 +46,7 @@ final class ListenerList {
                 .with("name", listener.name())
                 .with("instances", running.getOrDefault(listener.name(), 0L))
                 .with("handled", listener.handled())
-                .with("failed", listener.failed())
-                .map());
+                .with("failed", listener.failed()));
     }
 
     /** Parameter: {@code listener}. */
@@ -58,8 +57,7 @@ final class ListenerList {
                 .toList();
         return Page.of(found, call, run -> new Fields()
                 .with("node", run.node())
-                .with("since", run.since())
-                .map());
+                .with("since", run.since()));
     }
 
     private List<Listener> count() {

@@ -12,12 +12,10 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /** {@code members}: all nodes of the cluster including this one, those that do not answer first. */
 record MemberList(Corrosion corrosion, Supplier<NodeStatus> source) {
@@ -72,7 +70,7 @@ record MemberList(Corrosion corrosion, Supplier<NodeStatus> source) {
         return member.state().name().toLowerCase(Locale.ROOT);
     }
 
-    private static Map<String, @Nullable Object> view(Member member, boolean writable, NodeStatus status) {
+    private static Fields view(Member member, boolean writable, NodeStatus status) {
         NodeActivity.Link link = status.activity().links().get(member.id());
         // The link of a member that does not answer keeps its last measurement.
         Duration roundTrip = link == null || member.state() != Member.State.ALIVE
@@ -90,7 +88,6 @@ record MemberList(Corrosion corrosion, Supplier<NodeStatus> source) {
                 .with("software", member.software())
                 .with("startedAt", member.startedAt().toString())
                 .with("roundTripMillis", roundTrip == null ? null : roundTrip.toNanos() / MILLIS)
-                .with("missing", versions == null ? 0 : versions.missing())
-                .map();
+                .with("missing", versions == null ? 0 : versions.missing());
     }
 }

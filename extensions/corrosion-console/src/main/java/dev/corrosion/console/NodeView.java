@@ -86,26 +86,24 @@ record NodeView(Supplier<NodeStatus> source, Supplier<SyncState> state, ServiceL
         }
     }
 
-    private static List<Map<String, @Nullable Object>> queues(NodeActivity activity) {
+    private static List<Fields> queues(NodeActivity activity) {
         return activity.queues().stream()
                 .map(queue -> new Fields()
                         .with("name", queue.name())
                         .with("length", queue.length())
                         .with("bytes", queue.bytes())
-                        .with("usage", queue.usage())
-                        .map())
+                        .with("usage", queue.usage()))
                 .toList();
     }
 
-    private static List<Map<String, @Nullable Object>> latencies(NodeActivity activity) {
+    private static List<Fields> latencies(NodeActivity activity) {
         return activity.latencies().stream()
                 .map(latency -> new Fields()
                         .with("name", latency.what().description())
                         .with("kind", String.join(", ", latency.what().tags().values()))
                         .with("median", latency.median().toNanos() / MILLIS)
                         .with("p99", latency.p99().toNanos() / MILLIS)
-                        .with("max", latency.max().toNanos() / MILLIS)
-                        .map())
+                        .with("max", latency.max().toNanos() / MILLIS))
                 .toList();
     }
 }

@@ -3,7 +3,6 @@ package dev.corrosion.console;
 import dev.corrosion.http.ApiException;
 import dev.corrosion.http.ApiExtension.Call;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -16,7 +15,7 @@ final class Page {
     private Page() {}
 
     /** Returns the rows from the position in the parameter {@code from}, with the number of all rows. */
-    static <T> Fields of(List<T> all, Call call, Function<T, Map<String, @Nullable Object>> mapping) {
+    static <T> Fields of(List<T> all, Call call, Function<T, Fields> mapping) {
         int from = Math.min(number(call, "from"), all.size());
         int to = Math.min(from + SIZE, all.size());
         return new Fields()

@@ -7,9 +7,7 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /** {@code services}: all services with the number of their instances by standing, those without a callable one first. */
 final class ServiceList {
@@ -66,7 +64,7 @@ final class ServiceList {
         return Page.of(found, call, ServiceList::view);
     }
 
-    private static Map<String, @Nullable Object> view(Service service) {
+    private static Fields view(Service service) {
         return new Fields()
                 .with("namespace", service.namespace())
                 .with("name", service.name())
@@ -75,7 +73,6 @@ final class ServiceList {
                 .with("suspect", service.suspect())
                 .with("kept", service.kept())
                 .with("spare", service.suspect() + service.kept())
-                .with("out", service.out())
-                .map();
+                .with("out", service.out());
     }
 }

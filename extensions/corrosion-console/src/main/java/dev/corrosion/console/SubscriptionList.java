@@ -4,9 +4,7 @@ import dev.corrosion.NodeStatus;
 import dev.corrosion.http.ApiExtension.Call;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /** {@code subscriptions}: the queries that the node keeps up to date, the most expensive first. */
 record SubscriptionList(Supplier<NodeStatus> source) {
@@ -22,7 +20,7 @@ record SubscriptionList(Supplier<NodeStatus> source) {
         return Page.of(all, call, SubscriptionList::view);
     }
 
-    private static Map<String, @Nullable Object> view(NodeStatus.Subscription query) {
+    private static Fields view(NodeStatus.Subscription query) {
         return new Fields()
                 .with("sql", CellText.cut(query.sql().strip()))
                 .with("tables", query.tables())
@@ -30,7 +28,6 @@ record SubscriptionList(Supplier<NodeStatus> source) {
                 .with("tier", query.tier())
                 .with("subscribers", query.subscribers())
                 .with("evaluations", query.evaluations())
-                .with("millis", query.evaluationTime().toNanos() / MILLIS)
-                .map();
+                .with("millis", query.evaluationTime().toNanos() / MILLIS);
     }
 }

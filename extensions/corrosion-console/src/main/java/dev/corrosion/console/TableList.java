@@ -61,14 +61,13 @@ final class TableList {
                 .with("countedAt", counted.at().toString());
     }
 
-    private static Map<String, @Nullable Object> view(TableStatus table, @Nullable Long bytes) {
+    private static Fields view(TableStatus table, @Nullable Long bytes) {
         return new Fields()
                 .with("name", table.name())
                 .with("rows", count(table.rows()))
                 .with("tombstones", count(table.tombstones()))
                 .with("bytes", bytes)
-                .with("note", table.note())
-                .map();
+                .with("note", table.note());
     }
 
     private static @Nullable Long count(OptionalLong count) {
