@@ -35,12 +35,14 @@ public final class Console implements ApiHandler, AutoCloseable {
     /** Limits for the page, which shows a small part of a large result. */
     static final HttpApiLimits LIMITS = new HttpApiLimits(1L << 20, 1, 32, 64, 100_000, Duration.ofSeconds(30));
 
+    /** Sent by browsers: whether the request was caused by the page itself, or by one of another site. */
+    private static final String ORIGIN = "sec-fetch-site";
+
     private static final String DATA = "/api/";
     private static final Pattern OF_DATABASE = Pattern.compile("/databases/([^/]+)(.*)");
 
     private final Corrosion corrosion;
     private final ConsoleOptions options;
-    private final Access access;
     private final PageFiles files;
     private final String database;
     private final List<String> databases;
@@ -58,7 +60,6 @@ public final class Console implements ApiHandler, AutoCloseable {
         this.databases = databases;
         this.corrosion = corrosion;
         this.options = options;
-        this.access = new Access(options);
         this.files = new PageFiles(path);
     }
 
@@ -93,10 +94,24 @@ public final class Console implements ApiHandler, AutoCloseable {
     private Mono<ApiResponse> data(ApiRequest request) {
         HttpApi known = api();
         return switch (request.path()) {
-            case DATA + "query" -> known.handle(access.authorize(request).at(HttpApi.ROOT + "queries"));
-            case DATA + "subscribe" -> known.follow(access.authorize(request));
-            default -> known.handle(access.authorize(request));
+            case DATA + "query" -> known.handle(authorize(request).at(HttpApi.ROOT + "queries"));
+            case DATA + "subscribe" -> known.follow(authorize(request));
+            default -> known.handle(authorize(request));
         };
+    }
+
+    /**
+     * Decides what a client may do. A token comes first, since it may permit more than the authority of the user does.
+     *
+     * @throws ApiException if the request comes from another site
+     */
+    private ConsoleRequest authorize(ApiRequest request) {
+        String origin = request.header(ORIGIN);
+        if (origin != null && !origin.equals("same-origin") && !origin.equals("none")) {
+            throw ApiException.forbidden("the data of the console is only for its own page, not for other sites");
+        }
+        boolean usesToken = !options.tokens().isEmpty() && request.header(ConsoleRequest.TOKEN) != null;
+        return new ConsoleRequest(request, request.path(), usesToken ? null : request.granted());
     }
 
     /** Creates the API with the first request, since most of the time nobody looks at the console. */

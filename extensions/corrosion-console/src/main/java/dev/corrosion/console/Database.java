@@ -39,34 +39,23 @@ final class Database {
      * @throws ApiException if it fails or takes too long
      */
     <T> List<T> query(String sql, PlainSql.Mapping<T> mapping, @Nullable Object... parameters) {
-        try {
-            return run(sql, mapping, parameters);
+        try (Connection connection = connect()) {
+            connection.setReadOnly(true);
+            try (PreparedStatement statement = PlainSql.prepare(connection, sql)) {
+                statement.setQueryTimeout(SECONDS);
+                List<T> result = new ArrayList<>();
+                try (ResultSet rows = PlainSql.bind(statement, parameters).executeQuery()) {
+                    while (rows.next()) {
+                        result.add(mapping.map(rows));
+                    }
+                }
+                return result;
+            }
         } catch (SQLTimeoutException e) {
             throw ApiException.badRequest("no result within " + SECONDS + " s: filter by the primary key or an indexed"
                     + " column, or run the query in the SQL view, which waits longer");
         } catch (SQLException e) {
             throw ApiException.badRequest(String.valueOf(e.getMessage()));
         }
-    }
-
-    /** @throws SQLTimeoutException if the query takes too long */
-    <T> List<T> run(String sql, PlainSql.Mapping<T> mapping, @Nullable Object... parameters) throws SQLException {
-        try (Connection connection = connect()) {
-            connection.setReadOnly(true);
-            try (PreparedStatement statement = PlainSql.prepare(connection, sql)) {
-                statement.setQueryTimeout(SECONDS);
-                return read(PlainSql.bind(statement, parameters), mapping);
-            }
-        }
-    }
-
-    private static <T> List<T> read(PreparedStatement statement, PlainSql.Mapping<T> mapping) throws SQLException {
-        List<T> result = new ArrayList<>();
-        try (ResultSet rows = statement.executeQuery()) {
-            while (rows.next()) {
-                result.add(mapping.map(rows));
-            }
-        }
-        return result;
     }
 }
