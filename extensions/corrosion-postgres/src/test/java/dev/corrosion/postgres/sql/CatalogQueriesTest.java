@@ -62,7 +62,7 @@ class CatalogQueriesTest {
         try (Connection connection = CATALOG.connect(new SessionInfo("ann", "corrosion", 7), new HashMap<>());
                 PreparedStatement statement = connection.prepareStatement(translated.sql())) {
             for (int i = 0; i < translated.parameters().size(); i++) {
-                statement.setString(i + 1, "todos");
+                statement.setObject(i + 1, "todos");
             }
             try (ResultSet rows = statement.executeQuery()) {
                 assertThat(rows.getMetaData().getColumnCount()).isPositive();
