@@ -19,6 +19,7 @@ import io.netty.handler.codec.http.HttpVersion;
 import io.netty.util.AsciiString;
 import io.netty.util.concurrent.Future;
 import java.nio.charset.StandardCharsets;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -53,7 +54,7 @@ final class ServerExchange {
             Connections connections,
             ChannelHandlerContext context,
             HttpRequest request,
-            @Nullable Uploads uploads) {
+            @Nullable Semaphore uploads) {
         this.owner = owner;
         this.connections = connections;
         this.context = context;
@@ -110,7 +111,7 @@ final class ServerExchange {
     void content(HttpContent content) {
         body.received(content);
         if (body.isComplete() && answered) {
-            finish();
+            owner.ended(keepsAlive);
         }
     }
 
@@ -184,16 +185,12 @@ final class ServerExchange {
     private void answered() {
         answered = true;
         if (body.isComplete()) {
-            finish();
+            owner.ended(keepsAlive);
         } else if (http2) {
             Ending.stopUpload(context.channel());
         } else {
             lingering = context.executor().schedule(() -> context.close(), LINGER_MILLIS, TimeUnit.MILLISECONDS);
         }
-    }
-
-    private void finish() {
-        owner.ended(keepsAlive);
     }
 
     /** Aborts the response, so that the client notices that it is incomplete. */

@@ -1,10 +1,10 @@
 package dev.corrosion.postgres.sql;
 
+import dev.corrosion.postgres.sql.routines.Errors;
 import dev.corrosion.postgres.type.PgException;
+import dev.corrosion.postgres.type.TextCodec;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
-import java.nio.charset.StandardCharsets;
 
 /** Escapes in the texts {@code E'..'} and {@code U&'..'}. */
 final class Escapes {
@@ -18,9 +18,7 @@ final class Escapes {
      * @return offset of the next character
      */
     static int read(String sql, int at, StringBuilder out) {
-        if (at >= sql.length()) {
-            throw new PgException("42601", "a quotation mark is not closed");
-        }
+        Errors.require(at < sql.length(), "42601", "a quotation mark is not closed");
         char c = sql.charAt(at);
         switch (c) {
             case 'b' -> out.append('\b');
@@ -80,11 +78,7 @@ final class Escapes {
             bytes.write(Integer.parseInt(sql, start, end, radix));
             at = end;
         }
-        try {
-            out.append(StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes.toByteArray())));
-        } catch (CharacterCodingException e) {
-            throw new PgException("22021", "invalid byte sequence for encoding \"UTF8\"");
-        }
+        out.append(TextCodec.decode(ByteBuffer.wrap(bytes.toByteArray())));
         return at;
     }
 
