@@ -18,6 +18,7 @@ import dev.corrosion.internal.RefusedPort;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -28,8 +29,28 @@ import org.jspecify.annotations.Nullable;
  */
 public sealed interface Operation {
 
-    /** Returns the class of the results. */
-    Class<?> resultType();
+    /** The class of the results of each operation. */
+    Map<Class<? extends Operation>, Class<?>> RESULT_TYPES = Map.ofEntries(
+            Map.entry(Query.class, Rows.class),
+            Map.entry(Write.class, AcknowledgedWrite.class),
+            Map.entry(Await.class, Void.class),
+            Map.entry(Subscribe.class, SubscriptionEvent.class),
+            Map.entry(Live.class, Rows.class),
+            Map.entry(Updates.class, TableUpdate.class),
+            Map.entry(Members.class, MemberList.class),
+            Map.entry(States.class, SyncState.class),
+            Map.entry(RefusedPorts.class, PortList.class),
+            Map.entry(Status.class, NodeStatus.class),
+            Map.entry(Tables.class, TableStatus.class),
+            Map.entry(Command.class, Operations.Started.class),
+            Map.entry(Explain.class, SubscriptionPlan.class),
+            Map.entry(FindSubscription.class, FoundSubscription.class),
+            Map.entry(OnDisconnect.class, Void.class),
+            Map.entry(Backup.class, BackupPart.class));
+
+    default Class<?> resultType() {
+        return Objects.requireNonNull(RESULT_TYPES.get(getClass()));
+    }
 
     /** Returns whether the operation runs until the client ends it, and continues on the next connection. */
     default boolean isEndless() {
@@ -42,98 +63,43 @@ public sealed interface Operation {
     }
 
     /** Rows of a query, in one or several parts. */
-    record Query(Statement statement) implements Operation {
-        @Override
-        public Class<?> resultType() {
-            return Rows.class;
-        }
-    }
+    record Query(Statement statement) implements Operation {}
 
     /**
      * Transaction.
      *
      * @param wanted null to wait for the local commit only
      */
-    record Write(List<Statement> statements, @Nullable Acknowledgement wanted) implements Operation {
-        @Override
-        public Class<?> resultType() {
-            return AcknowledgedWrite.class;
-        }
-    }
+    record Write(List<Statement> statements, @Nullable Acknowledgement wanted) implements Operation {}
 
     /** Ends without a result when the version is applied. */
-    record Await(ActorId actorId, long version, Duration timeout) implements Operation {
-        @Override
-        public Class<?> resultType() {
-            return Void.class;
-        }
-    }
+    record Await(ActorId actorId, long version, Duration timeout) implements Operation {}
 
     /** Endless. */
-    record Subscribe(Statement statement, SubscriptionOptions options) implements Operation {
-        @Override
-        public Class<?> resultType() {
-            return SubscriptionEvent.class;
-        }
-    }
+    record Subscribe(Statement statement, SubscriptionOptions options) implements Operation {}
 
     /** Endless; each result is complete. */
-    record Live(Statement statement) implements Operation {
-        @Override
-        public Class<?> resultType() {
-            return Rows.class;
-        }
-    }
+    record Live(Statement statement) implements Operation {}
 
     /** Endless. */
-    record Updates(String table) implements Operation {
-        @Override
-        public Class<?> resultType() {
-            return TableUpdate.class;
-        }
-    }
+    record Updates(String table) implements Operation {}
 
     /** Endless; each result is complete. */
-    record Members() implements Operation {
-        @Override
-        public Class<?> resultType() {
-            return MemberList.class;
-        }
-    }
+    record Members() implements Operation {}
 
     /** Endless. */
-    record States() implements Operation {
-        @Override
-        public Class<?> resultType() {
-            return SyncState.class;
-        }
-    }
+    record States() implements Operation {}
 
     /** Endless; each result is complete. Agents of release 3269f15c do not support it. */
-    record RefusedPorts() implements Operation {
-        @Override
-        public Class<?> resultType() {
-            return PortList.class;
-        }
-    }
+    record RefusedPorts() implements Operation {}
 
     /** Status of the agent's node. */
-    record Status() implements Operation {
-        @Override
-        public Class<?> resultType() {
-            return NodeStatus.class;
-        }
-    }
+    record Status() implements Operation {}
 
     /** Counts the rows of all tables, or of the named one with its digest. */
     record Tables(@Nullable String name) implements Operation {
         public Tables() {
             this(null);
-        }
-
-        @Override
-        public Class<?> resultType() {
-            return TableStatus.class;
         }
     }
 
@@ -147,28 +113,13 @@ public sealed interface Operation {
             VERIFY,
             COLLECT
         }
-
-        @Override
-        public Class<?> resultType() {
-            return Operations.Started.class;
-        }
     }
 
     /** How a subscription to a query would be kept up to date. */
-    record Explain(Statement statement) implements Operation {
-        @Override
-        public Class<?> resultType() {
-            return SubscriptionPlan.class;
-        }
-    }
+    record Explain(Statement statement) implements Operation {}
 
     /** Query of an earlier subscription. */
-    record FindSubscription(UUID subscription) implements Operation {
-        @Override
-        public Class<?> resultType() {
-            return FoundSubscription.class;
-        }
-    }
+    record FindSubscription(UUID subscription) implements Operation {}
 
     /**
      * Sets the statements that the agent executes when this client is gone without having reset them, in one transaction.
@@ -177,20 +128,10 @@ public sealed interface Operation {
      * @param key identifies them, to replace or reset them later
      * @param statements empty to reset them
      */
-    record OnDisconnect(String key, List<Statement> statements) implements Operation {
-        @Override
-        public Class<?> resultType() {
-            return Void.class;
-        }
-    }
+    record OnDisconnect(String key, List<Statement> statements) implements Operation {}
 
     /** Makes a backup of the agent's database and returns it. */
-    record Backup() implements Operation {
-        @Override
-        public Class<?> resultType() {
-            return BackupPart.class;
-        }
-    }
+    record Backup() implements Operation {}
 
     /**
      * Rows of a result.
