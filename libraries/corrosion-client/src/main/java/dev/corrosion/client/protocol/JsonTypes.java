@@ -17,6 +17,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonGenerator;
@@ -36,13 +37,17 @@ final class JsonTypes {
         text(Instant.class, Instant::toString, Instant::parse);
         text(Path.class, Path::toString, Path::of);
         text(InetSocketAddress.class, AddressText::of, SocketAddresses::parse);
-        KNOWN.put(long.class, new NumberType<>(0L, JsonGenerator::writeNumber, JsonParser::getLongValue));
-        KNOWN.put(Long.class, new NumberType<>(null, JsonGenerator::writeNumber, JsonParser::getLongValue));
-        KNOWN.put(int.class, new NumberType<>(0, JsonGenerator::writeNumber, JsonParser::getIntValue));
-        KNOWN.put(Integer.class, new NumberType<>(null, JsonGenerator::writeNumber, JsonParser::getIntValue));
-        KNOWN.put(boolean.class, new BooleanType());
-        KNOWN.put(double.class, new DoubleType());
-        KNOWN.put(OptionalLong.class, new OptionalLongType());
+        scalar(long.class, 0L, JsonGenerator::writeNumber, JsonParser::getLongValue);
+        scalar(Long.class, null, JsonGenerator::writeNumber, JsonParser::getLongValue);
+        scalar(int.class, 0, JsonGenerator::writeNumber, JsonParser::getIntValue);
+        scalar(Integer.class, null, JsonGenerator::writeNumber, JsonParser::getIntValue);
+        scalar(boolean.class, false, JsonGenerator::writeBoolean, json -> json.currentToken() == JsonToken.VALUE_TRUE);
+        scalar(double.class, Double.NaN, JsonTypes::writeDouble, JsonParser::getDoubleValue);
+        scalar(
+                OptionalLong.class,
+                OptionalLong.empty(),
+                (json, value) -> value.ifPresentOrElse(json::writeNumber, json::writeNull),
+                json -> OptionalLong.of(json.getLongValue()));
         KNOWN.put(Object.class, new SqlValueType());
         KNOWN.put(Row.class, new RowType());
     }
@@ -51,6 +56,20 @@ final class JsonTypes {
 
     private static <T> void text(Class<T> type, Function<T, String> format, Function<String, T> parse) {
         KNOWN.put(type, new TextType<>(format, parse));
+    }
+
+    private static <T> void scalar(
+            Class<T> type, @Nullable T missing, BiConsumer<JsonGenerator, T> writer, Function<JsonParser, T> reader) {
+        KNOWN.put(type, new ScalarType<>(missing, writer, reader));
+    }
+
+    /** NaN is null. */
+    private static void writeDouble(JsonGenerator json, double value) {
+        if (Double.isFinite(value)) {
+            json.writeNumber(value);
+        } else {
+            json.writeNull();
+        }
     }
 
     /** Returns the JSON form of a type. */
@@ -94,89 +113,18 @@ final class JsonTypes {
                 .orElse(null);
     }
 
-    private interface Writer<T> {
-        void write(JsonGenerator json, T value);
-    }
-
-    private record NumberType<T extends Number>(@Nullable T absent, Writer<T> writer, Function<JsonParser, T> reader)
+    private record ScalarType<T>(
+            @Nullable T missing, BiConsumer<JsonGenerator, T> writer, Function<JsonParser, T> reader)
             implements JsonType<T> {
 
         @Override
         public void write(JsonGenerator json, T value, RowColumns columns) {
-            writer.write(json, value);
+            writer.accept(json, value);
         }
 
         @Override
         public T read(JsonParser json, RowColumns columns) {
             return reader.apply(json);
-        }
-
-        @Override
-        public @Nullable T missing() {
-            return absent;
-        }
-    }
-
-    private static final class BooleanType implements JsonType<Boolean> {
-
-        @Override
-        public void write(JsonGenerator json, Boolean value, RowColumns columns) {
-            json.writeBoolean(value);
-        }
-
-        @Override
-        public Boolean read(JsonParser json, RowColumns columns) {
-            return json.currentToken() == JsonToken.VALUE_TRUE;
-        }
-
-        @Override
-        public Boolean missing() {
-            return false;
-        }
-    }
-
-    /** Number; NaN is null. */
-    private static final class DoubleType implements JsonType<Double> {
-
-        @Override
-        public void write(JsonGenerator json, Double value, RowColumns columns) {
-            if (Double.isFinite(value)) {
-                json.writeNumber(value);
-            } else {
-                json.writeNull();
-            }
-        }
-
-        @Override
-        public Double read(JsonParser json, RowColumns columns) {
-            return json.getDoubleValue();
-        }
-
-        @Override
-        public Double missing() {
-            return Double.NaN;
-        }
-    }
-
-    private static final class OptionalLongType implements JsonType<OptionalLong> {
-
-        @Override
-        public void write(JsonGenerator json, OptionalLong value, RowColumns columns) {
-            if (value.isPresent()) {
-                json.writeNumber(value.getAsLong());
-            } else {
-                json.writeNull();
-            }
-        }
-
-        @Override
-        public OptionalLong read(JsonParser json, RowColumns columns) {
-            return OptionalLong.of(json.getLongValue());
-        }
-
-        @Override
-        public OptionalLong missing() {
-            return OptionalLong.empty();
         }
     }
 }
