@@ -19,65 +19,35 @@ final class CollectionTypes {
 
     private CollectionTypes() {}
 
-    private static <E> void writeAll(
-            JsonGenerator json, Collection<? extends @Nullable E> values, JsonType<E> element, RowColumns columns) {
-        json.writeStartArray();
-        for (E value : values) {
-            if (value == null) {
-                json.writeNull();
-            } else {
-                element.write(json, value, columns);
-            }
-        }
-        json.writeEndArray();
-    }
-
-    private static <E> List<@Nullable E> readAll(JsonParser json, JsonType<E> element, RowColumns columns) {
-        if (json.currentToken() != JsonToken.START_ARRAY) {
-            throw new IllegalArgumentException("expected an array, not " + json.currentToken());
-        }
-        List<@Nullable E> values = new ArrayList<>();
-        while (json.nextToken() != JsonToken.END_ARRAY) {
-            values.add(json.currentToken() == JsonToken.VALUE_NULL ? null : element.read(json, columns));
-        }
-        return values;
-    }
-
     /** Array. Elements may be null. */
-    record ListType<E>(JsonType<E> element) implements JsonType<List<@Nullable E>> {
+    record ArrayType<E>(JsonType<E> element, boolean isSet) implements JsonType<Collection<@Nullable E>> {
 
         @Override
-        public void write(JsonGenerator json, List<@Nullable E> value, RowColumns columns) {
-            writeAll(json, value, element, columns);
+        public void write(JsonGenerator json, Collection<@Nullable E> values, RowColumns columns) {
+            json.writeStartArray();
+            for (E value : values) {
+                element.writeNullable(json, value, columns);
+            }
+            json.writeEndArray();
         }
 
         @Override
-        public List<@Nullable E> read(JsonParser json, RowColumns columns) {
-            return Collections.unmodifiableList(readAll(json, element, columns));
+        public Collection<@Nullable E> read(JsonParser json, RowColumns columns) {
+            if (json.currentToken() != JsonToken.START_ARRAY) {
+                throw new IllegalArgumentException("expected an array, not " + json.currentToken());
+            }
+            List<@Nullable E> values = new ArrayList<>();
+            while (json.nextToken() != JsonToken.END_ARRAY) {
+                values.add(json.currentToken() == JsonToken.VALUE_NULL ? null : element.read(json, columns));
+            }
+            return isSet
+                    ? Collections.unmodifiableSet(new LinkedHashSet<>(values))
+                    : Collections.unmodifiableList(values);
         }
 
         @Override
-        public List<@Nullable E> missing() {
-            return List.of();
-        }
-    }
-
-    /** Array of different elements. */
-    record SetType<E>(JsonType<E> element) implements JsonType<Set<@Nullable E>> {
-
-        @Override
-        public void write(JsonGenerator json, Set<@Nullable E> value, RowColumns columns) {
-            writeAll(json, value, element, columns);
-        }
-
-        @Override
-        public Set<@Nullable E> read(JsonParser json, RowColumns columns) {
-            return Collections.unmodifiableSet(new LinkedHashSet<>(readAll(json, element, columns)));
-        }
-
-        @Override
-        public Set<@Nullable E> missing() {
-            return Set.of();
+        public Collection<@Nullable E> missing() {
+            return isSet ? Set.of() : List.of();
         }
     }
 
@@ -89,11 +59,7 @@ final class CollectionTypes {
             json.writeStartObject();
             value.forEach((name, item) -> {
                 json.writeName(key.format().apply(name));
-                if (item == null) {
-                    json.writeNull();
-                } else {
-                    element.write(json, item, columns);
-                }
+                element.writeNullable(json, item, columns);
             });
             json.writeEndObject();
         }
@@ -122,11 +88,7 @@ final class CollectionTypes {
 
         @Override
         public void write(JsonGenerator json, Optional<E> value, RowColumns columns) {
-            if (value.isPresent()) {
-                element.write(json, value.get(), columns);
-            } else {
-                json.writeNull();
-            }
+            element.writeNullable(json, value.orElse(null), columns);
         }
 
         @Override

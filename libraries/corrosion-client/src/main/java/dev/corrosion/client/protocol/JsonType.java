@@ -14,6 +14,14 @@ interface JsonType<T> {
     /** Writes a value. */
     void write(JsonGenerator json, T value, RowColumns columns);
 
+    default void writeNullable(JsonGenerator json, @Nullable T value, RowColumns columns) {
+        if (value == null) {
+            json.writeNull();
+        } else {
+            write(json, value, columns);
+        }
+    }
+
     /**
      * Reads a value whose first token is the parser's current one, up to its last token. Not called for null.
      *

@@ -87,10 +87,8 @@ final class JsonTypes {
         if (type instanceof ParameterizedType generic) {
             Type[] arguments = generic.getActualTypeArguments();
             Type raw = generic.getRawType();
-            if (raw == List.class) {
-                return new CollectionTypes.ListType<>(of(arguments[0]));
-            } else if (raw == Set.class) {
-                return new CollectionTypes.SetType<>(of(arguments[0]));
+            if (raw == List.class || raw == Set.class) {
+                return new CollectionTypes.ArrayType<>(of(arguments[0]), raw == Set.class);
             } else if (raw == Optional.class) {
                 return new CollectionTypes.OptionalType<>(of(arguments[0]));
             } else if (raw == Map.class) {

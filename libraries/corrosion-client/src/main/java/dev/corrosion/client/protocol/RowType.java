@@ -31,12 +31,7 @@ final class RowType implements JsonType<Row> {
         }
         json.writeArrayPropertyStart("values");
         for (int i = 0; i < row.columns().size(); i++) {
-            Object value = row.get(i);
-            if (value == null) {
-                json.writeNull();
-            } else {
-                cells.write(json, value, columns);
-            }
+            cells.writeNullable(json, row.get(i), columns);
         }
         json.writeEndArray();
         if (columns.takesDecimals()) {
