@@ -24,6 +24,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
@@ -66,9 +67,9 @@ final class AgentConnection implements AutoCloseable {
         this.in = new LineReader(SlicedIo.input(socket.getInputStream()));
         lastSentNanos = System.nanoTime();
         socket.getOutputStream().write(SessionCodec.encode(new ClientMessage.Hello(client, name)));
-        First first = new First();
-        in.next((bytes, offset, length) -> SessionCodec.decode(bytes, offset, length, first));
-        if (first.message instanceof AgentMessage.Welcome received) {
+        AtomicReference<AgentMessage> first = new AtomicReference<>();
+        in.next((bytes, offset, length) -> SessionCodec.decode(bytes, offset, length, first::set));
+        if (first.get() instanceof AgentMessage.Welcome received) {
             this.welcome = received;
         } else {
             throw new IOException("agent " + agent + " did not begin the session");
@@ -76,25 +77,6 @@ final class AgentConnection implements AutoCloseable {
         socket.setSoTimeout(SILENCE_MILLIS);
         this.outbox = new Outbox(SlicedIo.output(socket.getOutputStream()), this::close);
         outbox.start();
-    }
-
-    /** Receives the first message. */
-    private static final class First implements SessionCodec.Receiver {
-
-        private @Nullable AgentMessage message;
-
-        @Override
-        public void message(AgentMessage received) {
-            message = received;
-        }
-
-        @Override
-        public void result(long id, Object result) {}
-
-        @Override
-        public SessionCodec.@Nullable ResultReader reader(long id) {
-            return null;
-        }
     }
 
     /**

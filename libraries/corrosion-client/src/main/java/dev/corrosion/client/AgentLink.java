@@ -357,23 +357,11 @@ final class AgentLink implements PositionSupport, AutoCloseable {
     }
 
     private static void send(AgentConnection connection, String key, List<Statement> statements) {
-        connection.call(new Operation.OnDisconnect(key, statements), 0, new LoggedFailure());
-    }
-
-    private static final class LoggedFailure implements RunningCall.Results {
-
-        @Override
-        public void next(Object result) {}
-
-        @Override
-        public void end() {}
-
-        @Override
-        public void failed(RuntimeException error) {
+        connection.call(new Operation.OnDisconnect(key, statements), 0, error -> {
             if (!(error instanceof DisconnectedException)) {
                 log.warn("The agent will not clean up if this process is killed: {}", error.getMessage());
             }
-        }
+        });
     }
 
     @Override

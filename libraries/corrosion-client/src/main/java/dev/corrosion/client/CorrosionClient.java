@@ -247,9 +247,6 @@ public final class CorrosionClient implements Corrosion, NodeInternals.Provider 
         }
 
         @Override
-        public void end() {}
-
-        @Override
         public void failed(RuntimeException error) {
             refusal = error instanceof DisconnectedException ? null : error;
             result.tryEmitError(error);

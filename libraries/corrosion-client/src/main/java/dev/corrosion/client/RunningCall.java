@@ -19,9 +19,9 @@ final class RunningCall {
     /** Receives results on the thread of the connection, and must not block. */
     interface Results {
 
-        void next(Object result);
+        default void next(Object result) {}
 
-        void end();
+        default void end() {}
 
         void failed(RuntimeException error);
     }

@@ -78,10 +78,12 @@ public final class SessionCodec {
         void message(AgentMessage message);
 
         /** Called for a result. */
-        void result(long id, Object result);
+        default void result(long id, Object result) {}
 
         /** Returns what is needed to read a result, or null if the operation has ended; the result is then skipped. */
-        @Nullable ResultReader reader(long id);
+        default @Nullable ResultReader reader(long id) {
+            return null;
+        }
     }
 
     /**
