@@ -65,7 +65,7 @@ public final class CorrosionDiscovery implements AutoCloseable {
     private final Sinks.Many<InstanceIndex> catalogs = Sinks.many().replay().latest();
     private final List<Consumer<ServiceChangedEvent>> immediateListeners = new CopyOnWriteArrayList<>();
     private final List<Consumer<String>> caches = new CopyOnWriteArrayList<>();
-    private final InstanceListeners listeners = new InstanceListeners(MAX_LISTENERS);
+    private final InstanceListeners listeners = new InstanceListeners();
     private final Disposable subscription;
     private volatile InstanceIndex catalog = InstanceIndex.EMPTY;
     private volatile boolean loaded;

@@ -1,5 +1,7 @@
 package dev.corrosion.discovery;
 
+import static dev.corrosion.discovery.CorrosionDiscovery.MAX_LISTENERS;
+
 import dev.corrosion.discovery.CorrosionDiscovery.Listening;
 import dev.corrosion.internal.Pool;
 import java.util.List;
@@ -18,21 +20,16 @@ final class InstanceListeners {
 
     private static final Logger log = LoggerFactory.getLogger(InstanceListeners.class);
 
-    private final int maxListeners;
     private final Disposable.Composite subscriptions = Disposables.composite();
-
-    InstanceListeners(int maxListeners) {
-        this.maxListeners = maxListeners;
-    }
 
     synchronized Listening add(
             String serviceId, Flux<List<ServiceInstance>> instances, Consumer<List<ServiceInstance>> listener) {
         if (subscriptions.isDisposed()) {
             throw new IllegalStateException("The service catalogue is closed");
         }
-        if (subscriptions.size() >= maxListeners) {
+        if (subscriptions.size() >= MAX_LISTENERS) {
             throw new IllegalStateException(
-                    "There are already " + maxListeners + " listeners, the maximum; close those that are not needed");
+                    "There are already " + MAX_LISTENERS + " listeners, the maximum; close those that are not needed");
         }
         // Unlike Pool.scheduler, this one does not interrupt a running call when the subscription ends.
         Scheduler thread = Schedulers.fromExecutor(new Pool("corrosion-discovery-" + serviceId, 1, Integer.MAX_VALUE));

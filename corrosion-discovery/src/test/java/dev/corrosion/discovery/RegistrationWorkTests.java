@@ -10,15 +10,14 @@ import dev.corrosion.discovery.catalog.LiveCatalog;
 import dev.corrosion.discovery.foreign.ForeignRegistry;
 import dev.corrosion.discovery.foreign.ForeignService;
 import dev.corrosion.discovery.foreign.LocalService;
+import dev.corrosion.discovery.foreign.TestRegistries;
 import dev.corrosion.spring.LiveStreams;
 import java.nio.file.Path;
-import java.time.Clock;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
@@ -44,8 +43,7 @@ class RegistrationWorkTests {
                 CorrosionDiscovery discovery =
                         new CorrosionDiscovery(node, new LiveStreams(), DiscoveryOptions.DEFAULT, catalog)) {
             Corrosion counted = counting(node);
-            ForeignRegistry registry =
-                    new ForeignRegistry(counted, VirtualTimeScheduler.create(), Clock.systemUTC(), new Random(1));
+            ForeignRegistry registry = TestRegistries.on(counted, VirtualTimeScheduler.create());
             registry.start();
             register(registry, catalog, "first");
             Mockito.clearInvocations(counted);
@@ -78,7 +76,7 @@ class RegistrationWorkTests {
             // Otherwise the thread of subscriptions would run some of the scheduler's tasks.
             Mockito.doReturn(Flux.never()).when(counted).updates(Mockito.anyString());
             VirtualTimeScheduler time = VirtualTimeScheduler.create();
-            ForeignRegistry registry = new ForeignRegistry(counted, time, Clock.systemUTC(), new Random(1));
+            ForeignRegistry registry = TestRegistries.on(counted, time);
             Consumer<String> register =
                     id -> registry.local().register(new LocalService(service(id), false, "", ""), true);
             LongSupplier rows =

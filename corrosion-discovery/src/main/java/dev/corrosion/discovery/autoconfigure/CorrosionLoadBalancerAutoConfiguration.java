@@ -6,6 +6,7 @@ import dev.corrosion.discovery.loadbalancer.InstanceCacheManager;
 import dev.corrosion.discovery.loadbalancer.LoadBalancerCacheRefresher;
 import dev.corrosion.discovery.loadbalancer.OtherClients;
 import dev.corrosion.discovery.loadbalancer.SnapshotSuppliers;
+import dev.corrosion.internal.Pool;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.SmartInitializingSingleton;
@@ -59,7 +60,8 @@ public final class CorrosionLoadBalancerAutoConfiguration {
                 () -> clients.stream()
                         .flatMap(factory -> factory.getContextNames().stream())
                         .filter(suppliers::mayUseCache)
-                        .toList());
+                        .toList(),
+                Pool.elastic());
     }
 
     /** Sets the zone for the zone-preference configuration, unless Spring Cloud's own property is set. */

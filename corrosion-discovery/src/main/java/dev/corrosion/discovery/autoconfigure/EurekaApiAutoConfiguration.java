@@ -3,6 +3,7 @@ package dev.corrosion.discovery.autoconfigure;
 import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.discovery.catalog.LiveCatalog;
+import dev.corrosion.discovery.catalog.SteadyClock;
 import dev.corrosion.discovery.eureka.EurekaApi;
 import dev.corrosion.http.ApiExtension;
 import dev.corrosion.spring.CorrosionDatabases;
@@ -50,7 +51,8 @@ public final class EurekaApiAutoConfiguration {
                 seeds.stream().anyMatch(seed -> !seed.isBlank()),
                 properties.bridgeUrls().stream()
                         .map(EurekaApiAutoConfiguration::url)
-                        .toList());
+                        .toList(),
+                SteadyClock.start());
     }
 
     /** Does not repeat the text, which may contain a password. */

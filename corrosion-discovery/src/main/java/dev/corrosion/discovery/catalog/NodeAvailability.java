@@ -91,9 +91,7 @@ public record NodeAvailability(Map<String, Node> byId, Standing unknownNodes) {
     }
 
     private static String address(Row member) {
-        return member.columns().contains("host")
-                ? member.get("host") + " " + member.get("port")
-                : Columns.text(member, "id");
+        return member.get("host") + " " + member.get("port");
     }
 
     private static int countLostWithin(long since, long[] downSince) {

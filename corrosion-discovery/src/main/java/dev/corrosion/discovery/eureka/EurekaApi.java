@@ -7,7 +7,6 @@ import dev.corrosion.WriteResult;
 import dev.corrosion.discovery.catalog.Catalog;
 import dev.corrosion.discovery.catalog.LiveCatalog;
 import dev.corrosion.discovery.catalog.RepeatedTask;
-import dev.corrosion.discovery.catalog.SteadyClock;
 import dev.corrosion.http.ApiExtension;
 import dev.corrosion.http.ApiResponse;
 import dev.corrosion.internal.Pool;
@@ -66,13 +65,9 @@ public final class EurekaApi implements ApiExtension, NodeFollower {
      *
      * @param hasSeeds whether the node expects other members
      * @param bridgeUrls Eureka servers with which to exchange instances; empty for none
+     * @param clock measures durations, so it must be steady
      */
     public EurekaApi(
-            Corrosion corrosion, LiveCatalog catalog, String namespace, boolean hasSeeds, List<URI> bridgeUrls) {
-        this(corrosion, catalog, namespace, hasSeeds, bridgeUrls, SteadyClock.start());
-    }
-
-    EurekaApi(
             Corrosion corrosion,
             LiveCatalog catalog,
             String namespace,

@@ -12,7 +12,6 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
-import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import reactor.core.Disposable;
 import reactor.core.Disposables;
@@ -54,17 +53,8 @@ public final class ForeignRegistry implements NodeFollower {
                 Clock.systemUTC());
     }
 
-    /** @param scheduler runs timers and writes; not disposed by this registry */
-    public ForeignRegistry(Corrosion corrosion, Scheduler scheduler, Clock clock, RandomGenerator random) {
-        this(corrosion, new CheckExecutor(), scheduler, clock, random);
-    }
-
-    ForeignRegistry(
-            Corrosion corrosion, CheckExecutor executor, Scheduler scheduler, Clock clock, RandomGenerator random) {
-        this(corrosion, new RunningChecks(executor, scheduler, clock, random), scheduler, clock);
-    }
-
-    private ForeignRegistry(Corrosion corrosion, RunningChecks checks, Scheduler writes, Clock clock) {
+    /** @param writes not disposed by this registry */
+    ForeignRegistry(Corrosion corrosion, RunningChecks checks, Scheduler writes, Clock clock) {
         this.corrosion = corrosion;
         this.table = new ForeignServiceTable(corrosion, CatalogTables.API, clock);
         this.writes = writes;

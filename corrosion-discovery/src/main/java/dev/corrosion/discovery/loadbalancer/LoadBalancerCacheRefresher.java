@@ -4,7 +4,6 @@ import static org.springframework.cloud.loadbalancer.core.CachingServiceInstance
 
 import dev.corrosion.discovery.CorrosionDiscovery;
 import dev.corrosion.discovery.catalog.ServiceName;
-import dev.corrosion.internal.Pool;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -64,16 +63,9 @@ public final class LoadBalancerCacheRefresher implements SmartLifecycle {
      * @param caches provides the cache manager, if caching is enabled; called at each change
      * @param isOnlyProvider returns whether no other discovery client has instances of a service
      * @param clients returns the service names of the load-balanced clients that may read the cache
+     * @param scheduler runs the second refreshes
      */
     public LoadBalancerCacheRefresher(
-            CorrosionDiscovery discovery,
-            ObjectProvider<LoadBalancerCacheManager> caches,
-            Predicate<String> isOnlyProvider,
-            Supplier<? extends Collection<String>> clients) {
-        this(discovery, caches, isOnlyProvider, clients, Pool.elastic());
-    }
-
-    LoadBalancerCacheRefresher(
             CorrosionDiscovery discovery,
             ObjectProvider<LoadBalancerCacheManager> caches,
             Predicate<String> isOnlyProvider,

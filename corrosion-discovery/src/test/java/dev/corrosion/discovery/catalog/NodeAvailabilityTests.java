@@ -11,12 +11,12 @@ import org.junit.jupiter.api.Test;
 /** Rules by which instances of lost nodes are kept or excluded, with the examples from the documentation. */
 class NodeAvailabilityTests {
 
-    private static final List<String> COLUMNS = List.of("id", "state", "started_at", "since");
+    private static final List<String> COLUMNS = List.of("id", "state", "started_at", "since", "host", "port");
 
     private final List<Row> members = new ArrayList<>();
 
     private void member(String id, String state, long since) {
-        members.add(Row.of(COLUMNS, id, state, 0L, since));
+        members.add(Row.of(COLUMNS, id, state, 0L, since, id, 1L));
     }
 
     private Standing standing(String id) {

@@ -360,7 +360,8 @@ class ForeignRegistryTests {
                 return CompletableFuture.completedFuture(new Result(checkResult, "answered " + checkResult));
             }
         };
-        ForeignRegistry made = new ForeignRegistry(node, prober, time, clock, new Random(1));
+        ForeignRegistry made =
+                new ForeignRegistry(node, new RunningChecks(prober, time, clock, new Random(1)), time, clock);
         made.start();
         return made;
     }
