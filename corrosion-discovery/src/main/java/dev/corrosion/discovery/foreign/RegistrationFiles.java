@@ -204,15 +204,23 @@ final class RegistrationFiles {
         byte[] line = line(json);
         long known = end;
         closed = false;
-        change(folder -> {
-            long at = known > 0
-                            && known + line.length
-                                    < folder.resolve(LOG).toFile().length()
+        end = 0;
+        if (directory == null) {
+            return;
+        }
+        Path file = directory.resolve(LOG);
+        try {
+            long at = known > 0 && known + line.length < file.toFile().length()
                     ? known
-                    : compact(folder, line.length);
-            write(folder.resolve(LOG), at, line);
+                    : compact(directory, line.length);
+            write(file, at, line);
             end = at + line.length;
-        });
+        } catch (IOException e) {
+            throw new CorrosionException(
+                    "Cannot write the registrations in " + directory + "; check its permissions and the free space: "
+                            + e,
+                    e);
+        }
     }
 
     /** Replaces the log and deletes the files for the node and the instances. Returns the position of the next line. */
@@ -221,7 +229,7 @@ final class RegistrationFiles {
         services.forEach(service -> lines.writeBytes(line(json(service))));
         lines.writeBytes(line(json(Objects.requireNonNull(owner))));
         FileMode.createPrivateDirectory(folder);
-        replace(folder, LOG, Arrays.copyOf(lines.toByteArray(), 2 * lines.size() + room + MIN_ROOM));
+        replaceLog(folder, Arrays.copyOf(lines.toByteArray(), 2 * lines.size() + room + MIN_ROOM));
         if (Files.deleteIfExists(folder.resolve(NODE))) {
             Directories.flush(folder); // it would vouch for files that are gone
         }
@@ -260,24 +268,6 @@ final class RegistrationFiles {
         return sum.getValue();
     }
 
-    private interface Change {
-        void apply(Path folder) throws IOException;
-    }
-
-    private void change(Change change) {
-        end = 0;
-        try {
-            if (directory != null) {
-                change.apply(directory);
-            }
-        } catch (IOException e) {
-            throw new CorrosionException(
-                    "Cannot write the registrations in " + directory + "; check its permissions and the free space: "
-                            + e,
-                    e);
-        }
-    }
-
     /** Returns when the bytes are on disk. An interrupt would close a channel. */
     private static void write(Path file, long position, byte[] bytes) throws IOException {
         try (RandomAccessFile out = new RandomAccessFile(file.toFile(), "rwd")) {
@@ -286,11 +276,11 @@ final class RegistrationFiles {
         }
     }
 
-    private static void replace(Path folder, String name, byte[] content) throws IOException {
+    private static void replaceLog(Path folder, byte[] content) throws IOException {
         Path temporary = folder.resolve(TEMPORARY);
         Files.deleteIfExists(temporary);
         FileMode.createPrivate(temporary); // headers of checks may be secret
         write(temporary, 0, content);
-        Directories.move(temporary, folder.resolve(name), StandardCopyOption.ATOMIC_MOVE);
+        Directories.move(temporary, folder.resolve(LOG), StandardCopyOption.ATOMIC_MOVE);
     }
 }
