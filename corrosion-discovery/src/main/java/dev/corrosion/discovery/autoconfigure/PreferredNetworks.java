@@ -2,7 +2,6 @@ package dev.corrosion.discovery.autoconfigure;
 
 import dev.corrosion.IpNetwork;
 import java.util.List;
-import java.util.Objects;
 import java.util.function.Function;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
@@ -27,10 +26,8 @@ record PreferredNetworks(String property, List<String> values) {
         return ofCluster
                 ? new PreferredNetworks(
                         CLUSTER + "network",
-                        Objects.requireNonNullElse(
-                                binder.bind(CLUSTER + "network", Bindable.listOf(String.class))
-                                        .orElse(null),
-                                List.of()))
+                        binder.bind(CLUSTER + "network", Bindable.listOf(String.class))
+                                .orElseGet(List::of))
                 : new PreferredNetworks("corrosion.discovery.preferred-networks", properties.preferredNetworks());
     }
 

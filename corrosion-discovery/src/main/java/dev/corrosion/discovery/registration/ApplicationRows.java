@@ -455,7 +455,7 @@ final class ApplicationRows {
                 .set("started_at", started)
                 .set("host", host.get())
                 .set("addresses", JSON.writeToString(addresses.get()))
-                .set("cluster_address", clusterAddress(node));
+                .set("cluster_address", AddressText.of(node.address()));
     }
 
     private WantedRow machineRow(NodeStatus node) {
@@ -470,10 +470,5 @@ final class ApplicationRows {
 
     private static long startedMillis(NodeStatus status) {
         return status.startedAt().toEpochMilli();
-    }
-
-    private static String clusterAddress(NodeStatus status) {
-        return AddressText.bracketed(status.address().getHostString()) + ":"
-                + status.address().getPort();
     }
 }

@@ -1,7 +1,6 @@
 package dev.corrosion.discovery.registration;
 
 import dev.corrosion.Internal;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -17,30 +16,26 @@ public final class RegistrationCallbacks {
 
     private static final Logger log = LoggerFactory.getLogger(RegistrationCallbacks.class);
 
-    private final List<RegistrationLifecycle<? super CorrosionRegistration>> serviceCallbacks;
-    private final List<RegistrationManagementLifecycle<? super CorrosionRegistration>> managementCallbacks;
+    private final List<RegistrationLifecycle<? super CorrosionRegistration>> beans;
 
     /**
      * Creates the callbacks. Beans that implement {@link RegistrationManagementLifecycle} are also called for the
      * management server.
      */
     public RegistrationCallbacks(List<RegistrationLifecycle<? super CorrosionRegistration>> beans) {
-        this.serviceCallbacks = List.copyOf(beans);
-        List<RegistrationManagementLifecycle<? super CorrosionRegistration>> management = new ArrayList<>();
-        for (RegistrationLifecycle<? super CorrosionRegistration> bean : beans) {
-            if (bean instanceof RegistrationManagementLifecycle<? super CorrosionRegistration> managementCallback) {
-                management.add(managementCallback);
-            }
-        }
-        this.managementCallbacks = List.copyOf(management);
+        this.beans = List.copyOf(beans);
     }
 
     void ofService(Consumer<RegistrationLifecycle<? super CorrosionRegistration>> call) {
-        serviceCallbacks.forEach(call);
+        beans.forEach(call);
     }
 
     void ofManagement(Consumer<RegistrationManagementLifecycle<? super CorrosionRegistration>> call) {
-        managementCallbacks.forEach(call);
+        for (RegistrationLifecycle<? super CorrosionRegistration> bean : beans) {
+            if (bean instanceof RegistrationManagementLifecycle<? super CorrosionRegistration> management) {
+                call.accept(management);
+            }
+        }
     }
 
     /** Logs exceptions, since they must not prevent the shutdown. */

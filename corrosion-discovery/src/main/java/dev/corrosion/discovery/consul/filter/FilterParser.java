@@ -91,11 +91,7 @@ public final class FilterParser {
     }
 
     private FilterComparison parseComparison() {
-        Token first = tokens.get(index++);
-        if (first.kind() == Kind.SYMBOL || first.kind() == Kind.END) {
-            index--;
-            throw unexpected("a field such as Service.Tags");
-        }
+        Token first = operand("a field such as Service.Tags");
         FilterComparison comparison = comparison(first);
         if (comparisons.size() >= MAX_COMPARISONS) {
             throw syntaxError("more than " + MAX_COMPARISONS + " comparisons", first.position());
@@ -137,12 +133,14 @@ public final class FilterParser {
     }
 
     private String value() {
-        Token token = tokens.get(index++);
-        if (token.kind() == Kind.SYMBOL || token.kind() == Kind.END) {
-            index--;
-            throw unexpected("a value");
+        return operand("a value").text();
+    }
+
+    private Token operand(String expected) {
+        if (peek().kind() == Kind.SYMBOL || peek().kind() == Kind.END) {
+            throw unexpected(expected);
         }
-        return token.text();
+        return tokens.get(index++);
     }
 
     /** Estimates the size of a pattern from above. RE2/J unrolls nested repetitions, until the heap is full if need be. */
