@@ -12,7 +12,6 @@ import dev.corrosion.discovery.writer.Table;
 import dev.corrosion.discovery.writer.WantedRow;
 import dev.corrosion.internal.ModuleSql;
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.List;
 
 /**
@@ -35,7 +34,6 @@ final class Agents {
 
     private final Corrosion corrosion;
     private final String key;
-    private final InstantSource clock;
 
     /**
      * The agents at one moment.
@@ -54,16 +52,15 @@ final class Agents {
         }
     }
 
-    /** @param clock the wall clock, since nodes compare its times */
-    Agents(Corrosion corrosion, String namespace, InstantSource clock) {
+    /** Uses the wall clock, since nodes compare its times. */
+    Agents(Corrosion corrosion, String namespace) {
         this.corrosion = corrosion;
         this.key = "eureka-api:" + namespace;
-        this.clock = clock;
     }
 
     View read() {
         String self = corrosion.actorId().toString();
-        long now = clock.millis();
+        long now = System.currentTimeMillis();
         List<Row> rows = ModuleSql.query(
                 corrosion,
                 Statement.of(
@@ -90,7 +87,7 @@ final class Agents {
         String self = node.actorId().toString();
         String host = node.address().getHostString();
         int port = node.address().getPort();
-        long now = clock.millis();
+        long now = System.currentTimeMillis();
         WantedRow announcement = WantedRow.check(key, self)
                 .set("node_id", self)
                 .set("kind", CatalogTables.EUREKA_AGENT)

@@ -8,7 +8,6 @@ import dev.corrosion.discovery.eureka.Registration.State;
 import dev.corrosion.discovery.writer.CatalogWrite;
 import dev.corrosion.internal.ModuleSql;
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.List;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -26,15 +25,13 @@ final class Registry {
     private final String namespace;
     private final Leases leases;
     private final Listing listing;
-    private final InstantSource clock;
     private final List<Object> locks = Stream.generate(Object::new).limit(LOCKS).toList();
 
-    Registry(Corrosion corrosion, String namespace, Leases leases, Listing listing, InstantSource clock) {
+    Registry(Corrosion corrosion, String namespace, Leases leases, Listing listing) {
         this.listing = listing;
         this.corrosion = corrosion;
         this.namespace = namespace;
         this.leases = leases;
-        this.clock = clock;
     }
 
     String self() {
@@ -103,7 +100,7 @@ final class Registry {
                     || !row.instance().equals(instance)
                     || row.origin() != origin
                     || row.state() != State.INTACT) {
-                long now = clock.millis();
+                long now = System.currentTimeMillis();
                 long registered = row == null ? now : row.registered();
                 long updated = row == null ? now : Math.max(now, row.updated() + 1);
                 Registration own =
