@@ -135,10 +135,7 @@ final class AgentWriteEndpoints {
             case "fail" -> report(id, CheckStatus.CRITICAL, note);
             case "update" -> {
                 JsonObject body = JsonObject.parse(call.text());
-                String unknown = body.unknown(Set.of("Status", "Output"));
-                if (unknown != null) {
-                    throw ApiException.badRequest("Unknown field " + unknown + " in a check update");
-                }
+                body.requireKnown(Set.of("Status", "Output"), "a check update");
                 yield report(id, CheckDefinitionParser.status(body.text("Status", "")), body.text("Output", ""));
             }
             case "register" -> register(JsonObject.parse(call.text()));

@@ -79,10 +79,7 @@ final class CheckDefinitionParser {
             throw new IllegalArgumentException(
                     "Checks with " + unsupported + " are not supported; use TTL, HTTP or TCP");
         }
-        String unknown = fields.unknown(FIELDS);
-        if (unknown != null) {
-            throw new IllegalArgumentException("Unknown field " + unknown + " in a check definition");
-        }
+        fields.requireKnown(FIELDS, "a check definition");
         requireDefaultPartition(fields);
         int failures = fields.number("FailuresBeforeCritical", 0);
         return new ServiceCheck(

@@ -53,17 +53,14 @@ final class JsonObject {
         }
     }
 
-    /**
-     * Returns the first field that is not in the given set, or null if there is none. Ignores fields with empty values,
-     * which clients send too.
-     */
-    @Nullable String unknown(Set<String> known) {
+    /** Refuses the first field that is not in the given set. Ignores fields with empty values, which clients send too. */
+    void requireKnown(Set<String> known, String subject) {
         Set<String> keys = known.stream().map(JsonObject::key).collect(Collectors.toSet());
-        return originalNames.entrySet().stream()
-                .filter(entry -> !isEmpty(entry.getValue()) && !keys.contains(key(entry.getKey())))
-                .map(Map.Entry::getKey)
-                .findFirst()
-                .orElse(null);
+        originalNames.forEach((name, value) -> {
+            if (!isEmpty(value) && !keys.contains(key(name))) {
+                throw new IllegalArgumentException("Unknown field " + name + " in " + subject);
+            }
+        });
     }
 
     /** Returns the first of some fields whose value is not empty, or null if there is none. */

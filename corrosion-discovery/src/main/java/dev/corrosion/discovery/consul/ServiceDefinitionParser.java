@@ -67,10 +67,7 @@ final class ServiceDefinitionParser {
             throw new IllegalArgumentException(
                     "Services with " + unsupported + " are not supported; register an Address and a Port without it");
         }
-        String unknown = body.unknown(FIELDS);
-        if (unknown != null) {
-            throw new IllegalArgumentException("Unknown field " + unknown + " in a service definition");
-        }
+        body.requireKnown(FIELDS, "a service definition");
         CheckDefinitionParser.requireDefaultPartition(body);
         String id = local.registeredId(body.text("ID", name));
         if (!StandardCharsets.UTF_8.newEncoder().canEncode(id)) {
