@@ -82,4 +82,9 @@ public final class Columns {
     public static long number(Row row, String column) {
         return row.get(column) instanceof Long number ? number : 0;
     }
+
+    /** Replaces halves of surrogate pairs. The database cannot keep them, so their row would differ after each write. */
+    public static String stored(String text) {
+        return new String(text.getBytes(StandardCharsets.UTF_8), StandardCharsets.UTF_8);
+    }
 }

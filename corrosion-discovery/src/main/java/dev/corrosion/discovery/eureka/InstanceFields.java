@@ -1,16 +1,15 @@
 package dev.corrosion.discovery.eureka;
 
+import dev.corrosion.discovery.catalog.Columns;
 import dev.corrosion.discovery.eureka.Instance.DataCenter;
 import dev.corrosion.discovery.eureka.Instance.Status;
 import dev.corrosion.discovery.foreign.ForeignService;
-import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
 
 /** Converts between an instance and the fields of its document, which both {@linkplain Format formats} read and write. */
 final class InstanceFields {
@@ -185,7 +184,7 @@ final class InstanceFields {
         Map<String, String> metadata = new HashMap<>();
         fields.forEach((key, value) -> {
             if (value != null && !"@class".equals(key)) {
-                metadata.put(stored(key), text(fields, String.valueOf(key)));
+                metadata.put(Columns.stored(Objects.toString(key, "")), text(fields, String.valueOf(key)));
             }
         });
         return Map.copyOf(metadata);
@@ -232,12 +231,7 @@ final class InstanceFields {
         if (value instanceof Map || value instanceof List) {
             throw new IllegalArgumentException("Field " + field + " must be a text");
         }
-        return stored(value);
-    }
-
-    /** Replaces halves of surrogate pairs, as the database would. */
-    private static String stored(@Nullable Object value) {
-        return new String(Objects.toString(value, "").getBytes(StandardCharsets.UTF_8), StandardCharsets.UTF_8);
+        return Columns.stored(Objects.toString(value, ""));
     }
 
     /** Returns a nested object; an empty one if it is missing, or is an empty element of XML. */

@@ -1,5 +1,7 @@
 package dev.corrosion.discovery.foreign;
 
+import static dev.corrosion.discovery.catalog.Columns.stored;
+
 import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.Row;
@@ -13,7 +15,6 @@ import dev.corrosion.discovery.writer.CatalogWrite;
 import dev.corrosion.discovery.writer.Table;
 import dev.corrosion.discovery.writer.WantedRow;
 import dev.corrosion.internal.ModuleSql;
-import java.nio.charset.StandardCharsets;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -160,11 +161,6 @@ final class ForeignServiceTable {
     private WantedRow owned(WantedRow row, Map<String, Object> columns) {
         columns.forEach((column, value) -> row.set(column, value instanceof String text ? stored(text) : value));
         return row.set("node_id", nodeId()).setOnWrite("updated_at", clock.millis());
-    }
-
-    /** Replaces halves of surrogate pairs. The database cannot keep them, so their row would differ after each write. */
-    private static String stored(String text) {
-        return new String(text.getBytes(StandardCharsets.UTF_8), StandardCharsets.UTF_8);
     }
 
     /** Adds the deletion of an instance to a transaction, unless it has no rows or those of another source. */
