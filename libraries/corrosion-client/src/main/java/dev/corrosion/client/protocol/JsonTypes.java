@@ -1,11 +1,13 @@
 package dev.corrosion.client.protocol;
 
 import dev.corrosion.ActorId;
+import dev.corrosion.IpNetwork;
 import dev.corrosion.Row;
 import dev.corrosion.internal.AddressText;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
 import java.net.InetSocketAddress;
+import java.net.UnknownHostException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -36,7 +38,7 @@ final class JsonTypes {
         text(Duration.class, Duration::toString, Duration::parse);
         text(Instant.class, Instant::toString, Instant::parse);
         text(Path.class, Path::toString, Path::of);
-        text(InetSocketAddress.class, AddressText::of, SocketAddresses::parse);
+        text(InetSocketAddress.class, AddressText::of, JsonTypes::parseAddress);
         scalar(long.class, 0L, JsonGenerator::writeNumber, JsonParser::getLongValue);
         scalar(Long.class, null, JsonGenerator::writeNumber, JsonParser::getLongValue);
         scalar(int.class, 0, JsonGenerator::writeNumber, JsonParser::getIntValue);
@@ -61,6 +63,18 @@ final class JsonTypes {
     private static <T> void scalar(
             Class<T> type, @Nullable T missing, BiConsumer<JsonGenerator, T> writer, Function<JsonParser, T> reader) {
         KNOWN.put(type, new ScalarType<>(missing, writer, reader));
+    }
+
+    /** Parses {@code host:port} or {@code [ipv6]:port}. Names are not resolved. */
+    private static InetSocketAddress parseAddress(String text) {
+        int colon = text.lastIndexOf(':');
+        String host = text.substring(0, colon).replaceAll("^\\[|]$", "");
+        int port = Integer.parseInt(text.substring(colon + 1));
+        try {
+            return new InetSocketAddress(IpNetwork.literal(host), port);
+        } catch (UnknownHostException e) {
+            return InetSocketAddress.createUnresolved(host, port);
+        }
     }
 
     /** NaN is null. */
