@@ -7,7 +7,6 @@ import dev.corrosion.WriteResult;
 import dev.corrosion.discovery.catalog.Catalog;
 import dev.corrosion.discovery.catalog.LiveCatalog;
 import dev.corrosion.discovery.catalog.RepeatedTask;
-import dev.corrosion.discovery.catalog.SteadyClock;
 import dev.corrosion.http.ApiExtension;
 import dev.corrosion.http.ApiResponse;
 import dev.corrosion.internal.Pool;
@@ -66,13 +65,9 @@ public final class EurekaApi implements ApiExtension, NodeFollower {
      *
      * @param hasSeeds whether the node expects other members
      * @param bridgeUrls Eureka servers with which to exchange instances; empty for none
+     * @param clock measures durations, so it must be steady
      */
     public EurekaApi(
-            Corrosion corrosion, LiveCatalog catalog, String namespace, boolean hasSeeds, List<URI> bridgeUrls) {
-        this(corrosion, catalog, namespace, hasSeeds, bridgeUrls, SteadyClock.start());
-    }
-
-    EurekaApi(
             Corrosion corrosion,
             LiveCatalog catalog,
             String namespace,
@@ -84,15 +79,10 @@ public final class EurekaApi implements ApiExtension, NodeFollower {
         this.listing = new Listing(namespace, clock, Runtime.getRuntime().maxMemory());
         this.readiness = new Readiness(corrosion, listing, hasSeeds, clock);
         Leases leases = new Leases(clock);
-        Registry registry = new Registry(corrosion, namespace, leases, listing, InstantSource.system());
-        this.changes = new Changes(registry, listing, leases, InstantSource.system());
+        Registry registry = new Registry(corrosion, namespace, leases, listing);
+        this.changes = new Changes(registry, listing, leases);
         LeaseMonitor monitor = new LeaseMonitor(
-                registry,
-                listing,
-                leases,
-                new Agents(corrosion, namespace, InstantSource.system()),
-                namespace,
-                !bridgeUrls.isEmpty());
+                registry, listing, leases, new Agents(corrosion, namespace), namespace, !bridgeUrls.isEmpty());
         RepeatedTask monitoring = repeated(
                 "check the leases of Eureka's API",
                 () -> catalog.followsCluster()

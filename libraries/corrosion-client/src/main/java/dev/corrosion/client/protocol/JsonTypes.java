@@ -1,11 +1,13 @@
 package dev.corrosion.client.protocol;
 
 import dev.corrosion.ActorId;
+import dev.corrosion.IpNetwork;
 import dev.corrosion.Row;
 import dev.corrosion.internal.AddressText;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
 import java.net.InetSocketAddress;
+import java.net.UnknownHostException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -17,6 +19,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonGenerator;
@@ -35,14 +38,18 @@ final class JsonTypes {
         text(Duration.class, Duration::toString, Duration::parse);
         text(Instant.class, Instant::toString, Instant::parse);
         text(Path.class, Path::toString, Path::of);
-        text(InetSocketAddress.class, AddressText::of, SocketAddresses::parse);
-        KNOWN.put(long.class, new NumberType<>(0L, JsonGenerator::writeNumber, JsonParser::getLongValue));
-        KNOWN.put(Long.class, new NumberType<>(null, JsonGenerator::writeNumber, JsonParser::getLongValue));
-        KNOWN.put(int.class, new NumberType<>(0, JsonGenerator::writeNumber, JsonParser::getIntValue));
-        KNOWN.put(Integer.class, new NumberType<>(null, JsonGenerator::writeNumber, JsonParser::getIntValue));
-        KNOWN.put(boolean.class, new BooleanType());
-        KNOWN.put(double.class, new DoubleType());
-        KNOWN.put(OptionalLong.class, new OptionalLongType());
+        text(InetSocketAddress.class, AddressText::of, JsonTypes::parseAddress);
+        scalar(long.class, 0L, JsonGenerator::writeNumber, JsonParser::getLongValue);
+        scalar(Long.class, null, JsonGenerator::writeNumber, JsonParser::getLongValue);
+        scalar(int.class, 0, JsonGenerator::writeNumber, JsonParser::getIntValue);
+        scalar(Integer.class, null, JsonGenerator::writeNumber, JsonParser::getIntValue);
+        scalar(boolean.class, false, JsonGenerator::writeBoolean, json -> json.currentToken() == JsonToken.VALUE_TRUE);
+        scalar(double.class, Double.NaN, JsonTypes::writeDouble, JsonParser::getDoubleValue);
+        scalar(
+                OptionalLong.class,
+                OptionalLong.empty(),
+                (json, value) -> value.ifPresentOrElse(json::writeNumber, json::writeNull),
+                json -> OptionalLong.of(json.getLongValue()));
         KNOWN.put(Object.class, new SqlValueType());
         KNOWN.put(Row.class, new RowType());
     }
@@ -51,6 +58,32 @@ final class JsonTypes {
 
     private static <T> void text(Class<T> type, Function<T, String> format, Function<String, T> parse) {
         KNOWN.put(type, new TextType<>(format, parse));
+    }
+
+    private static <T> void scalar(
+            Class<T> type, @Nullable T missing, BiConsumer<JsonGenerator, T> writer, Function<JsonParser, T> reader) {
+        KNOWN.put(type, new ScalarType<>(missing, writer, reader));
+    }
+
+    /** Parses {@code host:port} or {@code [ipv6]:port}. Names are not resolved. */
+    private static InetSocketAddress parseAddress(String text) {
+        int colon = text.lastIndexOf(':');
+        String host = text.substring(0, colon).replaceAll("^\\[|]$", "");
+        int port = Integer.parseInt(text.substring(colon + 1));
+        try {
+            return new InetSocketAddress(IpNetwork.literal(host), port);
+        } catch (UnknownHostException e) {
+            return InetSocketAddress.createUnresolved(host, port);
+        }
+    }
+
+    /** NaN is null. */
+    private static void writeDouble(JsonGenerator json, double value) {
+        if (Double.isFinite(value)) {
+            json.writeNumber(value);
+        } else {
+            json.writeNull();
+        }
     }
 
     /** Returns the JSON form of a type. */
@@ -68,10 +101,8 @@ final class JsonTypes {
         if (type instanceof ParameterizedType generic) {
             Type[] arguments = generic.getActualTypeArguments();
             Type raw = generic.getRawType();
-            if (raw == List.class) {
-                return new CollectionTypes.ListType<>(of(arguments[0]));
-            } else if (raw == Set.class) {
-                return new CollectionTypes.SetType<>(of(arguments[0]));
+            if (raw == List.class || raw == Set.class) {
+                return new CollectionTypes.ArrayType<>(of(arguments[0]), raw == Set.class);
             } else if (raw == Optional.class) {
                 return new CollectionTypes.OptionalType<>(of(arguments[0]));
             } else if (raw == Map.class) {
@@ -94,89 +125,18 @@ final class JsonTypes {
                 .orElse(null);
     }
 
-    private interface Writer<T> {
-        void write(JsonGenerator json, T value);
-    }
-
-    private record NumberType<T extends Number>(@Nullable T absent, Writer<T> writer, Function<JsonParser, T> reader)
+    private record ScalarType<T>(
+            @Nullable T missing, BiConsumer<JsonGenerator, T> writer, Function<JsonParser, T> reader)
             implements JsonType<T> {
 
         @Override
         public void write(JsonGenerator json, T value, RowColumns columns) {
-            writer.write(json, value);
+            writer.accept(json, value);
         }
 
         @Override
         public T read(JsonParser json, RowColumns columns) {
             return reader.apply(json);
-        }
-
-        @Override
-        public @Nullable T missing() {
-            return absent;
-        }
-    }
-
-    private static final class BooleanType implements JsonType<Boolean> {
-
-        @Override
-        public void write(JsonGenerator json, Boolean value, RowColumns columns) {
-            json.writeBoolean(value);
-        }
-
-        @Override
-        public Boolean read(JsonParser json, RowColumns columns) {
-            return json.currentToken() == JsonToken.VALUE_TRUE;
-        }
-
-        @Override
-        public Boolean missing() {
-            return false;
-        }
-    }
-
-    /** Number; NaN is null. */
-    private static final class DoubleType implements JsonType<Double> {
-
-        @Override
-        public void write(JsonGenerator json, Double value, RowColumns columns) {
-            if (Double.isFinite(value)) {
-                json.writeNumber(value);
-            } else {
-                json.writeNull();
-            }
-        }
-
-        @Override
-        public Double read(JsonParser json, RowColumns columns) {
-            return json.getDoubleValue();
-        }
-
-        @Override
-        public Double missing() {
-            return Double.NaN;
-        }
-    }
-
-    private static final class OptionalLongType implements JsonType<OptionalLong> {
-
-        @Override
-        public void write(JsonGenerator json, OptionalLong value, RowColumns columns) {
-            if (value.isPresent()) {
-                json.writeNumber(value.getAsLong());
-            } else {
-                json.writeNull();
-            }
-        }
-
-        @Override
-        public OptionalLong read(JsonParser json, RowColumns columns) {
-            return OptionalLong.of(json.getLongValue());
-        }
-
-        @Override
-        public OptionalLong missing() {
-            return OptionalLong.empty();
         }
     }
 }
