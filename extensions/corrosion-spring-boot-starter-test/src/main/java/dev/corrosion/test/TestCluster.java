@@ -14,7 +14,9 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.slf4j.Logger;
@@ -49,6 +51,7 @@ public final class TestCluster implements AutoCloseable {
     /** Maximum time to wait at the start until all nodes know each other. */
     static final Duration FORM_TIMEOUT = Duration.ofSeconds(20);
 
+    private static final Duration POLL = Duration.ofMillis(5);
     private static final Logger log = LoggerFactory.getLogger(TestCluster.class);
 
     private final long seed;
@@ -92,15 +95,15 @@ public final class TestCluster implements AutoCloseable {
         return new TestClusterBuilder(nodes, true);
     }
 
-    static TestCluster start(TestClusterBuilder builder) {
-        TestCluster cluster = new TestCluster(builder.seed(), builder.nodes(), builder.isAroundApplication());
-        if (!builder.isAroundApplication()) {
+    static TestCluster start(TestClusterBuilder builder, int size, boolean aroundApplication) {
+        TestCluster cluster = new TestCluster(builder.seed(), size, aroundApplication);
+        if (!aroundApplication) {
             long began = System.nanoTime();
             cluster.nodes.forEach(node -> node.options(builder.options(node, cluster.nodes)));
             cluster.startAll(cluster.nodes);
             log.info(
                     "Cluster of {} nodes formed in {} ms, seed {}",
-                    builder.nodes(),
+                    size,
                     Duration.ofNanos(System.nanoTime() - began).toMillis(),
                     cluster.seed);
         }
@@ -355,11 +358,19 @@ public final class TestCluster implements AutoCloseable {
         await(timeout, "The nodes have not converged", () -> Convergence.differences(running()));
     }
 
-    private void await(Duration timeout, String what, Waiting.Condition condition) {
-        Waiting.until(
-                timeout,
-                condition,
-                missing -> what + " after " + timeout.toMillis() + " ms: " + String.join("; ", missing) + ". " + this);
+    /** @param condition returns descriptions of what is missing; empty if it is met */
+    private void await(Duration timeout, String what, Supplier<List<String>> condition) {
+        long deadline = System.nanoTime() + timeout.toNanos();
+        for (List<String> missing = condition.get(); !missing.isEmpty(); missing = condition.get()) {
+            if (System.nanoTime() - deadline >= 0) {
+                throw new AssertionError(
+                        what + " after " + timeout.toMillis() + " ms: " + String.join("; ", missing) + ". " + this);
+            }
+            LockSupport.parkNanos(POLL.toNanos());
+            if (Thread.currentThread().isInterrupted()) {
+                throw new CorrosionException("Interrupted while waiting for a test cluster", null);
+            }
+        }
     }
 
     private List<TestNode> running() {

@@ -50,7 +50,7 @@ public final class TestClusterBuilder {
 
     /** Starts all nodes and returns when they know each other. If a node cannot be opened, all nodes are closed. */
     public TestCluster start() {
-        return TestCluster.start(this);
+        return TestCluster.start(this, nodes, aroundApplication);
     }
 
     /**
@@ -59,14 +59,6 @@ public final class TestClusterBuilder {
      */
     public TestClusterExtension extension() {
         return new TestClusterExtension(this);
-    }
-
-    int nodes() {
-        return nodes;
-    }
-
-    boolean isAroundApplication() {
-        return aroundApplication;
     }
 
     long seed() {
