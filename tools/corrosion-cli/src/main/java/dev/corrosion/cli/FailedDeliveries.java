@@ -30,15 +30,11 @@ final class FailedDeliveries {
             footer = "Column 'retry': 1 if the change waits to be delivered again.")
     static final class ListFailed extends ListCommand {
 
-        private static final List<String> COLUMNS =
-                List.of("listener", "key", "change", "attempts", "failed_at", "retry", "error", "content");
-
         @Parameters(arity = "0..1", paramLabel = "NAME", description = "Name of a listener. Default: all")
         private @Nullable String name;
 
-        @Override
-        protected List<String> columns() {
-            return COLUMNS;
+        ListFailed() {
+            super("listener", "key", "change", "attempts", "failed_at", "retry", "error", "content");
         }
 
         @Override
@@ -69,22 +65,28 @@ final class FailedDeliveries {
                 description = "Key of one of its rows. Default: all")
         private @Nullable String key;
 
-        /** Returns the statement without its condition. */
-        abstract String sql();
+        private final String sql;
+        private final String done;
 
-        /** Returns what has happened to the changes. */
-        abstract String done();
+        /**
+         * @param sql the statement without its condition
+         * @param done what has happened to the changes
+         */
+        Change(String sql, String done) {
+            this.sql = sql;
+            this.done = done;
+        }
 
         @Override
         protected int run(CorrosionClient client) {
             requireListener(client, name);
-            long rows = client.write(Statement.of(sql() + WHERE + FAILED, name, key))
-                    .rowsAffected();
+            long rows =
+                    client.write(Statement.of(sql + WHERE + FAILED, name, key)).rowsAffected();
             if (rows == 0 && key != null) {
                 throw new CorrosionException("listener " + name + " has no failed change with the key " + key
                         + "; 'corrosion listeners failed' shows the keys");
             }
-            output.err().println((rows == 1 ? "1 change " : rows + " changes ") + done());
+            output.err().println((rows == 1 ? "1 change " : rows + " changes ") + done);
             output.printForPrograms(List.of("listener", "changes"), name, rows);
             return SUCCESS;
         }
@@ -97,14 +99,8 @@ final class FailedDeliveries {
             footer = "Example: corrosion listeners retry mailer order-17")
     static final class Retry extends Change {
 
-        @Override
-        protected String sql() {
-            return "UPDATE " + DeliveryTables.FAILED + " SET retry = 1";
-        }
-
-        @Override
-        protected String done() {
-            return "to deliver again";
+        Retry() {
+            super("UPDATE " + DeliveryTables.FAILED + " SET retry = 1", "to deliver again");
         }
     }
 
@@ -114,14 +110,8 @@ final class FailedDeliveries {
             description = "Forgets failed changes, which are not delivered unless their rows change again.")
     static final class Forget extends Change {
 
-        @Override
-        protected String sql() {
-            return "DELETE FROM " + DeliveryTables.FAILED;
-        }
-
-        @Override
-        protected String done() {
-            return "forgotten";
+        Forget() {
+            super("DELETE FROM " + DeliveryTables.FAILED, "forgotten");
         }
     }
 

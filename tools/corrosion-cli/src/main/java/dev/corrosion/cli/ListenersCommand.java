@@ -25,11 +25,8 @@ import picocli.CommandLine.Command;
         subcommands = {FailedDeliveries.ListFailed.class, FailedDeliveries.Retry.class, FailedDeliveries.Forget.class})
 final class ListenersCommand extends ListCommand {
 
-    private static final List<String> COLUMNS = List.of("listener", "instances", "failed", "handled", "nodes");
-
-    @Override
-    protected List<String> columns() {
-        return COLUMNS;
+    ListenersCommand() {
+        super("listener", "instances", "failed", "handled", "nodes");
     }
 
     @Override
@@ -42,13 +39,13 @@ final class ListenersCommand extends ListCommand {
                 .toList();
     }
 
-    private static Row row(Row listener, List<Row> instances) {
+    private Row row(Row listener, List<Row> instances) {
         String nodes = instances.stream()
                 .map(instance -> instance.get("node") + " ("
                         + Durations.since(Instant.ofEpochMilli(instance.getLong("since"))) + ")")
                 .collect(Collectors.joining(", "));
         return Row.of(
-                COLUMNS,
+                columns,
                 listener.get("listener"),
                 (long) instances.size(),
                 listener.get("failed"),

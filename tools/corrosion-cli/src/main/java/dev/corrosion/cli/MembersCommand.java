@@ -8,7 +8,6 @@ import dev.corrosion.cli.support.ListCommand;
 import dev.corrosion.client.CorrosionClient;
 import dev.corrosion.internal.AddressText;
 import dev.corrosion.internal.MemberQuery;
-import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -21,16 +20,9 @@ import picocli.CommandLine.Command;
 @Command(name = "members", description = "Lists the nodes of the cluster as the agent's node sees them.")
 final class MembersCommand extends ListCommand {
 
-    private static final List<String> COLUMNS =
-            List.of("name", "state", "address", "region", "software", "running", "round_trip", "id", "problem");
-
     MembersCommand() {
+        super("name", "state", "address", "region", "software", "running", "round_trip", "id", "problem");
         agent.forDiagnostics();
-    }
-
-    @Override
-    protected List<String> columns() {
-        return COLUMNS;
     }
 
     @Override
@@ -39,7 +31,7 @@ final class MembersCommand extends ListCommand {
         Set<ActorId> unwritable = MemberQuery.unwritable(client);
         List<Row> rows = new ArrayList<>();
         rows.add(Row.of(
-                COLUMNS,
+                columns,
                 status.name(),
                 "alive (this node)",
                 AddressText.of(status.address()),
@@ -55,21 +47,15 @@ final class MembersCommand extends ListCommand {
         return rows;
     }
 
-    private static Row row(NodeStatus status, Member member, Set<ActorId> unwritable) {
-        InetSocketAddress address = member.address();
-        String roundTrip = status.activity().links().containsKey(member.id())
-                ? status.activity()
-                        .links()
-                        .get(member.id())
-                        .roundTrip()
-                        .map(Durations::text)
-                        .orElse("")
-                : "";
+    private Row row(NodeStatus status, Member member, Set<ActorId> unwritable) {
+        var link = status.activity().links().get(member.id());
+        String roundTrip =
+                link == null ? "" : link.roundTrip().map(Durations::text).orElse("");
         return Row.of(
-                COLUMNS,
+                columns,
                 member.name(),
                 member.state().name().toLowerCase(Locale.ROOT),
-                AddressText.of(address),
+                AddressText.of(member.address()),
                 member.region(),
                 Objects.requireNonNullElse(member.software(), ""),
                 member.isPresent() ? Durations.since(member.startedAt()) : "",

@@ -4,7 +4,6 @@ import dev.corrosion.Row;
 import dev.corrosion.Statement;
 import dev.corrosion.SyncState;
 import dev.corrosion.cli.support.ListCommand;
-import dev.corrosion.cli.support.Terminal;
 import dev.corrosion.client.CorrosionClient;
 import dev.corrosion.client.catalog.CatalogViews;
 import dev.corrosion.client.diagnosis.CallReason;
@@ -29,9 +28,6 @@ import picocli.CommandLine.Parameters;
         subcommands = {TrafficCommand.Drain.class, TrafficCommand.Weight.class, TrafficCommand.Resume.class})
 final class ServicesCommand extends ListCommand {
 
-    private static final List<String> COLUMNS =
-            List.of("service", "instance", "address", "called", "reason", "zone", "version", "tags", "node");
-
     private static final String QUERY = String.format(Locale.ROOT, """
             SELECT s.service, s.instance_id AS instance, s.host || ':' || s.port AS address,
                 iif(s.callable, s.standing, 'OUT') AS called,
@@ -52,16 +48,15 @@ final class ServicesCommand extends ListCommand {
     @Option(names = "--namespace", defaultValue = "default", description = "Namespace. Default: ${DEFAULT-VALUE}")
     private String namespace = "default";
 
-    @Override
-    protected List<String> columns() {
-        return COLUMNS;
+    ServicesCommand() {
+        super("service", "instance", "address", "called", "reason", "zone", "version", "tags", "node");
     }
 
     @Override
     protected int run(CorrosionClient client) {
         SyncState state = client.syncState();
         if (!state.may(SyncState.Permission.WRITE)) {
-            output.err().println("The list may be out of date, because " + Terminal.printable(state.reason()));
+            output.note("The list may be out of date, because " + state.reason());
         }
         return super.run(client);
     }
@@ -72,8 +67,8 @@ final class ServicesCommand extends ListCommand {
         Set<RefusedPort> ports = Set.copyOf(refused.ports());
         return client.query(CatalogViews.withRefusals(Statement.of(QUERY, namespace, service), () -> refused)).stream()
                 .map(row -> Row.of(
-                        COLUMNS,
-                        COLUMNS.stream()
+                        columns,
+                        columns.stream()
                                 .map(column -> column.equals("reason") ? reason(row, ports) : row.get(column))
                                 .toArray()))
                 .toList();

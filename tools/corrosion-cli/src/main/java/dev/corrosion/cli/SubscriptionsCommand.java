@@ -13,11 +13,8 @@ import picocli.CommandLine.Command;
         footer = "Column 'tier': 1 is cheap, 4 runs the whole query after each change of its tables.")
 final class SubscriptionsCommand extends ListCommand {
 
-    private static final List<String> COLUMNS = List.of("subscribers", "rows", "tier", "evaluations", "time", "query");
-
-    @Override
-    protected List<String> columns() {
-        return COLUMNS;
+    SubscriptionsCommand() {
+        super("subscribers", "rows", "tier", "evaluations", "time", "query");
     }
 
     @Override
@@ -26,7 +23,7 @@ final class SubscriptionsCommand extends ListCommand {
         client.operations().table("");
         return client.status().subscriptions().stream()
                 .map(query -> Row.of(
-                        COLUMNS,
+                        columns,
                         (long) query.subscribers(),
                         (long) query.rows(),
                         (long) query.tier(),

@@ -13,20 +13,17 @@ import picocli.CommandLine.Command;
 @Command(name = "tables", description = "Lists the replicated tables with their numbers of rows and tombstones.")
 final class TablesCommand extends ListCommand {
 
-    private static final List<String> COLUMNS = List.of("table", "rows", "tombstones", "note");
-
-    @Override
-    protected List<String> columns() {
-        return COLUMNS;
+    TablesCommand() {
+        super("table", "rows", "tombstones", "note");
     }
 
     @Override
     protected List<Row> rows(CorrosionClient client) {
-        return client.operations().tables().stream().map(TablesCommand::row).toList();
+        return client.operations().tables().stream().map(this::row).toList();
     }
 
-    private static Row row(TableStatus table) {
-        return Row.of(COLUMNS, table.name(), count(table.rows()), count(table.tombstones()), table.note());
+    private Row row(TableStatus table) {
+        return Row.of(columns, table.name(), count(table.rows()), count(table.tombstones()), table.note());
     }
 
     private static @Nullable Long count(OptionalLong count) {

@@ -9,14 +9,12 @@ import dev.corrosion.cli.support.AgentCommand;
 import dev.corrosion.cli.support.Cells;
 import dev.corrosion.cli.support.ListCommand;
 import dev.corrosion.cli.support.Output;
-import dev.corrosion.cli.support.Terminal;
 import dev.corrosion.client.CorrosionClient;
 import dev.corrosion.client.diagnosis.Finding;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -49,7 +47,7 @@ public final class ConfigCommand {
         if (!keys.isEmpty()) {
             String names = keys.stream().limit(NAMED_ROWS).map(RowKey::describe).collect(Collectors.joining(" "));
             String rest = keys.size() > NAMED_ROWS ? " and " + (keys.size() - NAMED_ROWS) + " more" : "";
-            output.err().println(Terminal.printable(text + ": " + names + rest));
+            output.note(text + ": " + names + rest);
         }
     }
 
@@ -97,15 +95,6 @@ public final class ConfigCommand {
                 paramLabel = "NAME",
                 description = "Namespace, as in spring.config.import=corrosion:NAME. Default: ${DEFAULT-VALUE}")
         private String namespace = "default";
-
-        Object[] with(@Nullable Object... more) {
-            Object[] all = new Object[3 + more.length];
-            all[0] = namespace;
-            all[1] = application;
-            all[2] = profile;
-            System.arraycopy(more, 0, all, 3, more.length);
-            return all;
-        }
 
         String namespace() {
             return namespace;
@@ -171,8 +160,12 @@ public final class ConfigCommand {
 
         @Override
         protected int run(CorrosionClient client) {
-            List<Row> rows =
-                    client.query(Statement.of("SELECT value FROM config" + WHERE + " AND key = ?", scope.with(key)));
+            List<Row> rows = client.query(Statement.of(
+                    "SELECT value FROM config" + WHERE + " AND key = ?",
+                    scope.namespace,
+                    scope.application,
+                    scope.profile,
+                    key));
             if (rows.isEmpty()) {
                 throw new CorrosionException("there is no value for " + key + "; 'corrosion config list' shows all");
             }
@@ -209,9 +202,8 @@ public final class ConfigCommand {
     @Command(name = "list", description = "Lists all values of all applications.")
     static final class ListAll extends ListCommand {
 
-        @Override
-        protected List<String> columns() {
-            return List.of("application", "profile", "key", "value", "format", "namespace");
+        ListAll() {
+            super("application", "profile", "key", "value", "format", "namespace");
         }
 
         @Override
@@ -235,7 +227,9 @@ public final class ConfigCommand {
             for (Row row : client.query(Statement.of(
                     "SELECT profile, key, value, lower(format) FROM config"
                             + " WHERE namespace = ? AND application = ? AND ? IN ('', profile) AND value IS NOT NULL ORDER BY key",
-                    scope.with()))) {
+                    scope.namespace,
+                    scope.application,
+                    scope.profile))) {
                 if (!scope.profile.equals(row.get(0))) {
                     omitted.add("profile " + row.get(0) + " (use --profile)");
                 } else if (!"value".equals(row.get(3))) {
@@ -250,7 +244,7 @@ public final class ConfigCommand {
             } else {
                 output.print(VALUE, values);
             }
-            omitted.forEach(what -> output.err().println("Not included: " + Terminal.printable(what)));
+            omitted.forEach(what -> output.note("Not included: " + what));
             return SUCCESS;
         }
     }

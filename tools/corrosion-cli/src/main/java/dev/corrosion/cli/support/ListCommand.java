@@ -18,8 +18,11 @@ public abstract class ListCommand extends AgentCommand {
     @Option(names = "--watch", description = "Print the list again whenever it changes, until Ctrl-C.")
     private boolean watch;
 
-    /** Returns the names of the columns. */
-    protected abstract List<String> columns();
+    protected final List<String> columns;
+
+    protected ListCommand(String... columns) {
+        this.columns = List.of(columns);
+    }
 
     protected abstract List<Row> rows(CorrosionClient client);
 
@@ -34,7 +37,7 @@ public abstract class ListCommand extends AgentCommand {
                     .then()
                     .block();
         } else {
-            output.print(columns(), rows(client));
+            output.print(columns, rows(client));
         }
         return SUCCESS;
     }
@@ -43,6 +46,6 @@ public abstract class ListCommand extends AgentCommand {
         if (output.isForPeople() && Terminal.isInteractive()) {
             output.out().print(CLEAR);
         }
-        output.print(columns(), rows);
+        output.print(columns, rows);
     }
 }
