@@ -54,9 +54,7 @@ final class ConfigImportCommand extends AgentCommand {
     protected int run(CorrosionClient client) throws IOException {
         boolean isFolder = Files.isDirectory(file);
         ConfigLayout layout = new ConfigLayout(isFolder ? folder() : singleFile());
-        Map<RowKey, String> wanted = new LinkedHashMap<>();
-        layout.rows()
-                .forEach((place, values) -> values.forEach((key, value) -> wanted.put(new RowKey(place, key), value)));
+        Map<RowKey, String> wanted = layout.rows();
         if (wanted.isEmpty()) {
             throw new CorrosionException(file + " has no values");
         }

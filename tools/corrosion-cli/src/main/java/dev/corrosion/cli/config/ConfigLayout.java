@@ -100,13 +100,11 @@ final class ConfigLayout {
                 .toList();
     }
 
-    /** Returns the keys and values of each place. */
-    Map<Place, Map<String, String>> rows() {
-        Map<Place, Map<String, String>> rows = new LinkedHashMap<>();
+    /** Returns the values of all rows, place by place. */
+    Map<RowKey, String> rows() {
+        Map<RowKey, String> rows = new LinkedHashMap<>();
         settings.forEach((place, byName) -> byName.values()
-                .forEach(values ->
-                        values.forEach((key, value) -> rows.computeIfAbsent(place, none -> new LinkedHashMap<>())
-                                .put(key, value))));
+                .forEach(values -> values.forEach((key, value) -> rows.put(new RowKey(place, key), value))));
         return rows;
     }
 
