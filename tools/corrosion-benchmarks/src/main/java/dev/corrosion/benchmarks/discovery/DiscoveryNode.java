@@ -10,7 +10,6 @@ import dev.corrosion.discovery.CorrosionDiscoveryClient;
 import dev.corrosion.discovery.registration.CorrosionRegistration;
 import dev.corrosion.discovery.registration.CorrosionServiceRegistry;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiConsumer;
@@ -35,7 +34,6 @@ public final class DiscoveryNode implements Answers.Answerer {
     private static final String MEASURED = "measured";
 
     private static final int PORT = 8080;
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
 
     private final Path directory;
     private final InstanceSightings sightings = new InstanceSightings();
@@ -56,8 +54,8 @@ public final class DiscoveryNode implements Answers.Answerer {
             case "await-members" -> Nodes.awaitMembers(corrosion(), Integer.parseInt(words.get(0)));
             case "register" -> change(words.get(0), CorrosionServiceRegistry::register);
             case "deregister" -> change(words.get(0), CorrosionServiceRegistry::deregister);
-            case "await-added" -> Long.toString(sightings.appeared(words.get(0), PATIENCE));
-            case "await-removed" -> Long.toString(sightings.vanished(words.get(0), PATIENCE));
+            case "await-added" -> Long.toString(sightings.appeared(words.get(0)));
+            case "await-removed" -> Long.toString(sightings.vanished(words.get(0)));
             case "bulk" -> bulk(words.get(0), Integer.parseInt(words.get(1)));
             case "await-instances" -> found(Integer.parseInt(words.get(0)));
             case "lookup" -> new LookupCost(bean(CorrosionDiscoveryClient.class)).toLine();
@@ -92,7 +90,7 @@ public final class DiscoveryNode implements Answers.Answerer {
         CorrosionRegistration registration = registration(MEASURED, id);
         long begun = System.nanoTime();
         change.accept(bean(CorrosionServiceRegistry.class), registration);
-        return begun + " " + System.nanoTime();
+        return Long.toString(begun);
     }
 
     private String bulk(String prefix, int count) {

@@ -41,8 +41,8 @@ public final class RollingCaller implements Answers.Answerer {
             case "open" -> open(words);
             case "await-instances" -> found(Integer.parseInt(words.get(0)));
             case "reset-changes" -> watch();
-            case "await-added" -> Long.toString(sightings.appeared(words.get(0), PATIENCE));
-            case "await-removed" -> Long.toString(sightings.vanished(words.get(0), PATIENCE));
+            case "await-added" -> Long.toString(sightings.appeared(words.get(0)));
+            case "await-removed" -> Long.toString(sightings.vanished(words.get(0)));
             case "begin" ->
                 begin(
                         RollingClient.Kind.of(words.get(0)),

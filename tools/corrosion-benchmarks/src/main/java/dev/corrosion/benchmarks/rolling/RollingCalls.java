@@ -2,6 +2,7 @@ package dev.corrosion.benchmarks.rolling;
 
 import dev.corrosion.benchmarks.support.Latencies;
 import dev.corrosion.benchmarks.support.Nodes;
+import dev.corrosion.internal.Threads;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
@@ -26,7 +27,7 @@ final class RollingCalls {
     private final Queue<Long> latencies = new ConcurrentLinkedQueue<>();
     private final Queue<RollingResult.Failure> failures = new ConcurrentLinkedQueue<>();
     private final Phaser unanswered = new Phaser(1);
-    private final Thread schedule = new Thread(this::keepSchedule, "schedule");
+    private final Thread schedule = Threads.daemon("schedule", this::keepSchedule);
     private volatile boolean ended;
 
     RollingCalls(Mono<String> call, Scheduler threads, int rate) {
@@ -36,7 +37,6 @@ final class RollingCalls {
     }
 
     void begin() {
-        schedule.setDaemon(true);
         schedule.start();
     }
 

@@ -1,11 +1,11 @@
 package dev.corrosion.benchmarks.rolling;
 
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.springframework.core.NestedExceptionUtils;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
  * Results of a series of calls.
@@ -47,26 +47,10 @@ record RollingResult(int calls, double p50, double p99, double max, List<Failure
     }
 
     String toLine() {
-        return calls + " " + p50 + " " + p99 + " " + max
-                + failures.stream()
-                        .map(failure -> " " + failure.begun() + ":" + failure.ended() + ":" + failure.kind())
-                        .collect(Collectors.joining());
+        return JsonMapper.shared().writeValueAsString(this);
     }
 
     static RollingResult parse(String line) {
-        String[] words = line.split(" ", -1);
-        List<Failure> failures = Arrays.stream(words)
-                .skip(4)
-                .map(word -> {
-                    String[] parts = word.split(":", -1);
-                    return new Failure(Long.parseLong(parts[0]), Long.parseLong(parts[1]), parts[2]);
-                })
-                .toList();
-        return new RollingResult(
-                Integer.parseInt(words[0]),
-                Double.parseDouble(words[1]),
-                Double.parseDouble(words[2]),
-                Double.parseDouble(words[3]),
-                failures);
+        return JsonMapper.shared().readValue(line, RollingResult.class);
     }
 }

@@ -9,6 +9,8 @@ import org.springframework.cloud.client.ServiceInstance;
 /** Records when instances appear in and disappear from the catalogue, by {@link System#nanoTime}. Thread-safe. */
 public final class InstanceSightings {
 
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
+
     private final Map<String, Long> appeared = new HashMap<>();
     private final Map<String, Long> vanished = new HashMap<>();
 
@@ -24,20 +26,20 @@ public final class InstanceSightings {
     }
 
     /** Waits until an instance has appeared. Returns and forgets the time when it did. */
-    public long appeared(String id, Duration patience) throws InterruptedException {
-        return take(appeared, id, patience);
+    public long appeared(String id) throws InterruptedException {
+        return take(appeared, id);
     }
 
-    public long vanished(String id, Duration patience) throws InterruptedException {
-        return take(vanished, id, patience);
+    public long vanished(String id) throws InterruptedException {
+        return take(vanished, id);
     }
 
-    private synchronized long take(Map<String, Long> times, String id, Duration patience) throws InterruptedException {
-        long deadline = System.nanoTime() + patience.toNanos();
+    private synchronized long take(Map<String, Long> times, String id) throws InterruptedException {
+        long deadline = System.nanoTime() + PATIENCE.toNanos();
         while (!times.containsKey(id)) {
             long left = (deadline - System.nanoTime()) / 1_000_000;
             if (left <= 0) {
-                throw new BenchmarkException("no change of instance " + id + " within " + patience.toSeconds() + " s");
+                throw new BenchmarkException("no change of instance " + id + " within " + PATIENCE.toSeconds() + " s");
             }
             wait(left);
         }
