@@ -80,8 +80,7 @@ public final class CallsBenchmark extends Benchmark {
     public void run() throws IOException, InterruptedException {
         List<String> clients = choices("--clients", clientNames, "rest", "web");
         scenarios = choices("--scenarios", scenarioNames, Scenario.values());
-        report.environment();
-        report.load();
+        report.environmentAndLoad();
         try {
             for (String client : clients) {
                 throughApplication(client);

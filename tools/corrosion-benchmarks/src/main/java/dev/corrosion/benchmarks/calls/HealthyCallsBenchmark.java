@@ -46,8 +46,7 @@ public final class HealthyCallsBenchmark extends Benchmark {
     @Override
     public void run() throws IOException {
         List<String> clients = choices("--clients", clientNames, "web", "gateway");
-        report.environment();
-        report.load();
+        report.environmentAndLoad();
         try (FastInstances instances = new FastInstances();
                 ProcessGroup processes = new ProcessGroup("corrosion-healthy-calls", words(jvm), PATIENCE)) {
             String ports = instances.start() + " " + instances.start() + " " + instances.start();

@@ -11,29 +11,20 @@ import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 import org.jspecify.annotations.Nullable;
-import org.springframework.util.FileSystemUtils;
 
 /** Class path of this program with another build of the core. The program is a jar with nested jars, which are unpacked. */
-final class ClassPath implements AutoCloseable {
+record ClassPath(List<String> entries) {
 
     private static final String LIBRARIES = "BOOT-INF/lib/";
     private static final String CLASSES = "BOOT-INF/classes/";
     private static final String CORE = "corrosion-core";
 
-    private final @Nullable Path unpacked;
-    private final List<String> entries;
-
-    private ClassPath(@Nullable Path unpacked, List<String> entries) {
-        this.unpacked = unpacked;
-        this.entries = entries;
-    }
-
-    static ClassPath ofThisProgram() throws IOException {
+    /** @param target empty directory for what is unpacked */
+    static ClassPath ofThisProgram(Path target) throws IOException {
         String path = System.getProperty("java.class.path");
         if (path.contains(File.pathSeparator)) {
-            return new ClassPath(null, List.of(path.split(File.pathSeparator)));
+            return new ClassPath(List.of(path.split(File.pathSeparator)));
         }
-        Path target = Files.createTempDirectory("corrosion-cost-classes");
         try (ZipFile jar = new ZipFile(path)) {
             for (ZipEntry entry :
                     jar.stream().filter(entry -> !entry.isDirectory()).toList()) {
@@ -48,11 +39,9 @@ final class ClassPath implements AutoCloseable {
             }
         }
         try (Stream<Path> libraries = Files.list(target.resolve(LIBRARIES))) {
-            return new ClassPath(
-                    target,
-                    Stream.concat(Stream.of(target.resolve(CLASSES)), libraries.sorted())
-                            .map(Path::toString)
-                            .toList());
+            return new ClassPath(Stream.concat(Stream.of(target.resolve(CLASSES)), libraries.sorted())
+                    .map(Path::toString)
+                    .toList());
         }
     }
 
@@ -64,12 +53,5 @@ final class ClassPath implements AutoCloseable {
                                 Stream.of(core.toAbsolutePath().toString()),
                                 entries.stream().filter(entry -> !entry.contains(CORE)))
                         .collect(Collectors.joining(File.pathSeparator));
-    }
-
-    @Override
-    public void close() throws IOException {
-        if (unpacked != null) {
-            FileSystemUtils.deleteRecursively(unpacked);
-        }
     }
 }

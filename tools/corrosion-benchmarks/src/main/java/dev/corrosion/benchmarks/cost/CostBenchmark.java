@@ -4,6 +4,7 @@ import dev.corrosion.benchmarks.support.Benchmark;
 import dev.corrosion.benchmarks.support.NodeProcess;
 import dev.corrosion.benchmarks.support.Report;
 import dev.corrosion.benchmarks.support.Target;
+import dev.corrosion.benchmarks.support.TemporaryDirectory;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -37,11 +38,11 @@ public final class CostBenchmark extends Benchmark {
 
     @Override
     public void run() throws IOException, InterruptedException {
-        report.environment();
-        report.load();
+        report.environmentAndLoad();
         Map<String, List<Double>> here = new TreeMap<>();
         Map<String, List<Double>> there = new TreeMap<>();
-        try (ClassPath classes = ClassPath.ofThisProgram()) {
+        try (TemporaryDirectory unpacked = TemporaryDirectory.create("corrosion-cost-classes")) {
+            ClassPath classes = ClassPath.ofThisProgram(unpacked.path());
             for (int round = 0; round < options.rounds; round++) {
                 if (!options.baseline.isEmpty()) {
                     measure(classes, Path.of(options.baseline), there);

@@ -83,8 +83,7 @@ public final class HttpWriteBenchmark extends Benchmark {
 
     @Override
     public void run() throws IOException, InterruptedException {
-        report.environment();
-        report.load();
+        report.environmentAndLoad();
         if (program.isBlank()) {
             measureBareNodes();
         } else {

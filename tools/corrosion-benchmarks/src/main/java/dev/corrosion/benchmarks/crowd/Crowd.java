@@ -151,8 +151,7 @@ final class Crowd {
     /** Waits until the subscribers have the writes since the last call, and prints how long those have taken. */
     void printLatencies(String name) {
         long[] nanos = askAll("latencies " + (written - reported))
-                .flatMap(answer -> Arrays.stream(answer.split(" ", -1)))
-                .mapToLong(Long::parseLong)
+                .flatMapToLong(answer -> Arrays.stream(ProcessGroup.numbers(answer)))
                 .toArray();
         reported = written;
         report.line(name + ".events", "%d", nanos.length);

@@ -5,7 +5,6 @@ import dev.corrosion.benchmarks.support.Latencies;
 import dev.corrosion.benchmarks.support.ProcessGroup;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.List;
 import java.util.stream.IntStream;
 import picocli.CommandLine.Command;
@@ -63,16 +62,12 @@ public final class LoadsBenchmark extends Benchmark {
     private void measure(Load load, ProcessGroup group) {
         int first = (int) Duration.ofSeconds(warmUpSeconds).dividedBy(load.interval());
         int count = first + (int) Duration.ofSeconds(seconds).dividedBy(load.interval());
-        long[] committed = times(group.ask(0, "write " + count + " " + load.name()));
-        long[] seen = times(group.ask(FAR_NODE, "seen " + count));
+        long[] committed = ProcessGroup.numbers(group.ask(0, "write " + count + " " + load.name()));
+        long[] seen = ProcessGroup.numbers(group.ask(FAR_NODE, "seen " + count));
         long[] ages = IntStream.range(first, count)
                 .mapToLong(i -> seen[i] - committed[i])
                 .toArray();
         report.line(load + ".transactions", "%d", ages.length);
         new Latencies(ages).print(load.toString(), report);
-    }
-
-    private static long[] times(String answer) {
-        return Arrays.stream(answer.split(" ", -1)).mapToLong(Long::parseLong).toArray();
     }
 }

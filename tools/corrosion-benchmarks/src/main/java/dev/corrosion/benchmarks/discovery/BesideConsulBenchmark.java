@@ -59,8 +59,7 @@ public final class BesideConsulBenchmark extends Benchmark {
     @Override
     public void run() throws IOException, InterruptedException {
         List<String> agent = List.of(corrosion.toString(), "agent");
-        report.environment();
-        report.load();
+        report.environmentAndLoad();
         measure(
                 "agent",
                 (programs, dnsPort) ->

@@ -52,8 +52,7 @@ public final class ConsulApiBenchmark extends Benchmark {
     @Override
     public void run() throws IOException, InterruptedException {
         require(catalogSize >= registrations, "--instances must be at least --registrations");
-        report.environment();
-        report.load();
+        report.environmentAndLoad();
         List<HttpConnection> watches = new ArrayList<>();
         try (ProcessGroup processes = new ProcessGroup("corrosion-consul-api", words(jvm), PATIENCE)) {
             ConsulApiLoad load = start(processes);

@@ -62,8 +62,7 @@ public final class DiscoveryBenchmark extends Benchmark {
     @Override
     public void run() throws IOException, InterruptedException {
         require(instances >= nodes, "--instances must be at least --nodes");
-        report.environment();
-        report.load();
+        report.environmentAndLoad();
         report.line("nodes", "%d applications, %s", nodes, jvm);
         DiskFlush.measure().print("disk.flush", report);
         try (DiscoveryCluster cluster = new DiscoveryCluster(words(jvm))) {
@@ -84,9 +83,10 @@ public final class DiscoveryBenchmark extends Benchmark {
             int node = round % cluster.size();
             String id = (measured ? "measured-" : "warm-up-") + round;
             visible.addAll(since(
-                    begun(cluster.ask(node, "register " + id)), cluster.askOthers(node, other -> "await-added " + id)));
+                    Long.parseLong(cluster.ask(node, "register " + id)),
+                    cluster.askOthers(node, other -> "await-added " + id)));
             invisible.addAll(since(
-                    begun(cluster.ask(node, "deregister " + id)),
+                    Long.parseLong(cluster.ask(node, "deregister " + id)),
                     cluster.askOthers(node, other -> "await-removed " + id)));
         }
         if (measured) {
@@ -165,10 +165,6 @@ public final class DiscoveryBenchmark extends Benchmark {
         report.line("idle.writes", "%d transactions of all nodes in %d s", writes, idleSeconds);
         report.line("idle.cpu", "%.2f %% of a core (worst node)", cpu);
         report.result("idle.writes", (double) writes);
-    }
-
-    private static long begun(String answer) {
-        return Long.parseLong(answer.split(" ", -1)[0]);
     }
 
     private static List<Long> since(long start, List<String> times) {

@@ -8,7 +8,6 @@ import dev.corrosion.benchmarks.support.Report;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -41,8 +40,7 @@ public final class EmbeddedBenchmark extends Benchmark {
 
     @Override
     public void run() throws IOException {
-        report.environment();
-        report.load();
+        report.environmentAndLoad();
         DiskFlush.measure().print("disk.flush", report);
         try (Product corrosion = new Product("corrosion");
                 Product hazelcast = new Product("hazelcast")) {
@@ -93,11 +91,7 @@ public final class EmbeddedBenchmark extends Benchmark {
         }
 
         void print() {
-            new Latencies(delays.stream()
-                            .flatMap(answer -> Arrays.stream(answer.split(" ", -1)))
-                            .mapToLong(Long::parseLong)
-                            .toArray())
-                    .print(name + ".heard", report);
+            new Latencies(numbers(String.join(" ", delays))).print(name + ".heard", report);
             report.line(name + ".cpu.writer", "%.2f ms a write", Report.median(writerCpu));
             report.line(name + ".cpu.listener", "%.2f ms a write", Report.median(listenerCpu));
             report.line(

@@ -50,8 +50,7 @@ public final class GrowthBenchmark extends Benchmark {
 
     @Override
     public void run() throws IOException, InterruptedException {
-        report.environment();
-        report.load();
+        report.environmentAndLoad();
         try (Programs programs = new Programs()) {
             try {
                 measureAll(programs);

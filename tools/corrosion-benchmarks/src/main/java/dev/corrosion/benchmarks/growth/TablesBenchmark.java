@@ -46,8 +46,7 @@ public final class TablesBenchmark extends Benchmark {
 
     @Override
     public void run() throws IOException, InterruptedException {
-        report.environment();
-        report.load();
+        report.environmentAndLoad();
         List<String> command = List.of(corrosion.toString(), "agent");
         try (Programs programs = new Programs()) {
             Path schema = Path.of(programs.file("tables.sql", schema()));

@@ -118,8 +118,7 @@ public final class InterfacesBenchmark extends Benchmark {
         List<Operation> operations = choices("--operations", operationNames, Operation.values());
         tableCounts = numbers("--tables", tableList, 1);
         rowCounts = numbers("--rows", rowList, 2 * Access.PAGE_ROWS);
-        report.environment();
-        report.load();
+        report.environmentAndLoad();
         Deque<AutoCloseable> opened = new ArrayDeque<>();
         try {
             List<Subject> subjects = new ArrayList<>();

@@ -42,8 +42,7 @@ public final class PostgresBenchmark extends Benchmark {
 
     @Override
     public void run() throws IOException, SQLException {
-        report.environment();
-        report.load();
+        report.environmentAndLoad();
         try (TemporaryDirectory directory = TemporaryDirectory.create("corrosion-postgres");
                 Corrosion node =
                         Corrosion.open(Nodes.options(directory.path(), SCHEMA).build());

@@ -2,6 +2,7 @@ package dev.corrosion.benchmarks.propagation;
 
 import dev.corrosion.benchmarks.support.BenchmarkException;
 import dev.corrosion.benchmarks.support.Latencies;
+import dev.corrosion.benchmarks.support.ProcessGroup;
 import dev.corrosion.benchmarks.support.Report;
 import java.time.Duration;
 import java.util.Arrays;
@@ -44,9 +45,8 @@ final class PacedWrites {
     }
 
     void run(int writes) {
-        List<long[]> positions = cluster.askAll("position").stream()
-                .map(PropagationNode::numbers)
-                .toList();
+        List<long[]> positions =
+                cluster.askAll("position").stream().map(ProcessGroup::numbers).toList();
         String follow = IntStream.range(0, cluster.size())
                 .mapToObj(node -> cluster.actor(node) + "=" + (positions.get(node)[0] + 1) + ":"
                         + positions.get(node)[1] + ":" + writesOf(node, writes))
@@ -74,7 +74,7 @@ final class PacedWrites {
                                 + writesOf(node, writes),
                         length)
                 .stream()
-                .map(PropagationNode::numbers)
+                .map(ProcessGroup::numbers)
                 .toList();
     }
 
@@ -98,7 +98,7 @@ final class PacedWrites {
         readable = new long[cluster.size()][cluster.size()][];
         pushed = new long[cluster.size()][cluster.size()][];
         for (int at = 0; at < cluster.size(); at++) {
-            long[] all = PropagationNode.numbers(answers.get(at));
+            long[] all = ProcessGroup.numbers(answers.get(at));
             int next = 0;
             for (int origin = 0; origin < cluster.size(); origin++) {
                 int count = writesOf(origin, writes);

@@ -1,16 +1,16 @@
 package dev.corrosion.benchmarks.propagation;
 
+import static dev.corrosion.benchmarks.support.Report.median;
+import static java.util.Collections.max;
+
 import dev.corrosion.benchmarks.support.Benchmark;
 import dev.corrosion.benchmarks.support.DiskFlush;
-import dev.corrosion.benchmarks.support.Report;
 import dev.corrosion.benchmarks.support.Target;
 import dev.corrosion.benchmarks.support.Usage;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.function.ToDoubleFunction;
 import java.util.stream.IntStream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -69,8 +69,7 @@ public final class PropagationBenchmark extends Benchmark {
     @Override
     public void run() throws IOException, InterruptedException {
         require(writeCount >= nodes, "--writes must be at least --nodes");
-        report.environment();
-        report.load();
+        report.environmentAndLoad();
         report.line("nodes", "%d processes, %s", nodes, jvm);
         DiskFlush.measure().print("disk.flush", report);
         try (PropagationCluster cluster = new PropagationCluster(words(jvm))) {
@@ -109,20 +108,20 @@ public final class PropagationBenchmark extends Benchmark {
 
     /** Prints the resources that the nodes have used. Returns the highest CPU usage of a node. */
     private double cost(String phase, PropagationCluster cluster, List<Usage> before, List<Usage> after) {
-        double[] cpu = IntStream.range(0, after.size())
-                .mapToDouble(node -> after.get(node).cpuPercentSince(before.get(node)))
-                .sorted()
-                .toArray();
-        double[] resident = sorted(after, usage -> usage.residentBytes() / MIB);
-        List<String> heaps = cluster.askAll("heap");
-        double[] heap = sorted(heaps, bytes -> Long.parseLong(bytes) / MIB);
-        report.line(phase + ".cpu", "%.2f %% of a core (median), %.2f %% (worst node)", middle(cpu), last(cpu));
-        report.line(
-                phase + ".heap", "%.1f MiB after a collection (median), %.1f MiB (worst)", middle(heap), last(heap));
-        report.line(phase + ".rss", "%.0f MiB (median), %.0f MiB (worst)", middle(resident), last(resident));
+        List<Double> cpu = IntStream.range(0, after.size())
+                .mapToObj(node -> after.get(node).cpuPercentSince(before.get(node)))
+                .toList();
+        List<Double> resident =
+                after.stream().map(usage -> usage.residentBytes() / MIB).toList();
+        List<Double> heap = cluster.askAll("heap").stream()
+                .map(bytes -> Long.parseLong(bytes) / MIB)
+                .toList();
+        report.line(phase + ".cpu", "%.2f %% of a core (median), %.2f %% (worst node)", median(cpu), max(cpu));
+        report.line(phase + ".heap", "%.1f MiB after a collection (median), %.1f MiB (worst)", median(heap), max(heap));
+        report.line(phase + ".rss", "%.0f MiB (median), %.0f MiB (worst)", median(resident), max(resident));
         batching(phase, before, after);
-        report.result(phase + ".heap", last(heap));
-        return last(cpu);
+        report.result(phase + ".heap", max(heap));
+        return max(cpu);
     }
 
     private void batching(String phase, List<Usage> before, List<Usage> after) {
@@ -142,18 +141,6 @@ public final class PropagationBenchmark extends Benchmark {
         return IntStream.range(0, after.size())
                 .mapToLong(node -> after.get(node).countedSince(before.get(node), name))
                 .sum();
-    }
-
-    private static <T> double[] sorted(List<T> values, ToDoubleFunction<T> number) {
-        return values.stream().mapToDouble(number).sorted().toArray();
-    }
-
-    private static double middle(double[] sorted) {
-        return Report.median(Arrays.stream(sorted).boxed().toList());
-    }
-
-    private static double last(double[] sorted) {
-        return sorted[sorted.length - 1];
     }
 
     private void saturation(PropagationCluster cluster) {

@@ -10,7 +10,6 @@ import dev.corrosion.benchmarks.support.Parallel;
 import dev.corrosion.benchmarks.support.Usage;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
@@ -163,12 +162,5 @@ public final class PropagationNode implements Answers.Answerer {
 
     private Sightings sightings() {
         return Objects.requireNonNull(sightings, "no writes are being recorded");
-    }
-
-    /** Parses numbers that are separated by spaces. */
-    static long[] numbers(String line) {
-        return line.isEmpty()
-                ? new long[0]
-                : Arrays.stream(line.split(" ", -1)).mapToLong(Long::parseLong).toArray();
     }
 }

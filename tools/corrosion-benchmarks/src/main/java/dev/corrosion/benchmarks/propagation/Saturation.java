@@ -1,5 +1,6 @@
 package dev.corrosion.benchmarks.propagation;
 
+import dev.corrosion.benchmarks.support.ProcessGroup;
 import dev.corrosion.benchmarks.support.Report;
 import java.time.Duration;
 import java.util.List;
@@ -28,7 +29,7 @@ record Saturation(long committed, Duration written, Duration arrived, long missi
                         node -> "saturate " + start + " " + length.toSeconds() + " " + writers,
                         length.plus(PropagationCluster.PATIENCE))
                 .stream()
-                .map(PropagationNode::numbers)
+                .map(ProcessGroup::numbers)
                 .toList();
         StringBuilder question = new StringBuilder("await-versions " + ARRIVAL.toSeconds());
         for (int node = 0; node < cluster.size(); node++) {
@@ -36,7 +37,7 @@ record Saturation(long committed, Duration written, Duration arrived, long missi
         }
         List<long[]> arrived =
                 cluster.askAll(node -> question.toString(), ARRIVAL.plus(PropagationCluster.PATIENCE)).stream()
-                        .map(PropagationNode::numbers)
+                        .map(ProcessGroup::numbers)
                         .toList();
         return new Saturation(
                 written.stream().mapToLong(node -> node[0]).sum(),

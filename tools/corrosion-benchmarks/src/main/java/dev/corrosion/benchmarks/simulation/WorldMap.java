@@ -3,7 +3,6 @@ package dev.corrosion.benchmarks.simulation;
 import dev.corrosion.benchmarks.support.UsageException;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -52,8 +51,6 @@ final class WorldMap {
             return parse(Files.readAllLines(Path.of(regions)));
         } catch (IOException e) {
             throw new UsageException("--regions: cannot read " + regions + ": " + e.getMessage(), e);
-        } catch (UncheckedIOException e) {
-            throw new UsageException("--regions: " + regions + " is not a UTF-8 text file", e);
         }
     }
 

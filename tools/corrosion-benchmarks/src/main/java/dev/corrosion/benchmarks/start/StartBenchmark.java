@@ -112,8 +112,7 @@ public final class StartBenchmark extends Benchmark {
     @Override
     public void run() throws IOException, InterruptedException {
         Map<String, Starter> starters = starters();
-        report.environment();
-        report.load();
+        report.environmentAndLoad();
         List<Programs> fleets = new ArrayList<>();
         try (TemporaryDirectory images = TemporaryDirectory.create("corrosion-images")) {
             List<Variant> variants = new ArrayList<>();

@@ -48,20 +48,12 @@ public final class NodeProcess implements AutoCloseable {
     private final Path log;
     private final BlockingQueue<String> answers = new LinkedBlockingQueue<>(MAX_ANSWERS);
 
-    private NodeProcess(int index, Process process, Path log) {
-        this.index = index;
-        this.process = process;
-        this.log = log;
-        this.questions = process.outputWriter(StandardCharsets.UTF_8);
-        Threads.daemon("node-" + index + "-answers", this::read).start();
-    }
-
     /**
      * Starts a process with a subcommand and a working directory.
      *
      * @param program arguments of {@code java} that name the program
      */
-    static NodeProcess start(int index, Path directory, List<String> jvm, List<String> program, String subCommand)
+    NodeProcess(int index, Path directory, List<String> jvm, List<String> program, String subCommand)
             throws IOException {
         List<String> command = new ArrayList<>();
         command.add(Programs.JAVA);
@@ -69,11 +61,13 @@ public final class NodeProcess implements AutoCloseable {
         command.addAll(program);
         command.add(subCommand);
         command.add(directory.toString());
-        Path log = directory.resolve("log");
-        Process process = new ProcessBuilder(command)
+        this.index = index;
+        this.log = directory.resolve("log");
+        this.process = new ProcessBuilder(command)
                 .redirectError(ProcessBuilder.Redirect.appendTo(log.toFile()))
                 .start();
-        return new NodeProcess(index, process, log);
+        this.questions = process.outputWriter(StandardCharsets.UTF_8);
+        Threads.daemon("node-" + index + "-answers", this::read).start();
     }
 
     public int index() {

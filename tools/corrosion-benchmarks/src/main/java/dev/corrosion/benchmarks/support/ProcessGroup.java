@@ -73,7 +73,7 @@ public class ProcessGroup implements AutoCloseable {
     /** Starts a process. If an earlier process of the same name has ended, the new one uses its directory. */
     public NodeProcess start(String name, int index, String command) throws IOException {
         Path own = Files.createDirectories(directory.path().resolve(name));
-        NodeProcess process = NodeProcess.start(index, own, jvm, program(), command);
+        NodeProcess process = new NodeProcess(index, own, jvm, program(), command);
         processes.put(name, process);
         return process;
     }
@@ -134,6 +134,11 @@ public class ProcessGroup implements AutoCloseable {
             answer = node.answer(LOOK);
         }
         return answer;
+    }
+
+    /** Parses a response of numbers that are separated by spaces. */
+    public static long[] numbers(String answer) {
+        return Benchmark.words(answer).stream().mapToLong(Long::parseLong).toArray();
     }
 
     public List<Usage> usage() {

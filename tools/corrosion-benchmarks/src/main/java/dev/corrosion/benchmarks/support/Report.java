@@ -20,8 +20,7 @@ public final class Report {
 
     /** Prints a line. */
     public void line(String name, String format, Object... values) {
-        out.println(name + ": " + String.format(Locale.ROOT, format, values));
-        out.flush();
+        copy(name + ": " + String.format(Locale.ROOT, format, values));
     }
 
     /** Prints a line of another report. */
@@ -46,8 +45,9 @@ public final class Report {
                 Runtime.getRuntime().availableProcessors());
     }
 
-    /** Prints the load average of the machine, which should be low. */
-    public void load() {
+    /** Prints the {@link #environment} and the load average of the machine, which should be low. */
+    public void environmentAndLoad() {
+        environment();
         line(
                 "load",
                 "%.2f runnable processes, average over the last minute",

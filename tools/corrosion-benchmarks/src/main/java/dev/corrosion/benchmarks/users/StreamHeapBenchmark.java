@@ -33,8 +33,7 @@ public final class StreamHeapBenchmark extends Benchmark {
     @Override
     public void run() throws IOException {
         List<String> stacks = choices("--only", only, "webflux", "webmvc");
-        report.environment();
-        report.load();
+        report.environmentAndLoad();
         for (String stack : stacks) {
             try (ProcessGroup group = new ProcessGroup("stream-heap", words(jvm), UsersBenchmark.PATIENCE)) {
                 measure(group, stack);

@@ -48,8 +48,7 @@ public final class UsersBenchmark extends Benchmark {
     @Override
     public void run() throws IOException {
         List<UserQuery> queries = choices("--only", only, UserQuery.values());
-        report.environment();
-        report.load();
+        report.environmentAndLoad();
         Map<UserQuery, Writes> results = new EnumMap<>(UserQuery.class);
         try (ProcessGroup group = new ProcessGroup("users", words(jvm), PATIENCE)) {
             open(group); // fills the database, which all later processes use

@@ -47,8 +47,7 @@ public final class WebFluxBenchmark extends Benchmark {
     @Override
     public void run() throws IOException {
         List<String> cases = choices("--only", only, "shared", "own");
-        report.environment();
-        report.load();
+        report.environmentAndLoad();
         try (ProcessGroup group = new ProcessGroup("webflux", words(jvm), UsersBenchmark.PATIENCE)) {
             group.join(WebFluxClients.COMMAND);
             group.ask(CLIENTS, "fill " + clients);
