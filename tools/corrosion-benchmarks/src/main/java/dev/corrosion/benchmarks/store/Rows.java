@@ -6,13 +6,15 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Random;
 
-/** Rows to write, generated in advance and equal in every run. */
-final class Rows {
+/**
+ * Rows to write, generated in advance and equal in every run.
+ *
+ * @param all the rows ordered by primary key
+ * @param shuffled the rows in random order, which is the same in every run
+ */
+record Rows(List<Rows.Row> all, List<Rows.Row> shuffled) {
 
     private static final long SEED = 42;
-
-    private final List<Row> rows;
-    private final List<Row> shuffled;
 
     /** Row of the table. */
     record Row(String id, String name, String addr, long port, String meta) {}
@@ -22,8 +24,7 @@ final class Rows {
     }
 
     private Rows(List<Row> rows) {
-        this.rows = rows;
-        this.shuffled = new ArrayList<>(rows);
+        this(rows, new ArrayList<>(rows));
         Collections.shuffle(shuffled, new Random(SEED));
     }
 
@@ -42,20 +43,10 @@ final class Rows {
 
     /** Returns the rows from one index, inclusive, to another, exclusive. */
     Rows part(int from, int to) {
-        return new Rows(rows.subList(from, to));
-    }
-
-    /** Returns the rows ordered by primary key. */
-    List<Row> all() {
-        return rows;
-    }
-
-    /** Returns the rows in random order, which is the same in every run. */
-    List<Row> shuffled() {
-        return shuffled;
+        return new Rows(all.subList(from, to));
     }
 
     int size() {
-        return rows.size();
+        return all.size();
     }
 }

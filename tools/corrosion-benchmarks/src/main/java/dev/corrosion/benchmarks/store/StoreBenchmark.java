@@ -2,14 +2,11 @@ package dev.corrosion.benchmarks.store;
 
 import dev.corrosion.benchmarks.support.Benchmark;
 import dev.corrosion.benchmarks.support.Target;
-import dev.corrosion.benchmarks.support.UsageException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.sql.SQLException;
 import java.util.List;
-import java.util.Set;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
+import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -47,28 +44,14 @@ public final class StoreBenchmark extends Benchmark {
             Target.atMost("heap.growth", 1.1, "%.2f"));
 
     /** Returns the benchmarks of a section, or the single benchmark with the given name. */
-    static Set<String> named(String name) {
-        List<String> section =
-                switch (name) {
-                    case "writes" -> TableBenchmark.writes();
-                    case "reads" -> TableBenchmark.reads();
-                    case "merge" -> MergeBenchmark.names();
-                    default -> List.of(name);
-                };
-        if (section.size() == 1 && !all().contains(name)) {
-            throw new UsageException("--only: unknown benchmark " + name);
-        }
-        return Set.copyOf(section);
-    }
-
-    private static Set<String> all() {
-        return Stream.of(
-                        TableBenchmark.writes(),
-                        TableBenchmark.reads(),
-                        MergeBenchmark.names(),
-                        List.of(WritersBenchmark.NAME, HeapBenchmark.NAME))
-                .flatMap(List::stream)
-                .collect(Collectors.toSet());
+    static List<String> named(String name) {
+        Map<String, List<String>> sections = Map.of(
+                "writes", TableBenchmark.writes(), "reads", TableBenchmark.reads(), "merge", MergeBenchmark.names());
+        boolean known = sections.containsKey(name)
+                || sections.values().stream().anyMatch(section -> section.contains(name))
+                || List.of(WritersBenchmark.NAME, HeapBenchmark.NAME).contains(name);
+        require(known, "--only: unknown benchmark " + name);
+        return sections.getOrDefault(name, List.of(name));
     }
 
     @Mixin

@@ -22,10 +22,6 @@ class Subject implements AutoCloseable {
     private final Connection connection;
     private final PreparedStatements statements;
 
-    Subject(Path file) throws SQLException {
-        this(file, false);
-    }
-
     /** @param loadExtensions whether to allow loading SQLite extensions */
     Subject(Path file, boolean loadExtensions) throws SQLException {
         SQLiteConfig config = new SQLiteConfig();

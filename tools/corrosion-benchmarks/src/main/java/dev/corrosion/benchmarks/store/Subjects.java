@@ -50,7 +50,7 @@ final class Subjects implements AutoCloseable {
 
     Subject open(Kind kind) throws SQLException {
         return switch (kind) {
-            case PLAIN -> created(new Subject(newFile()));
+            case PLAIN -> created(new Subject(newFile(), false));
             case CORROSION -> corrosion();
             case CRSQLITE -> crSqlite();
         };

@@ -2,6 +2,7 @@ package dev.corrosion.benchmarks.store;
 
 import dev.corrosion.benchmarks.store.Rows.Row;
 import dev.corrosion.benchmarks.support.Report;
+import dev.corrosion.sql.SqlConsumer;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -82,17 +83,13 @@ final class TableBenchmark {
         return options.wants(workload.name());
     }
 
-    private interface Session {
-        void run(Map<Kind, Subject> all) throws SQLException;
-    }
-
-    private void session(Session session) throws SQLException {
+    private void session(SqlConsumer<Map<Kind, Subject>> session) throws SQLException {
         Map<Kind, Subject> all = new LinkedHashMap<>();
         try {
             for (Kind kind : subjects.kinds(round)) {
                 all.put(kind, subjects.open(kind));
             }
-            session.run(all);
+            session.accept(all);
         } finally {
             for (Subject subject : all.values()) {
                 subject.close();
@@ -136,10 +133,6 @@ final class TableBenchmark {
         writeIfWanted(all, Workload.DELETE_1000_SHUFFLED, secondHalf);
     }
 
-    private interface Step {
-        void run(Subject subject) throws SQLException;
-    }
-
     private void writeIfWanted(Map<Kind, Subject> all, Workload workload, Rows rows) throws SQLException {
         if (wants(workload)) {
             write(all, workload, rows);
@@ -150,10 +143,11 @@ final class TableBenchmark {
         measure(all, workload.name(), rows.size(), subject -> workload.run(subject, rows));
     }
 
-    private void measure(Map<Kind, Subject> all, String name, int items, Step step) throws SQLException {
+    private void measure(Map<Kind, Subject> all, String name, int items, SqlConsumer<Subject> step)
+            throws SQLException {
         for (Map.Entry<Kind, Subject> one : all.entrySet()) {
             Subject subject = one.getValue();
-            Cost cost = Cost.of(items, () -> step.run(subject));
+            Cost cost = Cost.of(items, () -> step.accept(subject));
             if (round >= 0 && options.wants(name)) {
                 comparison.add(name, one.getKey(), cost);
             }
