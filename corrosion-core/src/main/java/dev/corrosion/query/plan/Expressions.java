@@ -20,7 +20,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -105,29 +104,20 @@ public final class Expressions {
      *
      * @return positions of the tables; all if a name is ambiguous
      */
-    static Set<Integer> references(String text, List<FromTable> sources, Set<String> aliases) {
-        Set<Integer> found = new TreeSet<>();
+    static boolean mayReferToOptional(String text, List<FromTable> sources, Set<String> aliases) {
+        List<FromTable> optional = sources.stream().filter(FromTable::optional).toList();
         for (SqlToken token : SqlTokenizer.tokenize(text)) {
-            if (token.kind() != Kind.WORD && token.kind() != Kind.QUOTED) {
-                continue;
-            }
-            boolean column = false;
-            for (int i = 0; i < sources.size(); i++) {
-                FromTable source = sources.get(i);
-                if (source.table().column(token.name()).isPresent()) {
-                    found.add(i);
-                    column = true;
-                } else if (SqlNames.same(source.alias(), token.name()) || isRowid(token.name())) {
-                    found.add(i);
-                }
-            }
-            if (!column && aliases.contains(SqlNames.lower(token.name()))) {
-                for (int i = 0; i < sources.size(); i++) {
-                    found.add(i);
+            if (token.kind() == Kind.WORD || token.kind() == Kind.QUOTED) {
+                String name = token.name();
+                boolean ofAnyTable = isRowid(name)
+                        || (aliases.contains(SqlNames.lower(name)) && !FromTable.haveColumn(sources, name));
+                if (FromTable.haveColumn(optional, name)
+                        || optional.stream().anyMatch(source -> ofAnyTable || SqlNames.same(source.alias(), name))) {
+                    return true;
                 }
             }
         }
-        return found;
+        return false;
     }
 
     /** Returns whether a name is TRUE or FALSE, which are literals unless a column has that name. */

@@ -10,7 +10,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
-import java.util.stream.Collectors;
 
 /** Reads the tables of a FROM clause. */
 final class FromClause {
@@ -76,22 +75,16 @@ final class FromClause {
     }
 
     private void requireFollowable(List<Join_constraintContext> constraints, List<FromTable> sources) {
-        Set<Integer> optional = sources.stream()
-                .filter(FromTable::optional)
-                .map(sources::indexOf)
-                .collect(Collectors.toSet());
         for (int i = 0; i < constraints.size(); i++) {
             Join_constraintContext constraint = constraints.get(i);
             if (constraint.USING_() != null) {
                 throw new NotFollowed("it has a USING");
             }
             // An inner ON after a LEFT JOIN is an additional condition on its result, like WHERE
-            if (constraint.expr() != null && !sources.get(i + 1).optional()) {
-                Set<Integer> references = Expressions.references(parsed.text(constraint.expr()), sources, aliases);
-                references.retainAll(optional);
-                if (!references.isEmpty()) {
-                    throw new NotFollowed("an inner JOIN depends on a LEFT JOIN");
-                }
+            if (constraint.expr() != null
+                    && !sources.get(i + 1).optional()
+                    && Expressions.mayReferToOptional(parsed.text(constraint.expr()), sources, aliases)) {
+                throw new NotFollowed("an inner JOIN depends on a LEFT JOIN");
             }
         }
     }

@@ -21,6 +21,11 @@ public record FromTable(String alias, Table table, boolean optional) {
         return new FromTable(alias, table, optional);
     }
 
+    /** Returns whether any of the tables has a column of that name. */
+    static boolean haveColumn(List<FromTable> sources, String name) {
+        return sources.stream().anyMatch(source -> source.table.column(name).isPresent());
+    }
+
     /** Returns the key columns, separated by commas. */
     String keys() {
         return String.join(", ", table.key().stream().map(this::qualified).toList());

@@ -11,7 +11,6 @@ import dev.corrosion.shaded.antlr.ParserRuleContext;
 import dev.corrosion.shaded.antlr.tree.ParseTree;
 import dev.corrosion.sql.Affinity;
 import dev.corrosion.sql.SqlNames;
-import dev.corrosion.sql.SqlToken;
 import dev.corrosion.sql.SqlToken.Kind;
 import dev.corrosion.sql.SqlTokenizer;
 import java.sql.Connection;
@@ -113,21 +112,12 @@ final class Grouping {
                 }
             }
         }
-        for (SqlToken token : SqlTokenizer.tokenize(parts.parsed().text(term))) {
-            if (parts.aliases().contains(SqlNames.lower(token.name()))
-                    && parts.sources().stream()
-                            .noneMatch(s -> s.table().column(token.name()).isPresent())) {
-                throw new NotFollowed(
-                        "it groups by an expression of " + token.name() + ", a name that it gives itself");
-            }
-        }
+        parts.requireNoAlias(SqlTokenizer.tokenize(parts.parsed().text(term)), "it groups by an expression of ");
         return term;
     }
 
     private boolean isColumn(Primary_columnContext name) {
-        return parts.sources().stream()
-                .anyMatch(source ->
-                        source.table().column(Expressions.columnName(name)).isPresent());
+        return FromTable.haveColumn(parts.sources(), Expressions.columnName(name));
     }
 
     private void require(ParseTree part) throws SQLException {

@@ -5,8 +5,6 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -77,19 +75,13 @@ public record KeyedPlan(
 
     /** Collects the conditions that do not depend on optional tables. Returns whether there are others. */
     private static boolean splitWhere(SelectParts parts, List<String> independent) {
-        Set<Integer> optional = IntStream.range(0, parts.sources().size())
-                .filter(i -> parts.sources().get(i).optional())
-                .boxed()
-                .collect(Collectors.toSet());
         boolean depends = false;
         for (ParserRuleContext conjunct : parts.conjuncts()) {
             String text = parts.parsed().text(conjunct);
-            Set<Integer> references = Expressions.references(text, parts.sources(), parts.aliases());
-            references.retainAll(optional);
-            if (references.isEmpty()) {
-                independent.add("(" + text + ")");
-            } else {
+            if (Expressions.mayReferToOptional(text, parts.sources(), parts.aliases())) {
                 depends = true;
+            } else {
+                independent.add("(" + text + ")");
             }
         }
         return depends;

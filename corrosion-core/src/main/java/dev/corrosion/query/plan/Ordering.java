@@ -7,15 +7,12 @@ import dev.corrosion.query.grammar.SQLiteParser.Primary_columnContext;
 import dev.corrosion.query.grammar.SQLiteParser.Primary_literalContext;
 import dev.corrosion.query.plan.SelectParts.Output;
 import dev.corrosion.query.plan.SortOrder.Term;
-import dev.corrosion.shaded.antlr.ParserRuleContext;
 import dev.corrosion.sql.SqlNames;
-import dev.corrosion.sql.SqlToken;
 import dev.corrosion.sql.SqlTokenizer;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 
 /**
  * Order of a query.
@@ -28,7 +25,7 @@ record Ordering(SortOrder order, List<String> expressions) {
     private static final Ordering NONE = new Ordering(SortOrder.NONE, List.of());
 
     /** Expression of ORDER BY with its direction. */
-    private record Asked(String expression, ParserRuleContext tree, String direction) {}
+    private record Asked(String expression, Ordering_termContext tree, String direction) {}
 
     /** @throws NotFollowed if the order cannot be computed outside of SQLite */
     static Ordering of(Connection connection, DatabaseSchema catalog, SelectParts parts) throws SQLException {
@@ -68,7 +65,7 @@ record Ordering(SortOrder order, List<String> expressions) {
                 }
             }
         }
-        requireOwnNames(parts, text);
+        parts.requireNoAlias(SqlTokenizer.tokenize(text), "it orders by an expression of ");
         return new Asked(text, term, direction);
     }
 
@@ -85,19 +82,6 @@ record Ordering(SortOrder order, List<String> expressions) {
         throw new NotFollowed("it orders by a constant");
     }
 
-    /** Within an expression, an alias only counts if no table has such a column. */
-    private static void requireOwnNames(SelectParts parts, String text) {
-        Set<String> aliases = parts.aliases();
-        for (SqlToken token : SqlTokenizer.tokenize(text)) {
-            boolean isColumn = parts.sources().stream()
-                    .anyMatch(source -> source.table().column(token.name()).isPresent());
-            if (aliases.contains(SqlNames.lower(token.name())) && !isColumn) {
-                throw new NotFollowed(
-                        "it orders by an expression of " + token.name() + ", a name that it gives itself");
-            }
-        }
-    }
-
     private static Term term(Connection connection, DatabaseSchema catalog, SelectParts parts, Asked asked)
             throws SQLException {
         boolean aggregate = Aggregates.isIn(asked.expression(), catalog);
@@ -110,7 +94,7 @@ record Ordering(SortOrder order, List<String> expressions) {
         if (SqlTokenizer.tokenize(asked.expression()).stream().anyMatch(token -> token.is("COLLATE"))) {
             throw new NotFollowed("it orders by an aggregate with a collation");
         }
-        Ordering_termContext tree = (Ordering_termContext) asked.tree();
+        Ordering_termContext tree = asked.tree();
         boolean descending = tree.DESC_() != null;
         boolean nullsLast = tree.LAST_() != null || (tree.NULLS_() == null && descending);
         return new Term(Collation.BINARY, descending, nullsLast != descending);

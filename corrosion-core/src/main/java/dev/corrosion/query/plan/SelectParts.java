@@ -10,6 +10,7 @@ import dev.corrosion.query.grammar.SQLiteParser.Select_stmtContext;
 import dev.corrosion.query.grammar.SQLiteParser.SubqueryContext;
 import dev.corrosion.query.plan.Expressions.ResolvedColumn;
 import dev.corrosion.shaded.antlr.ParserRuleContext;
+import dev.corrosion.sql.ParameterNumbers;
 import dev.corrosion.sql.SqlNames;
 import dev.corrosion.sql.SqlToken;
 import dev.corrosion.sql.SqlTokenizer;
@@ -92,11 +93,7 @@ public record SelectParts(
 
     /** Returns the highest parameter number; all have the form {@code ?1}. */
     int parameters() {
-        return SqlTokenizer.tokenize(parsed.sql()).stream()
-                .filter(token -> token.kind() == SqlToken.Kind.PARAMETER)
-                .mapToInt(token -> Integer.parseInt(token.text().substring(1)))
-                .max()
-                .orElse(0);
+        return ParameterNumbers.ofSqlite(SqlTokenizer.tokenize(parsed.sql())).count();
     }
 
     public Set<String> aliases() {
@@ -210,7 +207,6 @@ public record SelectParts(
 
     /** In a shorter query, a quoted name would silently become a string where its column is missing. */
     private void requireNoHiddenAlias() {
-        Set<String> aliases = aliases();
         List<SqlToken> tokens = new ArrayList<>();
         if (core.where != null) {
             tokens.addAll(SqlTokenizer.tokenize(parsed.text(core.where)));
@@ -218,12 +214,15 @@ public record SelectParts(
         SqlTokenizer.tokenize(from()).stream()
                 .filter(token -> token.kind() == SqlToken.Kind.QUOTED)
                 .forEach(tokens::add);
+        requireNoAlias(tokens, "its conditions use ");
+    }
+
+    /** Refuses a name that is an alias of the result and no column. {@code use} begins the reason. */
+    void requireNoAlias(List<SqlToken> tokens, String use) {
+        Set<String> aliases = aliases();
         for (SqlToken token : tokens) {
-            if (aliases.contains(SqlNames.lower(token.name()))
-                    && sources.stream()
-                            .noneMatch(source ->
-                                    source.table().column(token.name()).isPresent())) {
-                throw new NotFollowed("its conditions use " + token.name() + ", a name that it gives itself");
+            if (aliases.contains(SqlNames.lower(token.name())) && !FromTable.haveColumn(sources, token.name())) {
+                throw new NotFollowed(use + token.name() + ", a name that it gives itself");
             }
         }
     }
