@@ -114,26 +114,22 @@ public final class Evaluation implements RoutedQuery {
      */
     public List<ResultChange> resume(Connection snapshot, List<ResultRow> told, long lastId) throws SQLException {
         try {
-            return resumed(snapshot, told, lastId);
+            analyzeFirst(snapshot);
+            ids.restore(lastId);
+            bytes = told.stream()
+                    .mapToLong(row -> QueryRun.ROW_OVERHEAD + ResultBytes.of(row.row()))
+                    .sum();
+            RerunResult now = new RerunResult(analysis.rerun(), analysis, run, ids);
+            now.restore(told);
+            List<ResultChange> changes = new ArrayList<>(now.reset(snapshot, null));
+            result = now;
+            if (!(plan instanceof RerunPlan)) {
+                changes.addAll(follow(snapshot, null)); // the same rows, maintained by another plan
+            }
+            return counted(changes);
         } finally {
             run.meter().close();
         }
-    }
-
-    private List<ResultChange> resumed(Connection snapshot, List<ResultRow> told, long lastId) throws SQLException {
-        analyzeFirst(snapshot);
-        ids.restore(lastId);
-        bytes = told.stream()
-                .mapToLong(row -> QueryRun.ROW_OVERHEAD + ResultBytes.of(row.row()))
-                .sum();
-        RerunResult now = new RerunResult(analysis.rerun(), analysis, run, ids);
-        now.restore(told);
-        List<ResultChange> changes = new ArrayList<>(now.reset(snapshot, null));
-        result = now;
-        if (!(plan instanceof RerunPlan)) {
-            changes.addAll(follow(snapshot, null)); // the same rows, maintained by another plan
-        }
-        return counted(changes);
     }
 
     private void analyzeFirst(Connection snapshot) throws SQLException {

@@ -16,32 +16,19 @@ import org.jspecify.annotations.Nullable;
  * collation. SQLite also considers it equal to them, so it can replace them in a comparison.
  */
 public enum Collation {
-    BINARY {
-        @Override
-        String canonical(String text) {
-            return text;
-        }
-    },
+    BINARY,
     /** Ignores the case of ASCII letters. */
-    NOCASE {
-        @Override
-        String canonical(String text) {
-            return SqlNames.lower(text);
-        }
-    },
+    NOCASE,
     /** Ignores trailing spaces. */
-    RTRIM {
-        @Override
-        String canonical(String text) {
-            int end = text.length();
-            while (end > 0 && text.charAt(end - 1) == ' ') {
-                end--;
-            }
-            return text.substring(0, end);
-        }
-    };
+    RTRIM;
 
-    abstract String canonical(String text);
+    String canonical(String text) {
+        int end = text.length();
+        while (this == RTRIM && end > 0 && text.charAt(end - 1) == ' ') {
+            end--;
+        }
+        return this == NOCASE ? SqlNames.lower(text) : text.substring(0, end);
+    }
 
     /** Returns the collation with this name; empty if it is not built in. */
     static Optional<Collation> named(String name) {

@@ -3,6 +3,7 @@ package dev.corrosion.query.plan;
 import dev.corrosion.Statement;
 import dev.corrosion.sql.PlainSql;
 import dev.corrosion.sql.SqlNames;
+import dev.corrosion.sql.TimeFunctions;
 import dev.corrosion.store.sqlite.Statements;
 import dev.corrosion.store.sqlite.UserSql;
 import dev.corrosion.store.sqlite.rewrite.ResultDecimals;
@@ -77,6 +78,6 @@ public record CompiledQuery(
 
     /** Returns whether one of these parameters is the text {@code now}, which a function of the query may take for the current time. */
     public boolean readsClock(List<@Nullable Object> parameters) {
-        return readsDates && parameters.stream().anyMatch(value -> value != null && Determinism.isNow(value));
+        return readsDates && parameters.stream().anyMatch(TimeFunctions::isNow);
     }
 }

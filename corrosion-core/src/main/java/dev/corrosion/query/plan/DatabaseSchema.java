@@ -44,14 +44,9 @@ public final class DatabaseSchema {
         this.utf8 = utf8;
     }
 
-    /** Returns a number that changes with every change of the schema. */
-    static long version(Connection connection) throws SQLException {
-        return PlainSql.number(connection, "PRAGMA schema_version");
-    }
-
     public static DatabaseSchema read(Connection connection) throws SQLException {
         boolean utf8 = PlainSql.texts(connection, "PRAGMA encoding").stream().anyMatch("UTF-8"::equalsIgnoreCase);
-        DatabaseSchema catalog = new DatabaseSchema(version(connection), utf8);
+        DatabaseSchema catalog = new DatabaseSchema(PlainSql.number(connection, "PRAGMA schema_version"), utf8);
         catalog.owners.put(1L, SCHEMA_TABLE);
         List<String> names = new ArrayList<>();
         PlainSql.forEach(connection, "SELECT type, name, tbl_name, rootpage, sql FROM sqlite_schema", row -> {

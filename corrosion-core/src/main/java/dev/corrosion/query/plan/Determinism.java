@@ -12,7 +12,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 
@@ -47,10 +46,6 @@ final class Determinism {
         return program.instructions().stream().anyMatch(Determinism::isTime);
     }
 
-    static boolean isNow(Object value) {
-        return TimeFunctions.isNow(value);
-    }
-
     /**
      * Checks the query.
      *
@@ -68,7 +63,7 @@ final class Determinism {
         }
         Set<Long> present = new HashSet<>();
         for (Instruction step : program.instructions()) {
-            if (step.is("String8") && isNow(Objects.requireNonNullElse(step.p4(), ""))) {
+            if (step.is("String8") && TimeFunctions.isNow(step.p4())) {
                 present.add(step.p2());
             }
         }
@@ -113,7 +108,7 @@ final class Determinism {
                             .map(arguments::get)
                             .filter(time -> time.stream()
                                     .anyMatch(token -> token.kind() == Kind.LITERAL
-                                            && isNow(token.text().replace("'", ""))))
+                                            && TimeFunctions.isNow(token.text().replace("'", ""))))
                             .mapToInt(List::size)
                             .min()
                             .orElse(Integer.MAX_VALUE);

@@ -5,7 +5,6 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Plan for queries with GROUP BY: the groups to which a changed row belonged or belongs are queried again.
@@ -79,27 +78,19 @@ public record GroupPlan(
 
     /** Returns the statement for all groups. */
     public String all() {
-        return select + where(null) + groupBy;
+        return select + (rows.where() == null ? "" : " WHERE " + rows.where()) + groupBy;
     }
 
     /** Returns the statement for one group, whose expressions have the values of the last parameters. */
     public String one() {
         List<String> conditions = new ArrayList<>();
-        for (int i = 0; i < expressions.size(); i++) {
-            conditions.add("(" + expressions.get(i) + ") IS ?" + (rows.parameters() + i + 1));
-        }
-        return select + where(String.join(" AND ", conditions)) + groupBy;
-    }
-
-    private String where(@Nullable String condition) {
-        List<String> conditions = new ArrayList<>();
         if (rows.where() != null) {
             conditions.add(rows.where());
         }
-        if (condition != null) {
-            conditions.add(condition);
+        for (int i = 0; i < expressions.size(); i++) {
+            conditions.add("(" + expressions.get(i) + ") IS ?" + (rows.parameters() + i + 1));
         }
-        return conditions.isEmpty() ? "" : " WHERE " + String.join(" AND ", conditions);
+        return select + " WHERE " + String.join(" AND ", conditions) + groupBy;
     }
 
     /** Returns this plan with SQLite's answer for {@link #indexed}. */
