@@ -86,8 +86,8 @@ public final class Admission {
                         own -> otherTable(own, namesakes(own, byName), running.keySet())
                                 .map(other -> describeLeftover(own, other))
                                 .stream());
-        Stream<String> ofKeys = doubtful.keys.stream().flatMap(key -> unenforceable(key, byName).stream());
-        Stream<String> ofChecks = doubtful.checks.stream()
+        Stream<String> ofKeys = doubtful.keys().stream().flatMap(key -> unenforceable(key, byName).stream());
+        Stream<String> ofChecks = doubtful.checks().stream()
                 .filter(check -> !isDeclaredBefore(check.table(), byName))
                 .map(InexactCheck::objection);
         return Stream.of(ofNews, ofLeftovers, ofKeys, ofChecks)

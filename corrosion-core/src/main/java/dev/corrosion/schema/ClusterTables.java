@@ -188,8 +188,7 @@ public final class ClusterTables {
         declarations.values().stream()
                 .filter(one -> origins.contains(TableOrigin.of(one)))
                 .forEach(one -> tables.add(SqlNames.lower(one.shape().name())));
-        own.stream()
-                .flatMap(id -> find(id).stream())
+        ownDeclarations().stream()
                 .filter(one -> !origins.contains(TableOrigin.of(one)))
                 .forEach(one -> tables.remove(SqlNames.lower(one.shape().name())));
         return tables;

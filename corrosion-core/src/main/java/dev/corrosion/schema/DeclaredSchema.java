@@ -45,10 +45,6 @@ record DeclaredSchema(List<Table> tables, List<Other> others, List<InexactCheck>
         Other(Kind kind, String name, String target, String sql, SchemaStatement statement) {
             this(kind, name, target, sql, sql, statement);
         }
-
-        boolean is(Kind otherKind, String otherName) {
-            return kind == otherKind && SqlNames.same(name, otherName);
-        }
     }
 
     /** @throws SchemaException with all that SQLite rejects or that cannot be replicated */
@@ -73,6 +69,8 @@ record DeclaredSchema(List<Table> tables, List<Other> others, List<InexactCheck>
     }
 
     Optional<Other> other(Kind kind, String name) {
-        return others.stream().filter(other -> other.is(kind, name)).findFirst();
+        return others.stream()
+                .filter(other -> other.kind() == kind && SqlNames.same(other.name(), name))
+                .findFirst();
     }
 }

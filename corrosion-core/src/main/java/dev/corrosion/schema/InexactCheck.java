@@ -33,7 +33,7 @@ record InexactCheck(String table, String written, String normalized) {
 
     boolean existsIn(Connection database) throws SQLException {
         String select = "SELECT sql FROM sqlite_schema WHERE type = 'table' AND name = ? COLLATE NOCASE";
-        return PlainSql.list(database, select, row -> row.getString(1), table).stream()
+        return PlainSql.texts(database, select, table).stream()
                 .flatMap(create -> checks(create).stream())
                 .anyMatch(check -> TableBody.normalize(check).equals(normalized));
     }

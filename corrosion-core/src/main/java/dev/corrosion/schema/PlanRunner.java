@@ -183,13 +183,9 @@ final class PlanRunner {
         }
     }
 
-    private Optional<ReplicatedTable> replicated(String table) {
-        return ReplicatedTable.find(replication.tables(), table);
-    }
-
     /** A table that is yet to be adopted needs no refresh. */
     private void refresh(String table) throws SQLException {
-        if (replicated(table).isPresent()) {
+        if (ReplicatedTable.find(replication.tables(), table).isPresent()) {
             replication.refresh(connection, table);
         }
     }
@@ -260,8 +256,7 @@ final class PlanRunner {
     private void dropOwnTriggers(String table) throws SQLException {
         String select = "SELECT name FROM sqlite_schema"
                 + " WHERE type = 'trigger' AND tbl_name = ? COLLATE NOCASE AND substr(name, 1, length(?2)) = ?2";
-        List<String> names = PlainSql.list(connection, select, row -> row.getString(1), table, PresentSchema.INTERNAL);
-        for (String name : names) {
+        for (String name : PlainSql.texts(connection, select, table, PresentSchema.INTERNAL)) {
             PlainSql.execute(connection, "DROP TRIGGER main." + quote(name));
         }
     }

@@ -1,6 +1,7 @@
 package dev.corrosion.schema;
 
 import dev.corrosion.SchemaException;
+import dev.corrosion.SchemaPlan.RebuildTable;
 import dev.corrosion.SchemaPlan.Step;
 import dev.corrosion.sql.SqlToken;
 import dev.corrosion.store.sqlite.SqlErrors;
@@ -34,7 +35,9 @@ record PlannedStep(
     }
 
     SchemaException failed(SQLException e) {
-        return failed(TableRebuild.inTheNameOf(step, SqlErrors.reason(e)), e);
+        String reason = SqlErrors.reason(e);
+        return failed(
+                step instanceof RebuildTable rebuild ? reason.replace(TableRebuild.NEW, rebuild.table()) : reason, e);
     }
 
     SchemaException failed(String reason, Exception e) {

@@ -29,10 +29,6 @@ record PresentSchema(List<Item> items) {
      */
     record Item(String type, String name, String target, String sql) {
 
-        boolean is(Kind kind, String otherName) {
-            return type.equals(kind.toString()) && SqlNames.same(name, otherName);
-        }
-
         /** Returns whether this is one of the {@link KeptTables}. */
         boolean isKept() {
             return type.equals(TABLE) && sql.contains(TableRoles.KEPT_KEY);
@@ -75,18 +71,18 @@ record PresentSchema(List<Item> items) {
     /** Returns the table, view or index with this name; triggers have a separate namespace. */
     Optional<Item> named(String name) {
         return items.stream()
-                .filter(item -> SqlNames.same(item.name(), name) && !item.is(Kind.TRIGGER, name))
+                .filter(item -> SqlNames.same(item.name(), name) && !item.type().equals(Kind.TRIGGER.toString()))
                 .findFirst();
     }
 
-    Optional<Item> find(Kind kind, String name) {
-        return items.stream().filter(item -> item.is(kind, name)).findFirst();
+    Optional<Item> find(String type, String name) {
+        return items.stream()
+                .filter(item -> item.type().equals(type) && SqlNames.same(item.name(), name))
+                .findFirst();
     }
 
     Optional<Item> table(String name) {
-        return items.stream()
-                .filter(item -> item.type().equals(TABLE) && SqlNames.same(item.name(), name))
-                .findFirst();
+        return find(TABLE, name);
     }
 
     /** Returns the indexes and triggers of a table, or the triggers of a view. */

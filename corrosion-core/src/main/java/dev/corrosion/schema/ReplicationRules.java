@@ -163,11 +163,11 @@ final class ReplicationRules {
 
     private void checkIndexes() throws SQLException {
         String indexes = "SELECT name FROM pragma_index_list(?) WHERE origin = ";
-        for (String index : texts(indexes + "'pk'", table.name())) {
+        for (String index : PlainSql.texts(scratch, indexes + "'pk'", table.name())) {
             String sql = "SELECT name, coll FROM pragma_index_xinfo(?) WHERE key AND upper(coll) <> 'BINARY'";
             PlainSql.forEach(scratch, sql, row -> refuseCollation(row.getString(1), row.getString(2)), index);
         }
-        for (String index : texts(indexes + "'u' ORDER BY seq DESC", table.name())) {
+        for (String index : PlainSql.texts(scratch, indexes + "'u' ORDER BY seq DESC", table.name())) {
             refuseUnique(index);
         }
     }
@@ -180,7 +180,7 @@ final class ReplicationRules {
     }
 
     private void refuseUnique(String index) throws SQLException {
-        List<String> columns = texts("SELECT name FROM pragma_index_info(?)", index);
+        List<String> columns = PlainSql.texts(scratch, "SELECT name FROM pragma_index_info(?)", index);
         refuse(constraint("UNIQUE", columns), UNIQUE + ", and remove UNIQUE from (" + String.join(", ", columns) + ")");
     }
 
@@ -215,10 +215,6 @@ final class ReplicationRules {
                 .find(name)
                 .filter(column -> !column.notNull() && !column.generated() && column.key() == 0)
                 .isPresent();
-    }
-
-    private List<String> texts(String query, String parameter) throws SQLException {
-        return PlainSql.list(scratch, query, row -> row.getString(1), parameter);
     }
 
     /** Returns the beginning of the definition that has a constraint on the given columns. */

@@ -9,7 +9,6 @@ import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
-import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -70,12 +69,10 @@ record SchemaMemory(Set<Entry> entries) {
         declared.tables().forEach(one -> now.entries.add(new Entry(DECLARED_NOW, one.name(), "")));
         declared.others().forEach(one -> now.entries.add(new Entry(one.kind().toString(), one.name(), one.sql())));
         for (Entry entry : entries) {
-            Optional<PresentSchema.Item> kept = present.items().stream()
-                    .filter(item -> item.type().equals(entry.type()) && SqlNames.same(item.name(), entry.name()))
-                    .findFirst();
+            boolean kept = present.find(entry.type(), entry.name()).isPresent();
             boolean givenUp =
                     giveUp && entry.type().equals(PresentSchema.TABLE) && !ReservedTables.contains(entry.name());
-            if (kept.isPresent() && !givenUp && !now.has(entry.type(), entry.name())) {
+            if (kept && !givenUp && !now.has(entry.type(), entry.name())) {
                 now.entries.add(entry);
             }
         }

@@ -371,7 +371,7 @@ final class SchemaPlanner {
                         List.of("DROP TABLE " + quote(table.name())),
                         other.statement());
             }
-            Item there = present.find(other.kind(), other.name()).orElse(null);
+            Item there = present.find(other.kind().toString(), other.name()).orElse(null);
             if (there == null || dropped.contains(there)) {
                 List<String> sql = new ArrayList<>(List.of(other.installed()));
                 if (other.kind() == Kind.VIEW && there != null) {

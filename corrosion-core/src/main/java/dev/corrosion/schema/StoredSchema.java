@@ -68,9 +68,7 @@ public final class StoredSchema {
     }
 
     private static String origins(Connection connection) throws SQLException {
-        ClusterTables known = ClusterTables.read(connection);
-        return known.own().stream()
-                .flatMap(id -> known.find(id).stream())
+        return ClusterTables.read(connection).ownDeclarations().stream()
                 .filter(table -> TableOrigin.of(table) != TableOrigin.APPLICATION)
                 .map(table -> "-- corrosion:" + TableOrigin.of(table).name().toLowerCase(Locale.ROOT) + " "
                         + table.shape().name() + "\n")
@@ -87,8 +85,7 @@ public final class StoredSchema {
             for (SchemaMemory.Entry entry : memory.entries()) {
                 if (entry.type().equals(type)
                         && !isOwnIndex(entry.name())
-                        && present.items().stream()
-                                .filter(item -> item.type().equals(type) && SqlNames.same(item.name(), entry.name()))
+                        && present.find(type, entry.name()).stream()
                                 .anyMatch(item -> !marked
                                         || memory.isDeclaredNow(item.target())
                                         || !memory.hasTable(item.target()))) {

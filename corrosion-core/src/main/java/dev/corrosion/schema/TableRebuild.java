@@ -2,10 +2,9 @@ package dev.corrosion.schema;
 
 import static dev.corrosion.sql.SqlNames.quote;
 
-import dev.corrosion.SchemaPlan.RebuildTable;
-import dev.corrosion.SchemaPlan.Step;
 import dev.corrosion.schema.DeclaredSchema.Table;
 import dev.corrosion.schema.PresentSchema.Item;
+import dev.corrosion.sql.Nesting;
 import dev.corrosion.sql.SqlNames;
 import dev.corrosion.sql.SqlToken;
 import dev.corrosion.sql.SqlTokenizer;
@@ -126,16 +125,8 @@ final class TableRebuild {
     /** Returns a CREATE TABLE statement with the name {@link #NEW}. */
     static String create(String sql) {
         List<SqlToken> tokens = SqlTokenizer.tokenizeStored(sql);
-        int open = 0;
-        while (!tokens.get(open).is("(")) {
-            open++;
-        }
+        int open = Nesting.find(tokens, 0, "(");
         return "CREATE TABLE " + quote(NEW) + " "
                 + sql.substring(tokens.get(open).start());
-    }
-
-    /** Replaces the temporary table name in SQLite's message. */
-    static String inTheNameOf(Step step, String reason) {
-        return step instanceof RebuildTable rebuild ? reason.replace(NEW, rebuild.table()) : reason;
     }
 }

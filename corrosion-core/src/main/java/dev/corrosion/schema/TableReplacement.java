@@ -81,9 +81,7 @@ final class TableReplacement {
         }
         replication.parked().parkExcept(before.name(), common);
         try {
-            for (String step : TableRebuild.swap(before.name())) {
-                PlainSql.execute(connection, step);
-            }
+            PlainSql.execute(connection, TableRebuild.swap(before.name()));
         } finally {
             PlainSql.execute(connection, "PRAGMA legacy_alter_table = OFF");
         }

@@ -1,7 +1,5 @@
 package dev.corrosion.schema;
 
-import static dev.corrosion.sql.SqlNames.quote;
-
 import dev.corrosion.crdt.replica.SchemaChanges;
 import dev.corrosion.protocol.TableDeclaration;
 import dev.corrosion.sql.PlainSql;
@@ -72,9 +70,7 @@ public final class UnadmittedTables {
         replication.begin(connection);
         for (TableDeclaration one : withdrawn) {
             String table = one.shape().name();
-            replication.parked().parkAll(table);
-            replication.drop(connection, table);
-            PlainSql.execute(connection, "DROP TABLE " + quote(table));
+            TableReplacement.remove(connection, replication, table);
             PlainSql.update(connection, "DELETE FROM __corrosion_meta WHERE name = ?", PREFIX + table);
         }
         replication.end(connection);

@@ -101,8 +101,8 @@ public final class PlainSql {
     }
 
     /** Returns the first column of all rows. */
-    public static List<String> texts(Connection connection, String sql) throws SQLException {
-        return list(connection, sql, row -> row.getString(1));
+    public static List<String> texts(Connection connection, String sql, Object... parameters) throws SQLException {
+        return list(connection, sql, row -> row.getString(1), parameters);
     }
 
     /** Creates or replaces a view, unless it has this definition. */

@@ -21,7 +21,7 @@ public record Generation(TableColumn column, String expression, boolean indexed)
     public static Generation read(Connection connection, String table, TableColumn column) throws SQLException {
         String select = "SELECT sql FROM sqlite_schema WHERE type = 'table' AND name = ? COLLATE NOCASE";
         String expression = "";
-        for (String sql : PlainSql.list(connection, select, row -> row.getString(1), table)) {
+        for (String sql : PlainSql.texts(connection, select, table)) {
             List<SqlToken> tokens = SqlTokenizer.tokenizeStored(sql);
             for (List<SqlToken> definition : Nesting.items(tokens, Nesting.find(tokens, 0, "("))) {
                 int open = Nesting.find(definition, 1, "AS") + 1;
