@@ -139,16 +139,7 @@ abstract class BorrowedConnection {
 
     /** Calls the driver, with the timeout and cancellation of the call. */
     final <T> @Nullable T use(CancellableCall run, Work<T> work) throws SQLException {
-        return use(driver -> {
-            run.begin(driver);
-            try {
-                return work.run(driver);
-            } catch (SQLException e) {
-                throw run.explain(e);
-            } finally {
-                run.end();
-            }
-        });
+        return use(driver -> run.run(driver, work));
     }
 
     /** Calls the driver for something quick, which needs neither a timeout nor cancellation. */

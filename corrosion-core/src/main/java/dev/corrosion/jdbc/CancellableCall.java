@@ -54,6 +54,23 @@ final class CancellableCall {
         }
     }
 
+    /** Runs work as this call. If it is interrupted, it fails with the reason. */
+    <T> @Nullable T run(Connection connection, BorrowedConnection.Work<T> work) throws SQLException {
+        begin(connection);
+        try {
+            return work.run(connection);
+        } catch (SQLException e) {
+            SQLException reason = isInterrupt(e) ? interrupter.reason() : null;
+            if (reason == null) {
+                throw e;
+            }
+            reason.initCause(e);
+            throw reason;
+        } finally {
+            end();
+        }
+    }
+
     /** Interrupts the call if it is running. */
     void cancel() {
         interrupt(() -> new SQLException("the statement was cancelled", CANCELLED, SQLITE_INTERRUPT));
@@ -78,16 +95,6 @@ final class CancellableCall {
                 "the statement was cancelled after its query timeout of " + DatabaseOptions.seconds(timeout),
                 CANCELLED,
                 SQLITE_INTERRUPT);
-    }
-
-    /** Returns the exception to throw for a failure of the call: the timeout or cancellation if that caused it. */
-    SQLException explain(SQLException failure) {
-        SQLException reason = isInterrupt(failure) ? interrupter.reason() : null;
-        if (reason == null) {
-            return failure;
-        }
-        reason.initCause(failure);
-        return reason;
     }
 
     static boolean isInterrupt(SQLException failure) {

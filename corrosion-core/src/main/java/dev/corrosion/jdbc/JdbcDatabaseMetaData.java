@@ -1,6 +1,7 @@
 package dev.corrosion.jdbc;
 
 import dev.corrosion.jdbc.BorrowedConnection.DriverSql;
+import dev.corrosion.sql.PlainSql;
 import java.lang.reflect.Method;
 import java.sql.Connection;
 import java.sql.DatabaseMetaData;
@@ -48,7 +49,9 @@ final class JdbcDatabaseMetaData extends ProxyHandler {
             MetadataQuery query = MetadataQuery.of(method.getName(), args);
             Object answer = borrowed.use(driver -> {
                 if (query != null) {
-                    return run(borrowed.prepare(driver, new DriverSql(query.sql(), false)), query);
+                    PreparedStatement statement = borrowed.prepare(driver, new DriverSql(query.sql(), false));
+                    return PlainSql.bind(statement, query.parameters().toArray())
+                            .executeQuery();
                 }
                 Object result = Proxies.invoke(driver.getMetaData(), method, args);
                 if (result instanceof ResultSet rows && rows.getStatement() != null) {
@@ -58,8 +61,7 @@ final class JdbcDatabaseMetaData extends ProxyHandler {
             });
             if (answer instanceof ResultSet rows) {
                 keep = true;
-                return JdbcResultSet.of(connection.lock(), borrowed, rows, new Owner(borrowed))
-                        .proxy();
+                return new JdbcResultSet(connection.lock(), borrowed, rows, new Owner(borrowed)).proxy();
             }
             return answer;
         } finally {
@@ -67,13 +69,6 @@ final class JdbcDatabaseMetaData extends ProxyHandler {
                 connection.failed(borrowed);
             }
         }
-    }
-
-    private static ResultSet run(PreparedStatement statement, MetadataQuery query) throws SQLException {
-        for (int i = 0; i < query.parameters().size(); i++) {
-            statement.setString(i + 1, query.parameters().get(i));
-        }
-        return statement.executeQuery();
     }
 
     private final class Owner implements JdbcResultSet.Owner {

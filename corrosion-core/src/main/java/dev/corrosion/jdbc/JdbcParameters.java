@@ -74,7 +74,7 @@ final class JdbcParameters {
         }
     }
 
-    private void put(int index, @Nullable Object value) {
+    void put(int index, @Nullable Object value) {
         while (values.size() < index) {
             values.add(null);
         }
@@ -122,10 +122,6 @@ final class JdbcParameters {
     @SuppressWarnings("JavaUtilDate")
     private static Instant millis(Date date) {
         return Instant.ofEpochMilli(date.getTime());
-    }
-
-    void setString(int index, String value) {
-        put(index, value);
     }
 
     void clear() {

@@ -46,18 +46,13 @@ final class JdbcResultSet extends ProxyHandler {
     private final ResultDecimals decimals;
     private volatile boolean closed;
 
-    private JdbcResultSet(ReentrantLock lock, BorrowedConnection borrowed, ResultSet rows, Owner owner) {
+    JdbcResultSet(ReentrantLock lock, BorrowedConnection borrowed, ResultSet rows, Owner owner) {
         super(lock);
         this.lock = lock;
         this.borrowed = borrowed;
         this.rows = rows;
         this.owner = owner;
         this.decimals = owner.decimals();
-    }
-
-    /** Creates the handler of a result. */
-    static JdbcResultSet of(ReentrantLock lock, BorrowedConnection borrowed, ResultSet rows, Owner owner) {
-        return new JdbcResultSet(lock, borrowed, rows, owner);
     }
 
     ResultSet proxy() {

@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -259,13 +260,9 @@ final class JdbcStatement extends ProxyHandler {
         JdbcStatement query = new JdbcStatement(connection, JdbcSql.parse(keys.query()), List.of(), false);
         keyQueries.add(query);
         query.closeOnCompletion = true;
-        query.parameters.setString(1, keys.json());
-        ResultSet result =
-                query.execute(new Object[0], StatementExecution.Kind.QUERY).result();
-        if (result == null) {
-            throw new IllegalStateException("the query for generated keys has no result");
-        }
-        return result;
+        query.parameters.put(1, keys.json());
+        return Objects.requireNonNull(
+                query.execute(new Object[0], StatementExecution.Kind.QUERY).result());
     }
 
     private @Nullable ResultSetMetaData resultMetaData() throws SQLException {

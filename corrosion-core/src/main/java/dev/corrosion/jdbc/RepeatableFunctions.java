@@ -12,7 +12,6 @@ import dev.corrosion.store.sqlite.rewrite.ValueFunction;
 import java.nio.ByteBuffer;
 import java.security.SecureRandom;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Instant;
@@ -171,16 +170,10 @@ public final class RepeatableFunctions implements AutoCloseable {
             original = NativeLibrary.connect(new SQLiteConfig(), ":memory:");
             calls = new PreparedStatements(original);
         }
-        try {
-            PreparedStatement call = calls.get(
-                    "SELECT " + name + "(" + String.join(",", Collections.nCopies(arguments.size(), "?")) + ")");
-            for (int i = 0; i < arguments.size(); i++) {
-                call.setObject(i + 1, arguments.get(i));
-            }
-            try (ResultSet result = call.executeQuery()) {
-                result.next();
-                return SqlValues.read(result, 1);
-            }
+        String sql = "SELECT " + name + "(" + String.join(",", Collections.nCopies(arguments.size(), "?")) + ")";
+        try (ResultSet result = calls.query(sql, arguments.toArray())) {
+            result.next();
+            return SqlValues.read(result, 1);
         } finally {
             if (closed) { // the writer finishes its queue after the DataSource is closed
                 close();

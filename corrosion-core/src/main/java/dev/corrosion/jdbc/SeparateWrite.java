@@ -43,18 +43,12 @@ public final class SeparateWrite {
     /** Runs the write within the open transaction, and undoes it. */
     void rehearse(Connection connection, RunningTransaction.Draft draft) throws SQLException {
         CancellableCall call = node.newCall(node.timeouts().writeTimeout());
-        call.begin(connection);
-        try {
-            rowsAffected = Savepoints.withoutEffect(connection, driver -> {
-                WriteResult result = node.running().write(driver, statements, false);
-                draft.noteRehearsal(driver, this::hasSucceeded);
-                return result.rowsAffectedBy();
-            });
-        } catch (SQLException e) {
-            throw call.explain(e);
-        } finally {
-            call.end();
-        }
+        BorrowedConnection.Work<List<Long>> write = driver -> {
+            WriteResult result = node.running().write(driver, statements, false);
+            draft.noteRehearsal(driver, this::hasSucceeded);
+            return result.rowsAffectedBy();
+        };
+        rowsAffected = call.run(connection, driver -> Savepoints.withoutEffect(driver, write));
     }
 
     CompletableFuture<WriteResult> submit(boolean next) {

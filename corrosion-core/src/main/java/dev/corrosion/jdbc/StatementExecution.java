@@ -131,7 +131,7 @@ final class StatementExecution implements JdbcResultSet.Owner {
             if (found == null) {
                 finish();
             } else {
-                rows = JdbcResultSet.of(connection.lock(), current, found, this);
+                rows = new JdbcResultSet(connection.lock(), current, found, this);
                 result = rows.proxy();
                 reusable = sql.keepable();
             }
