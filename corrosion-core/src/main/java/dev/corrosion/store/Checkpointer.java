@@ -2,6 +2,7 @@ package dev.corrosion.store;
 
 import dev.corrosion.internal.NodeLog;
 import dev.corrosion.sql.PlainSql;
+import dev.corrosion.sql.SqlConsumer;
 import dev.corrosion.store.file.FileGuard;
 import dev.corrosion.store.sqlite.ConnectionFactory;
 import dev.corrosion.store.sqlite.SizeLimits;
@@ -147,7 +148,7 @@ final class Checkpointer {
                 truncate(readers.pause(PAUSE));
             }
             if (complete) {
-                note(() -> setup.checkpointed(connection));
+                note(setup::checkpointed);
             }
             last = walBytes();
             due = nextAfter(last);
@@ -206,10 +207,10 @@ final class Checkpointer {
     private boolean checkpoint(String mode) throws SQLException {
         PlainSql.execute(connection, "PRAGMA busy_timeout = " + FOREIGN_READERS_MILLIS);
         complete = false;
-        note(() -> setup.checkpointing(connection));
+        note(setup::checkpointing);
         // Raises the change counter in the file's header above that of the start, which identifies copies from
         // before it.
-        note(() -> ConnectionFactory.rewriteHeader(connection));
+        note(ConnectionFactory::rewriteHeader);
         try (PreparedStatement statement = PlainSql.prepare(connection, "PRAGMA wal_checkpoint(" + mode + ")");
                 ResultSet row = statement.executeQuery()) {
             boolean ended = row.next() && row.getInt(1) == 0;
@@ -222,14 +223,10 @@ final class Checkpointer {
         }
     }
 
-    private interface Note {
-        void write() throws SQLException;
-    }
-
     /** Writes something that only serves to recognize older files. */
-    private static void note(Note note) throws SQLException {
+    private void note(SqlConsumer<Connection> note) throws SQLException {
         try {
-            note.write();
+            note.accept(connection);
         } catch (SQLException e) {
             if (SqlErrors.isFatal(e)) {
                 throw e;

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -51,11 +52,7 @@ final class WriteQueue {
     }
 
     private Waiting of(WriteLane lane) {
-        Waiting waiting = lanes.get(lane);
-        if (waiting == null) {
-            throw new IllegalStateException("unknown lane: " + lane);
-        }
-        return waiting;
+        return Objects.requireNonNull(lanes.get(lane));
     }
 
     /**

@@ -215,9 +215,7 @@ final class SqlDepth {
     }
 
     static String nameOf(SqlToken token) {
-        String text = token.text();
-        return SqlNames.lower(
-                text.charAt(0) == '\'' ? text.substring(1, text.length() - 1).replace("''", "'") : token.name());
+        return SqlNames.lower(token.text().charAt(0) == '\'' ? SqlNames.textOf(token.text()) : token.name());
     }
 
     private void word(String word) {

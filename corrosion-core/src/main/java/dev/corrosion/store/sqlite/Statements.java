@@ -79,12 +79,10 @@ public final class Statements {
         }
         // RETURNING: one row per changed row, and SQLite completes the statement when all are read
         try (ResultSet rows = prepared.getResultSet()) {
-            List<Row> returned = read(
-                    rows,
-                    decimals,
-                    maxReturned,
-                    () -> "the RETURNING clauses of the transaction return more than " + MAX_RETURNED_ROWS
-                            + " rows: return fewer, or use several transactions");
+            List<Row> returned = new ArrayList<>();
+            Supplier<String> tooMany = () -> "the RETURNING clauses of the transaction return more than "
+                    + MAX_RETURNED_ROWS + " rows: return fewer, or use several transactions";
+            read(rows, decimals, addTo(returned, maxReturned, tooMany));
             return new Executed(returned.size(), returned);
         }
     }
@@ -150,13 +148,6 @@ public final class Statements {
         ParsedStatement parsed = ParsedStatement.parse(ParameterBinder.STANDARD.bindSubscribed(statement));
         parsed.requireQuery();
         return new Statement(parsed.sql(), parsed.values(), Map.of());
-    }
-
-    private static List<Row> read(ResultSet rows, ResultDecimals decimals, int maxRows, Supplier<String> tooMany)
-            throws SQLException {
-        List<Row> result = new ArrayList<>();
-        read(rows, decimals, addTo(result, maxRows, tooMany));
-        return result;
     }
 
     private static Consumer<Row> addTo(List<Row> result, int maxRows, Supplier<String> tooMany) {

@@ -219,39 +219,30 @@ public final class UserSql implements Rewrite.Schema {
 
     @Override
     public List<TableColumn> columns(String table) {
-        return tables.computeIfAbsent(table, name -> {
-            try {
-                return TableColumn.read(connection, name);
-            } catch (SQLException e) {
-                throw new Unread(e);
-            }
-        });
+        return tables.computeIfAbsent(table, name -> unchecked(() -> TableColumn.read(connection, name)));
     }
 
     @Override
     public Generation generation(String table, TableColumn column) {
-        return generations.computeIfAbsent(List.of(table, column.name()), key -> {
-            try {
-                return Generation.read(connection, table, column);
-            } catch (SQLException e) {
-                throw new Unread(e);
-            }
-        });
+        return generations.computeIfAbsent(
+                List.of(table, column.name()), key -> unchecked(() -> Generation.read(connection, table, column)));
     }
 
     @Override
     public TableKeys keys(String table) {
-        return keys.computeIfAbsent(table, name -> {
-            try {
-                return TableKeys.read(connection, name);
-            } catch (SQLException e) {
-                throw new Unread(e);
-            }
-        });
+        return keys.computeIfAbsent(table, name -> unchecked(() -> TableKeys.read(connection, name)));
     }
 
     @Override
     public @Nullable String view(String name) {
         return views.get(name);
+    }
+
+    private static <T> T unchecked(NativeStack.Call<T> read) {
+        try {
+            return read.run();
+        } catch (SQLException e) {
+            throw new Unread(e);
+        }
     }
 }

@@ -2,7 +2,6 @@ package dev.corrosion.store.sqlite.rewrite;
 
 import dev.corrosion.sql.SqlNames;
 import dev.corrosion.sql.SqlToken;
-import dev.corrosion.sql.TableColumn;
 import dev.corrosion.store.sqlite.rewrite.Scope.Column;
 import dev.corrosion.store.sqlite.rewrite.Scope.Source;
 import org.jspecify.annotations.Nullable;
@@ -34,8 +33,9 @@ record TableColumnName(Source source, @Nullable String table, Column column) {
     }
 
     boolean isKey(Rewrite rewrite) {
-        TableColumn declared = declared(rewrite);
-        return declared != null && declared.key() > 0;
+        return table != null
+                && rewrite.schema().columns(table).stream()
+                        .anyMatch(declared -> declared.key() > 0 && SqlNames.same(declared.name(), column.name()));
     }
 
     boolean mayHaveIndex(Rewrite rewrite) {
@@ -46,16 +46,5 @@ record TableColumnName(Source source, @Nullable String table, Column column) {
         return origin == null
                 ? table == null || rewrite.schema().keys(table).isIndexed(column.name())
                 : rewrite.schema().keys(origin.table()).isIndexed(origin.column());
-    }
-
-    private @Nullable TableColumn declared(Rewrite rewrite) {
-        if (table != null) {
-            for (TableColumn declared : rewrite.schema().columns(table)) {
-                if (SqlNames.same(declared.name(), column.name())) {
-                    return declared;
-                }
-            }
-        }
-        return null;
     }
 }
