@@ -103,7 +103,7 @@ final class VolatileCalls {
         Set<String> names = new HashSet<>();
         for (int i = 0; i < tokens.size(); i++) {
             SqlToken token = tokens.get(i);
-            if (token.kind() != SqlToken.Kind.WORD && token.kind() != SqlToken.Kind.QUOTED) {
+            if (!token.isName()) {
                 continue;
             }
             String name = SqlNames.lower(token.name());

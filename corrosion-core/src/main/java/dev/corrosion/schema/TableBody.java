@@ -66,9 +66,7 @@ record TableBody(List<Definition> definitions, String options) {
     }
 
     static boolean mentions(List<SqlToken> tokens, String name) {
-        return tokens.stream()
-                .anyMatch(token -> (token.kind() == SqlToken.Kind.WORD || token.kind() == SqlToken.Kind.QUOTED)
-                        && SqlNames.same(token.name(), name));
+        return tokens.stream().anyMatch(token -> token.isName() && SqlNames.same(token.name(), name));
     }
 
     Optional<Definition> column(String name) {

@@ -123,9 +123,7 @@ final class Determinism {
             List<Integer> times = TimeFunctions.timeArguments(name);
             if (TimeFunctions.KEYWORDS.containsKey(name)) {
                 calls.add(new Call(tokens.get(i), times, List.of()));
-            } else if ((!times.isEmpty() || NEVER.contains(name))
-                    && i + 1 < tokens.size()
-                    && tokens.get(i + 1).is("(")) {
+            } else if ((!times.isEmpty() || NEVER.contains(name)) && SqlToken.isAt(tokens, i + 1, "(")) {
                 calls.add(new Call(tokens.get(i), times, Nesting.items(tokens, i + 1)));
             }
         }

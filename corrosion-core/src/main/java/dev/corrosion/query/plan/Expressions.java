@@ -107,7 +107,7 @@ public final class Expressions {
     static boolean mayReferToOptional(String text, List<FromTable> sources, Set<String> aliases) {
         List<FromTable> optional = sources.stream().filter(FromTable::optional).toList();
         for (SqlToken token : SqlTokenizer.tokenize(text)) {
-            if (token.kind() == Kind.WORD || token.kind() == Kind.QUOTED) {
+            if (token.isName()) {
                 String name = token.name();
                 boolean ofAnyTable = isRowid(name)
                         || (aliases.contains(SqlNames.lower(name)) && !FromTable.haveColumn(sources, name));

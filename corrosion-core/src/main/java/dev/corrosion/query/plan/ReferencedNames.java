@@ -2,7 +2,6 @@ package dev.corrosion.query.plan;
 
 import dev.corrosion.sql.SqlNames;
 import dev.corrosion.sql.SqlToken;
-import dev.corrosion.sql.SqlToken.Kind;
 import dev.corrosion.sql.SqlTokenizer;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -65,11 +64,11 @@ final class ReferencedNames {
         List<SqlToken> tokens = SqlTokenizer.tokenizeStored(sql);
         for (int i = 0; i < tokens.size(); i++) {
             SqlToken token = tokens.get(i);
-            if (token.kind() == Kind.SYMBOL && token.text().equals("*") && !isCount(tokens, i)) {
+            if (token.is("*") && !isCount(tokens, i)) {
                 allColumns = true;
             }
             // NATURAL JOIN compares columns, and IN table reads one, without naming them
-            if (token.is("NATURAL") || (token.is("IN") && !isSymbol(tokens, i + 1, "("))) {
+            if (token.is("NATURAL") || (token.is("IN") && !SqlToken.isAt(tokens, i + 1, "("))) {
                 allColumns = true;
             }
             Optional<String> name = name(token);
@@ -92,15 +91,8 @@ final class ReferencedNames {
     }
 
     private static boolean isCount(List<SqlToken> tokens, int star) {
-        return star >= 2
-                && tokens.get(star - 2).is("count")
-                && isSymbol(tokens, star - 1, "(")
-                && isSymbol(tokens, star + 1, ")");
-    }
-
-    private static boolean isSymbol(List<SqlToken> tokens, int index, String symbol) {
-        return index < tokens.size()
-                && tokens.get(index).kind() == Kind.SYMBOL
-                && tokens.get(index).text().equals(symbol);
+        return SqlToken.isAt(tokens, star - 2, "count")
+                && SqlToken.isAt(tokens, star - 1, "(")
+                && SqlToken.isAt(tokens, star + 1, ")");
     }
 }

@@ -324,7 +324,7 @@ final class ExpressionFacts {
         int column = tokens.get(4).is(".") ? 5 : 3;
         SqlToken name = tokens.get(column);
         boolean alone = Stream.of(",", "ORDER", ")").anyMatch(tokens.get(column + 1)::is);
-        return alone && (name.kind() == SqlToken.Kind.WORD || name.kind() == SqlToken.Kind.QUOTED)
+        return alone && name.isName()
                 ? scope.resolve(
                         column == 3 ? null : Expressions.unquote(tokens.get(3).text()), name.name())
                 : Operand.unknown();

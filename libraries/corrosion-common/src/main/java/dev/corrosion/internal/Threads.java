@@ -55,10 +55,8 @@ public final class Threads {
     /** Returns a factory of threads that serve the whole process, and so inherit nothing from the one that starts them. */
     static ThreadFactory shared(String name) {
         return task -> {
-            Thread thread = new LargeThread(name, task);
-            thread.setDaemon(true);
+            Thread thread = daemon(new LargeThread(name, task));
             thread.setContextClassLoader(null);
-            thread.setUncaughtExceptionHandler(Threads::uncaught);
             return thread;
         };
     }

@@ -1,5 +1,7 @@
 package dev.corrosion.sql;
 
+import static dev.corrosion.sql.SqlToken.isAt;
+
 import dev.corrosion.Statement;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,22 +36,18 @@ public final class LikeEscape {
         StringBuilder text = new StringBuilder(sql);
         for (int i = tokens.size() - 1; i > 0; i--) {
             int index = tokens.get(i).is("?") ? numbers.at(i) - 1 : values.size();
-            boolean upper = is(tokens, i - 2, "UPPER") && is(tokens, i - 1, "(") && is(tokens, i + 1, ")");
+            boolean upper = isAt(tokens, i - 2, "UPPER") && isAt(tokens, i - 1, "(") && isAt(tokens, i + 1, ")");
             int last = upper ? i + 1 : i;
             if (index < values.size()
                     && values.get(index) instanceof String pattern
                     && pattern.indexOf(MARK) >= 0
-                    && is(tokens, upper ? i - 3 : i - 1, "LIKE")
-                    && !is(tokens, last + 1, "ESCAPE")
-                    && !is(tokens, last + 1, "|")) {
+                    && isAt(tokens, upper ? i - 3 : i - 1, "LIKE")
+                    && !isAt(tokens, last + 1, "ESCAPE")
+                    && !isAt(tokens, last + 1, "|")) {
                 values.set(index, pattern.replace("\\", "\\\\").replaceAll("(?s)" + MARK + "(.)", "\\\\$1"));
                 text.insert(tokens.get(last).end(), " ESCAPE '\\'");
             }
         }
         return new Statement(text.toString(), values, Map.of());
-    }
-
-    private static boolean is(List<SqlToken> tokens, int index, String word) {
-        return index >= 0 && index < tokens.size() && tokens.get(index).is(word);
     }
 }

@@ -1,7 +1,6 @@
 package dev.corrosion.sql;
 
 import dev.corrosion.CorrosionException;
-import dev.corrosion.sql.SqlToken.Kind;
 import java.util.List;
 
 /**
@@ -21,7 +20,7 @@ public record SingleStatement(String text, List<SqlToken> tokens) {
     public static SingleStatement parse(String sql) {
         List<SqlToken> tokens = SqlTokenizer.tokenize(sql);
         int end = tokens.size();
-        while (end > 0 && isSemicolon(tokens.get(end - 1))) {
+        while (end > 0 && tokens.get(end - 1).is(";")) {
             end--;
         }
         if (end == 0) {
@@ -29,16 +28,12 @@ public record SingleStatement(String text, List<SqlToken> tokens) {
         }
         boolean separated = false;
         for (SqlToken token : tokens.subList(0, end)) {
-            if (isSemicolon(token)) {
+            if (token.is(";")) {
                 separated = true;
             } else if (separated) {
                 throw new MultipleStatementsException(sql, token.start());
             }
         }
         return new SingleStatement(sql.substring(0, tokens.get(end - 1).end()), List.copyOf(tokens.subList(0, end)));
-    }
-
-    private static boolean isSemicolon(SqlToken token) {
-        return token.kind() == Kind.SEMICOLON;
     }
 }

@@ -134,7 +134,7 @@ final class SortedSelect {
                 .filter(i -> !tokens.is(i + 1, "(") && !tokens.is(i + 1, "."))
                 .filter(i -> !BEFORE_NAMES.contains(tokens.word(i)) && !BEFORE_NAMES.contains(tokens.word(i - 1)))
                 .mapToObj(tokens::token)
-                .filter(token -> token.kind() == SqlToken.Kind.WORD || token.kind() == SqlToken.Kind.QUOTED)
+                .filter(SqlToken::isName)
                 .map(token -> SqlNames.lower(token.name()));
     }
 

@@ -37,6 +37,16 @@ public record SqlToken(Kind kind, String text, int start) {
         return kind != Kind.QUOTED && kind != Kind.LITERAL && SqlNames.same(text, word);
     }
 
+    /** Returns whether there is a token at the index, and it {@linkplain #is is} the word. */
+    public static boolean isAt(List<SqlToken> tokens, int index, String word) {
+        return index >= 0 && index < tokens.size() && tokens.get(index).is(word);
+    }
+
+    /** Returns whether this is a word or a quoted name. */
+    public boolean isName() {
+        return kind == Kind.WORD || kind == Kind.QUOTED;
+    }
+
     /** Returns the name without quotes. */
     public String name() {
         if (kind != Kind.QUOTED) {

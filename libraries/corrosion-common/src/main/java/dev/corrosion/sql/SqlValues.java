@@ -33,11 +33,6 @@ public final class SqlValues {
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException("parameter " + index + ": " + e.getMessage(), e);
         }
-        bindStored(statement, index, stored);
-    }
-
-    /** Binds a value that {@link #stored} returned. */
-    public static void bindStored(PreparedStatement statement, int index, @Nullable Object stored) throws SQLException {
         if (stored == null) {
             statement.setNull(index, Types.NULL);
         } else if (stored instanceof Long number) {

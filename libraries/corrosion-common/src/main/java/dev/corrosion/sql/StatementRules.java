@@ -42,7 +42,7 @@ public final class StatementRules {
                     && SqlNames.lower(token.text()).startsWith("'" + INTERNAL)) {
                 throw metadata(token);
             }
-            if (token.kind() != Kind.WORD && token.kind() != Kind.QUOTED) {
+            if (!token.isName()) {
                 continue;
             }
             String name = SqlNames.lower(token.name());
@@ -50,7 +50,7 @@ public final class StatementRules {
                 throw new CorrosionException(name + " writes statistics to the database when it is read, so"
                         + " statements must not use it");
             }
-            if (name.startsWith(INTERNAL) && (isCalled(tokens, i) || isWritten(tokens, i))) {
+            if (name.startsWith(INTERNAL) && (SqlToken.isAt(tokens, i + 1, "(") || isWritten(tokens, i))) {
                 throw metadata(token);
             }
         }
@@ -69,10 +69,6 @@ public final class StatementRules {
                     + " INSERT, REPLACE, UPDATE and DELETE can be explained, since SQLite runs a PRAGMA while it"
                     + " compiles it");
         }
-    }
-
-    private static boolean isCalled(List<SqlToken> tokens, int name) {
-        return name + 1 < tokens.size() && tokens.get(name + 1).is("(");
     }
 
     /** Returns whether the name is the target table of an INSERT, UPDATE or DELETE. */

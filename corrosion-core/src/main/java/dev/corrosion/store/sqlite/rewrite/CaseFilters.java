@@ -52,8 +52,7 @@ final class CaseFilters {
     }
 
     private static boolean isColumn(EditedSql sql, Operand value) {
-        Kind kind = sql.token(value.last()).kind();
-        return (kind == Kind.WORD || kind == Kind.QUOTED)
+        return sql.token(value.last()).isName()
                 && (value.first() == value.last()
                         || (value.first() + 2 == value.last()
                                 && sql.word(value.first() + 1).equals(".")));

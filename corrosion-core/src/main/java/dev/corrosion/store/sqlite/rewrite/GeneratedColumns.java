@@ -144,7 +144,7 @@ final class GeneratedColumns {
         for (int i = tokens.size() - 2; i > 0; i--) {
             SqlToken token = tokens.get(i);
             String name = SqlNames.lower(token.name());
-            if ((token.kind() == SqlToken.Kind.WORD || token.kind() == SqlToken.Kind.QUOTED)
+            if (token.isName()
                     && !tokens.get(i + 1).is("(")
                     && !tokens.get(i - 1).is("AS")
                     && source.columns().stream()

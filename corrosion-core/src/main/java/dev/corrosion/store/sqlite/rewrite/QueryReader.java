@@ -203,7 +203,7 @@ final class QueryReader {
             last--;
         }
         SqlToken end = sql.token(last);
-        boolean isName = !present && (end.kind() == SqlToken.Kind.WORD || end.kind() == SqlToken.Kind.QUOTED);
+        boolean isName = !present && end.isName();
         boolean qualified = (last - first == 2 || last - first == 4)
                 && sql.word(first + 1).equals(".")
                 && sql.word(last - 1).equals(".");

@@ -17,8 +17,7 @@ record TableColumnName(Source source, @Nullable String table, Column column) {
     static @Nullable TableColumnName at(EditedSql sql, Rewrite rewrite, Scope scope, int first, int last) {
         SqlToken name = sql.token(last);
         boolean qualified = last == first + 2 && sql.word(first + 1).equals(".");
-        if ((first != last && !qualified)
-                || (name.kind() != SqlToken.Kind.WORD && name.kind() != SqlToken.Kind.QUOTED)) {
+        if ((first != last && !qualified) || !name.isName()) {
             return null;
         }
         Column column =

@@ -103,7 +103,7 @@ public final class WriteAccess {
         if (at < tokens.size() && tokens.get(at).is(".")) {
             throw refused(caller, "table names with a schema prefix");
         }
-        if (target.kind() != SqlToken.Kind.WORD && target.kind() != SqlToken.Kind.QUOTED) {
+        if (!target.isName()) {
             throw refused(caller, "tables without a plain or quoted name");
         }
         refuseOtherTables(caller);
