@@ -138,8 +138,8 @@ abstract class BorrowedConnection {
     }
 
     /** Calls the driver, with the timeout and cancellation of the call. */
-    final <T> @Nullable T use(CancellableCall run, Work<T> work) throws SQLException {
-        return use(driver -> run.run(driver, work));
+    final <T> @Nullable T use(CancellableCall call, Work<T> work) throws SQLException {
+        return use(driver -> call.run(driver, work));
     }
 
     /** Calls the driver for something quick, which needs neither a timeout nor cancellation. */

@@ -38,8 +38,7 @@ public final class QueryAnalysis {
         this.compiled = compiled;
         this.routing = routing;
         this.pattern = SqlTokenizer.tokenize(compiled.sql()).stream()
-                .filter(token -> token.isName()
-                        || (token.kind() == SqlToken.Kind.SYMBOL && !token.is(",")))
+                .filter(token -> token.isName() || (token.kind() == SqlToken.Kind.SYMBOL && !token.is(",")))
                 .map(SqlToken::text)
                 .toList()
                 .hashCode();

@@ -34,6 +34,7 @@ record PlannedStep(
         return statement == null ? step.description() : statement.location(at) + ": " + step.description();
     }
 
+    /** Replaces the temporary table name of a rebuild in SQLite's message. */
     SchemaException failed(SQLException e) {
         String reason = SqlErrors.reason(e);
         return failed(

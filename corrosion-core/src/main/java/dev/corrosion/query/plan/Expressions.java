@@ -100,9 +100,9 @@ public final class Expressions {
     }
 
     /**
-     * Returns the tables to which a piece of text may refer: those whose name or column it contains.
+     * Returns whether a text may refer to an optional table. An ambiguous name counts for all tables.
      *
-     * @return positions of the tables; all if a name is ambiguous
+     * @param aliases names that the query gives to its columns, in lower case
      */
     static boolean mayReferToOptional(String text, List<FromTable> sources, Set<String> aliases) {
         List<FromTable> optional = sources.stream().filter(FromTable::optional).toList();
