@@ -120,7 +120,7 @@ final class JdbcStatement extends ProxyHandler {
             return null;
         }
         return switch (name) {
-            case "execute" -> execute(args, StatementExecution.Kind.ANY).hasRows();
+            case "execute" -> execute(args, StatementExecution.Kind.ANY).result() != null;
             case "executeQuery" -> execute(args, StatementExecution.Kind.QUERY).result();
             case "executeUpdate" ->
                 small(execute(args, StatementExecution.Kind.UPDATE).updateCount());
@@ -200,7 +200,7 @@ final class JdbcStatement extends ProxyHandler {
         awaitData();
         closeResults();
         keys = new GeneratedKeys(args.length > 1 ? GeneratedKeys.wanted(args[1]) : wantedKeys);
-        JdbcSql sql = prepared == null || args.length > 0 ? textOf(args) : prepared;
+        JdbcSql sql = textOf(args);
         StatementExecution started = new StatementExecution(this, sql);
         started.run(parameters.bind(sql), kind, keys);
         execution = started;
@@ -214,14 +214,14 @@ final class JdbcStatement extends ProxyHandler {
     }
 
     private JdbcSql textOf(@Nullable Object[] args) throws SQLException {
-        if (prepared != null) {
+        if (prepared != null && args.length > 0) {
             throw new SQLException("a prepared statement cannot execute other SQL");
         }
-        return JdbcSql.parse(argument(args, 0, String.class));
+        return prepared != null ? prepared : JdbcSql.parse(argument(args, 0, String.class));
     }
 
     private void addBatch(@Nullable Object[] args) throws SQLException {
-        JdbcSql sql = prepared == null || args.length > 0 ? textOf(args) : prepared;
+        JdbcSql sql = textOf(args);
         if (!sql.writes()) {
             throw new SQLException("a query cannot be part of a batch: " + sql.text());
         }

@@ -3,6 +3,7 @@ package dev.corrosion.jdbc;
 import dev.corrosion.WriteException;
 import dev.corrosion.WriteResult;
 import dev.corrosion.internal.NodeLog;
+import dev.corrosion.sql.SqlConsumer;
 import dev.corrosion.store.QueuedWrite;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -26,15 +27,11 @@ final class PassingTrial {
     /** A slower write is not worth trying twice. */
     private static final Duration MAX_DURATION = Duration.ofSeconds(1);
 
-    private interface Statements {
-        void run(Connection connection) throws SQLException;
-    }
-
     private final SharedWriter writer;
     private final BorrowedWriter transaction;
     private final List<Object> keys;
     private final Runnable advance;
-    private final Statements write;
+    private final SqlConsumer<Connection> write;
     private final Writes ahead;
     private RunningTransaction.@Nullable Draft expected;
 
@@ -101,7 +98,7 @@ final class PassingTrial {
     /** Runs the write on top of the transaction. */
     void runAfter(Connection connection) {
         try {
-            write.run(connection);
+            write.accept(connection);
             expected = writer.running().draft(connection, StatementLog.MAX_BYTES);
         } catch (SQLException | RuntimeException e) {
             log.debug("A write cannot pass the open transaction: {}", e.toString());
@@ -123,22 +120,22 @@ final class PassingTrial {
         }
     }
 
-    private boolean commutes(Connection connection, Statements passed) throws SQLException {
+    private boolean commutes(Connection connection, SqlConsumer<Connection> passed) throws SQLException {
         RunningTransaction.Draft after = rows(connection, passed, write);
         return after != null && after.hasSameValues(rows(connection, write, passed));
     }
 
-    private RunningTransaction.@Nullable Draft rows(Connection connection, Statements first, Statements second)
-            throws SQLException {
+    private RunningTransaction.@Nullable Draft rows(
+            Connection connection, SqlConsumer<Connection> first, SqlConsumer<Connection> second) throws SQLException {
         return Savepoints.withoutEffect(connection, driver -> {
-            first.run(driver);
-            second.run(driver);
+            first.accept(driver);
+            second.accept(driver);
             return writer.running().draft(driver, StatementLog.MAX_BYTES);
         });
     }
 
     /** Waiting writes. Each run gets the same chance and time, and fails unless it gives the results of the first. */
-    private static final class Writes implements Statements {
+    private static final class Writes implements SqlConsumer<Connection> {
 
         private final SharedWriter writer;
         private final BorrowedWriter transaction;
@@ -156,12 +153,12 @@ final class PassingTrial {
         }
 
         /** Returns the rows that each statement would change; empty if the write would fail. */
-        List<Long> countAfter(Connection connection, Statements earlier) throws SQLException {
+        List<Long> countAfter(Connection connection, SqlConsumer<Connection> earlier) throws SQLException {
             counts = List.of();
             Savepoints.withoutEffect(connection, driver -> {
-                earlier.run(driver);
+                earlier.accept(driver);
                 try {
-                    run(driver);
+                    accept(driver);
                 } catch (SQLException e) {
                     if (!SqlExceptions.isConflict(e)) { // other results than in the first run are expected
                         throw e;
@@ -173,7 +170,7 @@ final class PassingTrial {
         }
 
         @Override
-        public void run(Connection connection) throws SQLException {
+        public void accept(Connection connection) throws SQLException {
             if (firstRun.hasWrites()) {
                 firstRun.replay(transaction, connection, false);
             } else {

@@ -332,10 +332,6 @@ final class StatementExecution implements JdbcResultSet.Owner {
         return borrowed != null;
     }
 
-    boolean hasRows() {
-        return result != null;
-    }
-
     @Nullable ResultSet result() {
         return result;
     }

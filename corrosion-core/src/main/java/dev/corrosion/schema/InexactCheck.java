@@ -21,7 +21,7 @@ record InexactCheck(String table, String written, String normalized) {
         for (List<SqlToken> check : checks(table.sql())) {
             String condition = SqlToken.span(table.sql(), check.subList(1, check.size()));
             if (UserSql.calculatesDecimals(scratch, table.name(), condition)) {
-                found.add(new InexactCheck(table.name(), "CHECK " + condition, TableBody.normalize(check)));
+                found.add(new InexactCheck(table.name(), "CHECK " + condition, SqlToken.normalize(check)));
             }
         }
         return found;
@@ -35,7 +35,7 @@ record InexactCheck(String table, String written, String normalized) {
         String select = "SELECT sql FROM sqlite_schema WHERE type = 'table' AND name = ? COLLATE NOCASE";
         return PlainSql.texts(database, select, table).stream()
                 .flatMap(create -> checks(create).stream())
-                .anyMatch(check -> TableBody.normalize(check).equals(normalized));
+                .anyMatch(check -> SqlToken.normalize(check).equals(normalized));
     }
 
     String objection() {

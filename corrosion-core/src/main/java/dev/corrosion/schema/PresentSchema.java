@@ -4,6 +4,7 @@ import dev.corrosion.SchemaPlan.Kind;
 import dev.corrosion.crdt.replica.TableRoles;
 import dev.corrosion.sql.PlainSql;
 import dev.corrosion.sql.SqlNames;
+import dev.corrosion.sql.SqlToken;
 import dev.corrosion.sql.SqlTokenizer;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -45,7 +46,7 @@ record PresentSchema(List<Item> items) {
         }
 
         private static String normal(String sql) {
-            return TableBody.normalize(SqlTokenizer.tokenizeStored(sql));
+            return SqlToken.normalize(SqlTokenizer.tokenizeStored(sql));
         }
     }
 

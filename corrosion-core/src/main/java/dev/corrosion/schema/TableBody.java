@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 
 /**
  * Text of a CREATE TABLE statement, divided at its commas.
@@ -46,7 +45,7 @@ record TableBody(List<Definition> definitions, String options) {
 
         /** Returns a text that is equal for definitions that differ only in whitespace, comments, case or quotes. */
         String normal() {
-            return normalize(tokens);
+            return SqlToken.normalize(tokens);
         }
     }
 
@@ -56,13 +55,7 @@ record TableBody(List<Definition> definitions, String options) {
         List<Definition> definitions =
                 Nesting.items(tokens, open).stream().map(Definition::new).toList();
         int options = Math.min(Nesting.closing(tokens, open) + 1, tokens.size());
-        return new TableBody(definitions, normalize(tokens.subList(options, tokens.size())));
-    }
-
-    static String normalize(List<SqlToken> tokens) {
-        return tokens.stream()
-                .map(token -> token.kind() == SqlToken.Kind.LITERAL ? token.text() : SqlNames.lower(token.name()))
-                .collect(Collectors.joining(" "));
+        return new TableBody(definitions, SqlToken.normalize(tokens.subList(options, tokens.size())));
     }
 
     static boolean mentions(List<SqlToken> tokens, String name) {

@@ -69,7 +69,7 @@ final class TableShapes {
         }
         checks.stream()
                 .filter(check -> TableBody.mentions(check, column.name()))
-                .forEach(check -> constraints.add(TableBody.normalize(check)));
+                .forEach(check -> constraints.add(SqlToken.normalize(check)));
         String described = String.join(" ", constraints);
         return new Column(
                 column.name(),

@@ -11,7 +11,7 @@ import dev.corrosion.shaded.antlr.ParserRuleContext;
 import dev.corrosion.shaded.antlr.tree.ParseTree;
 import dev.corrosion.sql.Affinity;
 import dev.corrosion.sql.SqlNames;
-import dev.corrosion.sql.SqlToken.Kind;
+import dev.corrosion.sql.SqlToken;
 import dev.corrosion.sql.SqlTokenizer;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -175,9 +175,6 @@ final class Grouping {
 
     /** Returns the tokens of an expression without whitespace and comments. */
     private String normal(ParserRuleContext expression) {
-        ParserRuleContext at = Expressions.unwrap(expression);
-        return SqlTokenizer.tokenize(parts.parsed().text(at)).stream()
-                .map(token -> token.kind() == Kind.LITERAL ? token.text() : SqlNames.lower(token.name()))
-                .collect(Collectors.joining(" "));
+        return SqlToken.normalize(SqlTokenizer.tokenize(parts.parsed().text(Expressions.unwrap(expression))));
     }
 }

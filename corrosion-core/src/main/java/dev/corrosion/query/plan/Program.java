@@ -18,12 +18,7 @@ record Program(List<Instruction> instructions) {
     record Instruction(
             String opcode, long p2, long p3, @Nullable String p4) {
         boolean is(String... opcodes) {
-            for (String candidate : opcodes) {
-                if (opcode.equals(candidate)) {
-                    return true;
-                }
-            }
-            return false;
+            return List.of(opcodes).contains(opcode);
         }
 
         /** Returns the name of the called function, without the number of its arguments. */

@@ -1,6 +1,7 @@
 package dev.corrosion.sql;
 
 import java.util.List;
+import java.util.stream.Collectors;
 
 /**
  * Token of a SQL text.
@@ -61,5 +62,12 @@ public record SqlToken(Kind kind, String text, int start) {
     public static String span(String sql, List<SqlToken> tokens) {
         return sql.substring(
                 tokens.get(0).start(), tokens.get(tokens.size() - 1).end());
+    }
+
+    /** Returns a text by which SQL is compared: regardless of spaces, and of the case and the quotes of names. */
+    public static String normalize(List<SqlToken> tokens) {
+        return tokens.stream()
+                .map(token -> token.kind() == Kind.LITERAL ? token.text() : SqlNames.lower(token.name()))
+                .collect(Collectors.joining(" "));
     }
 }
