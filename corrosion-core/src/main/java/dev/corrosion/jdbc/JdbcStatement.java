@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -119,7 +120,7 @@ final class JdbcStatement extends ProxyHandler {
             return null;
         }
         return switch (name) {
-            case "execute" -> execute(args, StatementExecution.Kind.ANY).hasRows();
+            case "execute" -> execute(args, StatementExecution.Kind.ANY).result() != null;
             case "executeQuery" -> execute(args, StatementExecution.Kind.QUERY).result();
             case "executeUpdate" ->
                 small(execute(args, StatementExecution.Kind.UPDATE).updateCount());
@@ -199,7 +200,7 @@ final class JdbcStatement extends ProxyHandler {
         awaitData();
         closeResults();
         keys = new GeneratedKeys(args.length > 1 ? GeneratedKeys.wanted(args[1]) : wantedKeys);
-        JdbcSql sql = prepared == null || args.length > 0 ? textOf(args) : prepared;
+        JdbcSql sql = textOf(args);
         StatementExecution started = new StatementExecution(this, sql);
         started.run(parameters.bind(sql), kind, keys);
         execution = started;
@@ -213,14 +214,14 @@ final class JdbcStatement extends ProxyHandler {
     }
 
     private JdbcSql textOf(@Nullable Object[] args) throws SQLException {
-        if (prepared != null) {
+        if (prepared != null && args.length > 0) {
             throw new SQLException("a prepared statement cannot execute other SQL");
         }
-        return JdbcSql.parse(argument(args, 0, String.class));
+        return prepared != null ? prepared : JdbcSql.parse(argument(args, 0, String.class));
     }
 
     private void addBatch(@Nullable Object[] args) throws SQLException {
-        JdbcSql sql = prepared == null || args.length > 0 ? textOf(args) : prepared;
+        JdbcSql sql = textOf(args);
         if (!sql.writes()) {
             throw new SQLException("a query cannot be part of a batch: " + sql.text());
         }
@@ -259,13 +260,9 @@ final class JdbcStatement extends ProxyHandler {
         JdbcStatement query = new JdbcStatement(connection, JdbcSql.parse(keys.query()), List.of(), false);
         keyQueries.add(query);
         query.closeOnCompletion = true;
-        query.parameters.setString(1, keys.json());
-        ResultSet result =
-                query.execute(new Object[0], StatementExecution.Kind.QUERY).result();
-        if (result == null) {
-            throw new IllegalStateException("the query for generated keys has no result");
-        }
-        return result;
+        query.parameters.put(1, keys.json());
+        return Objects.requireNonNull(
+                query.execute(new Object[0], StatementExecution.Kind.QUERY).result());
     }
 
     private @Nullable ResultSetMetaData resultMetaData() throws SQLException {

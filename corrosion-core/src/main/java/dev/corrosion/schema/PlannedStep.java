@@ -1,6 +1,7 @@
 package dev.corrosion.schema;
 
 import dev.corrosion.SchemaException;
+import dev.corrosion.SchemaPlan.RebuildTable;
 import dev.corrosion.SchemaPlan.Step;
 import dev.corrosion.sql.SqlToken;
 import dev.corrosion.store.sqlite.SqlErrors;
@@ -33,8 +34,11 @@ record PlannedStep(
         return statement == null ? step.description() : statement.location(at) + ": " + step.description();
     }
 
+    /** Replaces the temporary table name of a rebuild in SQLite's message. */
     SchemaException failed(SQLException e) {
-        return failed(TableRebuild.inTheNameOf(step, SqlErrors.reason(e)), e);
+        String reason = SqlErrors.reason(e);
+        return failed(
+                step instanceof RebuildTable rebuild ? reason.replace(TableRebuild.NEW, rebuild.table()) : reason, e);
     }
 
     SchemaException failed(String reason, Exception e) {
