@@ -12,6 +12,7 @@ import dev.corrosion.discovery.writer.Table;
 import dev.corrosion.discovery.writer.WantedRow;
 import dev.corrosion.internal.ModuleSql;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.List;
 
 /**
@@ -34,6 +35,7 @@ final class Agents {
 
     private final Corrosion corrosion;
     private final String key;
+    private final InstantSource clock;
 
     /**
      * The agents at one moment.
@@ -52,15 +54,16 @@ final class Agents {
         }
     }
 
-    /** Uses the wall clock, since nodes compare its times. */
-    Agents(Corrosion corrosion, String namespace) {
+    /** @param clock the wall clock, since nodes compare its times */
+    Agents(Corrosion corrosion, String namespace, InstantSource clock) {
         this.corrosion = corrosion;
         this.key = "eureka-api:" + namespace;
+        this.clock = clock;
     }
 
     View read() {
         String self = corrosion.actorId().toString();
-        long now = System.currentTimeMillis();
+        long now = clock.millis();
         List<Row> rows = ModuleSql.query(
                 corrosion,
                 Statement.of(
@@ -87,7 +90,7 @@ final class Agents {
         String self = node.actorId().toString();
         String host = node.address().getHostString();
         int port = node.address().getPort();
-        long now = System.currentTimeMillis();
+        long now = clock.millis();
         WantedRow announcement = WantedRow.check(key, self)
                 .set("node_id", self)
                 .set("kind", CatalogTables.EUREKA_AGENT)

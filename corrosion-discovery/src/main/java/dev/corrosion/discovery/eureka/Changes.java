@@ -6,6 +6,7 @@ import dev.corrosion.discovery.eureka.Instance.Status;
 import dev.corrosion.discovery.eureka.Registration.Origin;
 import dev.corrosion.discovery.eureka.Registration.State;
 import dev.corrosion.http.ApiExtension.Call;
+import java.time.InstantSource;
 import java.util.Arrays;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
@@ -22,11 +23,13 @@ final class Changes {
     private final Registry registry;
     private final Listing listing;
     private final Leases leases;
+    private final InstantSource clock;
 
-    Changes(Registry registry, Listing listing, Leases leases) {
+    Changes(Registry registry, Listing listing, Leases leases, InstantSource clock) {
         this.registry = registry;
         this.listing = listing;
         this.leases = leases;
+        this.clock = clock;
     }
 
     /** Renews the lease of an instance that this node owns, and returns false if a heartbeat needs more. Does not block. */
@@ -65,7 +68,7 @@ final class Changes {
             throw new IllegalArgumentException("The body has " + body.length + " bytes; the maximum is " + MAX_BODY);
         }
         Instance instance = InstanceFields.withinLimits(
-                InstanceFields.read(InstanceFields.object(format.read(body), "instance"), System.currentTimeMillis()));
+                InstanceFields.read(InstanceFields.object(format.read(body), "instance"), clock.millis()));
         if (!instance.name().app().equals(app)) {
             throw new IllegalArgumentException(
                     "Field app is " + instance.name().app() + ", but the path names " + app + "; they must be equal");

@@ -79,10 +79,15 @@ public final class EurekaApi implements ApiExtension, NodeFollower {
         this.listing = new Listing(namespace, clock, Runtime.getRuntime().maxMemory());
         this.readiness = new Readiness(corrosion, listing, hasSeeds, clock);
         Leases leases = new Leases(clock);
-        Registry registry = new Registry(corrosion, namespace, leases, listing);
-        this.changes = new Changes(registry, listing, leases);
+        Registry registry = new Registry(corrosion, namespace, leases, listing, InstantSource.system());
+        this.changes = new Changes(registry, listing, leases, InstantSource.system());
         LeaseMonitor monitor = new LeaseMonitor(
-                registry, listing, leases, new Agents(corrosion, namespace), namespace, !bridgeUrls.isEmpty());
+                registry,
+                listing,
+                leases,
+                new Agents(corrosion, namespace, InstantSource.system()),
+                namespace,
+                !bridgeUrls.isEmpty());
         RepeatedTask monitoring = repeated(
                 "check the leases of Eureka's API",
                 () -> catalog.followsCluster()

@@ -8,6 +8,7 @@ import dev.corrosion.discovery.eureka.Registration.State;
 import dev.corrosion.discovery.writer.CatalogWrite;
 import dev.corrosion.internal.ModuleSql;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -25,13 +26,15 @@ final class Registry {
     private final String namespace;
     private final Leases leases;
     private final Listing listing;
+    private final InstantSource clock;
     private final List<Object> locks = Stream.generate(Object::new).limit(LOCKS).toList();
 
-    Registry(Corrosion corrosion, String namespace, Leases leases, Listing listing) {
+    Registry(Corrosion corrosion, String namespace, Leases leases, Listing listing, InstantSource clock) {
         this.listing = listing;
         this.corrosion = corrosion;
         this.namespace = namespace;
         this.leases = leases;
+        this.clock = clock;
     }
 
     String self() {
@@ -100,7 +103,7 @@ final class Registry {
                     || !row.instance().equals(instance)
                     || row.origin() != origin
                     || row.state() != State.INTACT) {
-                long now = System.currentTimeMillis();
+                long now = clock.millis();
                 long registered = row == null ? now : row.registered();
                 long updated = row == null ? now : Math.max(now, row.updated() + 1);
                 Registration own =
