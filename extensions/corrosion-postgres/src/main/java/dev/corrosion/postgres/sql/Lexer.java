@@ -133,7 +133,7 @@ final class Lexer {
         switch (prefix) {
             case 'e' -> text(start, at, true);
             case 'n' -> text(start, at, false);
-            default -> throw new PgException("0A000", "bit strings are not supported; write bytes as '\\\\x1f'::bytea");
+            default -> throw new PgException("0A000", "bit strings are not supported; write bytes as '\\x1f'::bytea");
         }
     }
 

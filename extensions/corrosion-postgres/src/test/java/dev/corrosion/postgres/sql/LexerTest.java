@@ -32,6 +32,11 @@ class LexerTest {
                         "<>", "-", "1", "@>-", "c");
     }
 
+    @Test
+    void bitStringIsRefusedWithBytesThatCanBeCopied() {
+        assertThatThrownBy(() -> Lexer.tokenize("b'101'")).hasMessageEndingWith("'\\x1f'::bytea");
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"'a", "\"a", "$$a", "$a$ $b$", "/* /* */", "E'\\'", "1x", "\"\"", "a \u0001"})
     void refusesIncompleteText(String sql) {
