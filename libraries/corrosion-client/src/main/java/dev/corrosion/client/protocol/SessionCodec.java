@@ -1,16 +1,8 @@
 package dev.corrosion.client.protocol;
 
-import dev.corrosion.AcknowledgedWrite;
-import dev.corrosion.NodeStatus;
-import dev.corrosion.Operations;
-import dev.corrosion.SubscriptionEvent;
-import dev.corrosion.SubscriptionPlan;
-import dev.corrosion.TableStatus;
-import dev.corrosion.TableUpdate;
 import java.io.ByteArrayOutputStream;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonGenerator;
@@ -55,18 +47,8 @@ public final class SessionCodec {
 
     /** Returns all records in messages, which are read and written by reflection. */
     public static Set<Class<?>> records() {
-        Stream.of(
-                        AcknowledgedWrite.class,
-                        SubscriptionEvent.class,
-                        TableUpdate.class,
-                        NodeStatus.class,
-                        TableStatus.class,
-                        SubscriptionPlan.class,
-                        Operations.Started.class,
-                        Operation.Rows.class,
-                        Operation.MemberList.class,
-                        Operation.PortList.class,
-                        Operation.FoundSubscription.class)
+        Operation.RESULT_TYPES.values().stream()
+                .filter(type -> type != Void.class)
                 .forEach(JsonTypes::of);
         return RecordType.known();
     }

@@ -10,4 +10,12 @@ class OperationTest {
     void everyOperationHasResultType() {
         assertThat(Operation.class.getPermittedSubclasses()).allMatch(Operation.RESULT_TYPES::containsKey);
     }
+
+    @Test
+    void recordsForNativeImagesIncludeAllResults() {
+        assertThat(SessionCodec.records())
+                .containsAll(Operation.RESULT_TYPES.values().stream()
+                        .filter(Class::isRecord)
+                        .toList());
+    }
 }
