@@ -149,8 +149,9 @@
       <scope>test</scope>
     </dependency>
     <dependency>
-      <groupId>org.springframework.boot</groupId>
-      <artifactId>spring-boot-jooq</artifactId>
+      <!-- jOOQ's settings have its annotations, and javac warns if it cannot find them. -->
+      <groupId>jakarta.xml.bind</groupId>
+      <artifactId>jakarta.xml.bind-api</artifactId>
       <optional>true</optional>
     </dependency>
     <dependency>

@@ -23,11 +23,19 @@ public enum Collation {
     RTRIM;
 
     String canonical(String text) {
+        return switch (this) {
+            case BINARY -> text;
+            case NOCASE -> SqlNames.lower(text);
+            case RTRIM -> withoutTrailingSpaces(text);
+        };
+    }
+
+    private static String withoutTrailingSpaces(String text) {
         int end = text.length();
-        while (this == RTRIM && end > 0 && text.charAt(end - 1) == ' ') {
+        while (end > 0 && text.charAt(end - 1) == ' ') {
             end--;
         }
-        return this == NOCASE ? SqlNames.lower(text) : text.substring(0, end);
+        return text.substring(0, end);
     }
 
     /** Returns the collation with this name; empty if it is not built in. */

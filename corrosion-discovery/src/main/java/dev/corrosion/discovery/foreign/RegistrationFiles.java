@@ -210,9 +210,8 @@ final class RegistrationFiles {
         }
         Path file = directory.resolve(LOG);
         try {
-            long at = known > 0 && known + line.length < file.toFile().length()
-                    ? known
-                    : compact(directory, line.length);
+            long at =
+                    known > 0 && known + line.length < file.toFile().length() ? known : compact(directory, line.length);
             write(file, at, line);
             end = at + line.length;
         } catch (IOException e) {

@@ -45,7 +45,8 @@ final class UnchangedValues extends AbstractBinding<Object, Object> {
             Arrays.fill(params, replacement(DSL.val(null, SQLDataType.OTHER)));
         } else {
             params = Arrays.stream(params)
-                    .map(param -> (batch ? mayBeText(param) : isBoundAsText(param.getValue())) ? replacement(param) : param)
+                    .map(param ->
+                            (batch ? mayBeText(param) : isBoundAsText(param.getValue())) ? replacement(param) : param)
                     .toArray(Param<?>[]::new);
         }
         methods.call("params", (Object) params);
@@ -81,7 +82,8 @@ final class UnchangedValues extends AbstractBinding<Object, Object> {
         if (isBoundAsText(stored)) {
             context.statement().setObject(context.index(), stored);
         } else {
-            param.getBinding().set(context.convert(Converter.to(param.getType(), Object.class, any -> param.getValue())));
+            param.getBinding()
+                    .set(context.convert(Converter.to(param.getType(), Object.class, any -> param.getValue())));
         }
     }
 

@@ -153,7 +153,8 @@ class JooqTests {
 
     private static <T> void assertSameInBatches(DSLContext jooq, DataType<T> type, T value) {
         Field<T> column = field(name("title"), type);
-        Function<String, Query> insert = id -> jooq.insertInto(TASKS, ID, column).values(id, value);
+        Function<String, Query> insert =
+                id -> jooq.insertInto(TASKS, ID, column).values(id, value);
         insert.apply("single").execute();
         assertThat(jooq.update(TASKS).set(column, value).returningResult(column).fetchSingle(column))
                 .isEqualTo(value);

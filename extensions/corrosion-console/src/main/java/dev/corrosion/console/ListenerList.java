@@ -55,9 +55,7 @@ final class ListenerList {
         List<Run> found = runs().stream()
                 .filter(run -> run.listener().equals(listener) && Page.matches(call, run.node()))
                 .toList();
-        return Page.of(found, call, run -> new Fields()
-                .with("node", run.node())
-                .with("since", run.since()));
+        return Page.of(found, call, run -> new Fields().with("node", run.node()).with("since", run.since()));
     }
 
     private List<Listener> count() {

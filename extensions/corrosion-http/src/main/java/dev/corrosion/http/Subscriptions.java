@@ -50,7 +50,8 @@ final class Subscriptions {
      * @param skipRows whether to omit the current rows
      * @param loop event loop of the connection, if there is one
      */
-    private record Start(long change, boolean skipRows, @Nullable Executor loop) {
+    private record Start(
+            long change, boolean skipRows, @Nullable Executor loop) {
 
         static Start of(ApiRequest request) {
             Long from = Parameters.number(request, "from");

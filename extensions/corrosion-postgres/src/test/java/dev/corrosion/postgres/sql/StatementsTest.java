@@ -130,14 +130,12 @@ class StatementsTest {
         assertThat(in.kind()).isEqualTo(Kind.COPY_IN);
         assertThat(in.sql()).isEqualTo("INSERT INTO `todos`(`id`,`size`) VALUES (?1,?2)");
         assertThat(in.parameters()).containsExactly(PgType.TEXT, PgType.INT8);
-        assertThat(in.copy())
-                .isEqualTo(new CopyOptions(CopyOptions.Format.CSV, true, ';', "x", '"', '"'));
+        assertThat(in.copy()).isEqualTo(new CopyOptions(CopyOptions.Format.CSV, true, ';', "x", '"', '"'));
 
         PgStatement out = translator
                 .plan("COPY (SELECT 1 AS a) TO STDOUT", ZoneOffset.UTC, List.of())
                 .statement();
-        assertThat(out.copy())
-                .isEqualTo(new CopyOptions(CopyOptions.Format.TEXT, false, '\t', "\\N", '"', '"'));
+        assertThat(out.copy()).isEqualTo(new CopyOptions(CopyOptions.Format.TEXT, false, '\t', "\\N", '"', '"'));
     }
 
     @Test

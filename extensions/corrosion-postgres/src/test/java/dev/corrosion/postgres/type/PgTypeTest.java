@@ -99,7 +99,8 @@ class PgTypeTest {
             """)
     void readsTextOfClients(PgType type, String text, String stored) {
         String sent = text.replace("\\\\", "\\").replace("'", "");
-        assertThat(type.decode(sent.getBytes(UTF_8), false, ZoneOffset.UTC)).isEqualTo(value(stored.replace("\\\\", "\\")));
+        assertThat(type.decode(sent.getBytes(UTF_8), false, ZoneOffset.UTC))
+                .isEqualTo(value(stored.replace("\\\\", "\\")));
     }
 
     @ParameterizedTest
