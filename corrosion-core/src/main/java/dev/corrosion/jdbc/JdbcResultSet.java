@@ -4,6 +4,7 @@ import dev.corrosion.JavaValues;
 import dev.corrosion.sql.SqlValues;
 import dev.corrosion.sql.TimeType;
 import dev.corrosion.store.sqlite.rewrite.ResultDecimals;
+import dev.corrosion.values.internal.Readers;
 import java.lang.reflect.Method;
 import java.sql.ResultSet;
 import java.sql.ResultSetMetaData;
@@ -175,9 +176,9 @@ final class JdbcResultSet extends ProxyHandler {
                 ? calendar.getTimeZone().toZoneId()
                 : null;
         return convert(args, getter.substring("get".length()), value -> switch (getter) {
-            case "getDate" -> JavaValues.date(value, zone);
-            case "getTime" -> JavaValues.time(value, zone);
-            default -> JavaValues.timestamp(value, zone);
+            case "getDate" -> Readers.date(value, zone);
+            case "getTime" -> Readers.time(value, zone);
+            default -> Readers.timestamp(value, zone);
         });
     }
 

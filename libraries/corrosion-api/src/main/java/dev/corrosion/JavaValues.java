@@ -2,12 +2,8 @@ package dev.corrosion;
 
 import dev.corrosion.values.internal.Readers;
 import dev.corrosion.values.internal.ValueType;
-import java.sql.Time;
-import java.sql.Timestamp;
 import java.time.DateTimeException;
-import java.time.ZoneId;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Converts SQLite values to Java: the forms written by {@link Statement}, and those of other drivers and frameworks,
@@ -63,32 +59,5 @@ public final class JavaValues {
         return type.isPrimitive()
                 ? java.lang.invoke.MethodType.methodType(type).wrap().returnType()
                 : type;
-    }
-
-    /**
-     * Returns a date for JDBC.
-     *
-     * @param zone zone in which the day begins; null for that of this process
-     */
-    public static java.sql.Date date(Object value, @Nullable ZoneId zone) {
-        return Readers.date(value, zone);
-    }
-
-    /**
-     * Returns a time for JDBC.
-     *
-     * @param zone zone of the time, on the first day of 1970; null for that of this process
-     */
-    public static Time time(Object value, @Nullable ZoneId zone) {
-        return Readers.time(value, zone);
-    }
-
-    /**
-     * Returns a timestamp for JDBC.
-     *
-     * @param zone zone of a text without one; null for that of this process
-     */
-    public static Timestamp timestamp(Object value, @Nullable ZoneId zone) {
-        return Readers.timestamp(value, zone);
     }
 }

@@ -164,6 +164,11 @@ public final class Readers {
                 : LocalTime.from(DateTimeFormatter.ISO_TIME.parse(text));
     }
 
+    /**
+     * Returns a date for JDBC.
+     *
+     * @param zone zone in which the day begins; null for that of this process
+     */
     public static java.sql.Date date(Object value, @Nullable ZoneId zone) {
         if (zone == null) {
             return java.sql.Date.valueOf(local(value, ZoneId.systemDefault()).toLocalDate());
@@ -172,12 +177,22 @@ public final class Readers {
         return new java.sql.Date(day.atStartOfDay(zone).toInstant().toEpochMilli());
     }
 
+    /**
+     * Returns a time for JDBC.
+     *
+     * @param zone zone of the time, on the first day of 1970; null for that of this process
+     */
     public static Time time(Object value, @Nullable ZoneId zone) {
         ZoneId known = zone == null ? ZoneId.systemDefault() : zone;
         LocalDateTime first = LocalDate.EPOCH.atTime(timeOfDay(value, known));
         return new Time(first.atZone(known).toInstant().toEpochMilli());
     }
 
+    /**
+     * Returns a timestamp for JDBC.
+     *
+     * @param zone zone of a text without one; null for that of this process
+     */
     public static Timestamp timestamp(Object value, @Nullable ZoneId zone) {
         Object found = dateTime(value);
         if (found instanceof ZonedDateTime zoned) {
