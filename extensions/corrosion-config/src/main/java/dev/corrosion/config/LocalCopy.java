@@ -3,6 +3,7 @@ package dev.corrosion.config;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.CorrosionOptions;
 import dev.corrosion.Row;
+import dev.corrosion.Statement;
 import dev.corrosion.internal.DataDirectory;
 import dev.corrosion.internal.access.Caller;
 import dev.corrosion.spring.autoconfigure.EarlyAgent;
@@ -38,7 +39,7 @@ record LocalCopy(
     private static final String BLANK = """
             SELECT NOT EXISTS (SELECT 1 FROM config)
                 AND (EXISTS (SELECT 1 FROM __corrosion_meta WHERE name = 'joining')
-                    OR NOT EXISTS (SELECT 1 FROM __corrosion_meta WHERE name = 'clustered'))""";
+                    OR NOT EXISTS (SELECT 1 FROM __corrosion_meta WHERE name = 'clustered')) AS blank""";
 
     /**
      * Returns the rows of the namespace, in the order of {@link ConfigTable#query}.
@@ -91,9 +92,8 @@ record LocalCopy(
 
     /** Returns whether the database has no configuration and has never had the data of a peer, as one that a build left in an image. */
     private static boolean isBlank(Path database) {
-        return EarlyDatabase.read(database, TABLE, BLANK, List.of(), row -> row.getBoolean(1))
-                .orElse(List.of())
-                .contains(true);
+        return EarlyDatabase.read(database, TABLE, Statement.of(BLANK)).orElse(List.of()).stream()
+                .anyMatch(row -> row.getBoolean("blank"));
     }
 
     /**

@@ -43,11 +43,11 @@ public final class EarlyDatabase {
      * @param table table or view that the query requires
      * @throws CorrosionException if the file cannot be read
      */
-    public static <T> Optional<List<T>> read(
-            Path database, String table, String query, List<String> parameters, PlainSql.Mapping<T> reader) {
+    public static Optional<List<Row>> read(Path database, String table, Statement query) {
         if (isBuildTime() || database.toFile().length() == 0) { // SQLite would delete the WAL of an empty file
             return Optional.empty();
         }
+        Object[] parameters = query.parameters().stream().map(String::valueOf).toArray();
         SQLiteConfig config = new SQLiteConfig();
         config.setBusyTimeout(BUSY_TIMEOUT_MILLIS);
         config.setReadOnly(WalFile.requiresReadOnly(database));
@@ -56,23 +56,14 @@ public final class EarlyDatabase {
             PlainSql.execute(connection, "PRAGMA query_only = ON");
             return PlainSql.number(connection, TABLE, table) == 0
                     ? Optional.empty()
-                    : Optional.of(PlainSql.list(connection, query, reader, parameters.toArray()));
+                    : Optional.of(PlainSql.list(connection, query.sql(), PlainSql::row, parameters));
         } catch (SQLException e) {
             if (NodeProvider.isDamage(e)) {
                 // For other damage, the node repairs itself or says what to do when it is opened.
-                return NodeProvider.setOldWalAside(database)
-                        ? read(database, table, query, parameters, reader)
-                        : Optional.empty();
+                return NodeProvider.setOldWalAside(database) ? read(database, table, query) : Optional.empty();
             }
             throw new CorrosionException("Failed to read the database " + database + ": " + e.getMessage(), e);
         }
-    }
-
-    /** Runs a query like {@link #read(Path, String, String, List, PlainSql.Mapping)} and returns its rows. */
-    public static Optional<List<Row>> read(Path database, String table, Statement query) {
-        List<String> parameters =
-                query.parameters().stream().map(String::valueOf).toList();
-        return read(database, table, query.sql(), parameters, PlainSql::row);
     }
 
     /** Returns whether this is ahead-of-time processing or a training run, which must leave no file and contact nobody. */
