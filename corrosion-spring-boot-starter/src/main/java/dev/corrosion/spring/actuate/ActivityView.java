@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 public record ActivityView(
         SyncView sync,
         StorageView storage,
-        List<QueueView> queues,
+        List<NodeActivity.Queue> queues,
         List<LatencyView> latencies,
         int links,
         List<String> stalls) {
@@ -38,9 +38,6 @@ public record ActivityView(
             long walBytes,
             long journalBytes,
             @Nullable Long freeBytes) {}
-
-    /** JSON representation of {@link NodeActivity.Queue}. A limit of 0 means unlimited. */
-    public record QueueView(String name, long length, long maxLength, long bytes, long maxBytes) {}
 
     /**
      * JSON representation of {@link NodeActivity.Latency}, in milliseconds.
@@ -64,10 +61,7 @@ public record ActivityView(
                         storage.walBytes(),
                         storage.journalBytes(),
                         storage.freeBytes().orElse(null)),
-                activity.queues().stream()
-                        .map(queue -> new QueueView(
-                                queue.name(), queue.length(), queue.maxLength(), queue.bytes(), queue.maxBytes()))
-                        .toList(),
+                activity.queues(),
                 activity.latencies().stream().map(ActivityView::view).toList(),
                 activity.connections(),
                 activity.stalls());

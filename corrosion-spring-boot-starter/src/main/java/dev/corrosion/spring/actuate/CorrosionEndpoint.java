@@ -58,7 +58,7 @@ public final class CorrosionEndpoint {
     @ReadOperation
     public @Nullable Object part(@Selector String part) {
         if (part.equals(TABLES)) {
-            return TableView.of(corrosion.operations().tables());
+            return corrosion.operations().tables().stream().map(TableView::of).toList();
         }
         if (part.equals("backups")) {
             return backups == null ? null : backups.report();

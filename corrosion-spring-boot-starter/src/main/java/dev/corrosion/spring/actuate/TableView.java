@@ -1,7 +1,6 @@
 package dev.corrosion.spring.actuate;
 
 import dev.corrosion.TableStatus;
-import java.util.List;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
@@ -19,10 +18,6 @@ public record TableView(
         @Nullable Long tombstones,
         @Nullable String digest,
         @Nullable String note) {
-
-    static List<TableView> of(List<TableStatus> tables) {
-        return tables.stream().map(TableView::of).toList();
-    }
 
     static TableView of(TableStatus table) {
         return new TableView(
