@@ -49,15 +49,41 @@ final class DeliveryLog {
     /** Reports what the state machine wants the operator to know. */
     void report(DeliveryEffect effect) {
         if (effect instanceof DeliveryEffect.Wait wait) {
-            report(wait);
+            log.warn(
+                    "Listener {} handles nothing here yet, since {} has not answered for {} s although it is alive: free its disk"
+                            + " if it is full, or restart it. Without an answer this instance begins after {} s",
+                    listener,
+                    names(wait.nodes()),
+                    Duration.ofNanos(Waiting.WARNING_NANOS).toSeconds(),
+                    Duration.ofNanos(Waiting.LONGEST_NANOS).toSeconds());
         } else if (effect instanceof DeliveryEffect.GoOn next) {
-            report(next);
+            if (next.silent().isEmpty()) {
+                log.info("Listener {} begins: all other instances have answered or are gone", listener);
+            } else {
+                log.info(
+                        "Listener {} begins without an answer of {}, which keeps its share of the rows",
+                        listener,
+                        names(next.silent()));
+            }
         } else if (effect instanceof DeliveryEffect.Outdated outdated) {
-            report(outdated);
+            log.info(
+                    "Listener {} handles nothing here, since {} was started later with another query or other parameters:"
+                            + " the instances with the latest query handle all rows",
+                    listener,
+                    name(outdated.node()));
         } else if (effect instanceof DeliveryEffect.Hang call) {
-            report(call);
+            log.warn(
+                    "Listener {} has been handling row {} for {} s. Its next change waits, and others may wait, too: give what the"
+                            + " method calls a time limit",
+                    listener,
+                    call.work().key(),
+                    call.duration().toSeconds());
         } else if (effect instanceof DeliveryEffect.Returned call) {
-            report(call);
+            log.info(
+                    "Listener {} has returned from row {} after {} s",
+                    listener,
+                    call.work().key(),
+                    call.duration().toSeconds());
         } else if (effect instanceof DeliveryEffect.Overflow) {
             log.error(
                     "Listener {} cannot store {} rows that have left its result before their call. Further ones are lost unless"
@@ -65,52 +91,6 @@ final class DeliveryLog {
                     listener,
                     Departures.MAX_UNSTORED);
         }
-    }
-
-    private void report(DeliveryEffect.Wait wait) {
-        log.warn(
-                "Listener {} handles nothing here yet, since {} has not answered for {} s although it is alive: free its disk"
-                        + " if it is full, or restart it. Without an answer this instance begins after {} s",
-                listener,
-                names(wait.nodes()),
-                Duration.ofNanos(Waiting.WARNING_NANOS).toSeconds(),
-                Duration.ofNanos(Waiting.LONGEST_NANOS).toSeconds());
-    }
-
-    private void report(DeliveryEffect.GoOn next) {
-        if (next.silent().isEmpty()) {
-            log.info("Listener {} begins: all other instances have answered or are gone", listener);
-        } else {
-            log.info(
-                    "Listener {} begins without an answer of {}, which keeps its share of the rows",
-                    listener,
-                    names(next.silent()));
-        }
-    }
-
-    private void report(DeliveryEffect.Outdated outdated) {
-        log.info(
-                "Listener {} handles nothing here, since {} was started later with another query or other parameters:"
-                        + " the instances with the latest query handle all rows",
-                listener,
-                name(outdated.node()));
-    }
-
-    private void report(DeliveryEffect.Hang call) {
-        log.warn(
-                "Listener {} has been handling row {} for {} s. Its next change waits, and others may wait, too: give what the"
-                        + " method calls a time limit",
-                listener,
-                call.work().key(),
-                call.duration().toSeconds());
-    }
-
-    private void report(DeliveryEffect.Returned call) {
-        log.info(
-                "Listener {} has returned from row {} after {} s",
-                listener,
-                call.work().key(),
-                call.duration().toSeconds());
     }
 
     /**

@@ -182,22 +182,6 @@ public final class DeliveryTables {
                 KeyText.decode(String.valueOf(row.get("parameters"))).toArray());
     }
 
-    /** Returns the columns that the result of a stored query had. */
-    static List<String> storedColumns(Row row) {
-        return names(row, "columns");
-    }
-
-    /** Returns the columns that identified a row of a stored query. */
-    static List<String> storedKey(Row row) {
-        return names(row, "key_columns");
-    }
-
-    private static List<String> names(Row row, String column) {
-        return KeyText.decode(String.valueOf(row.get(column))).stream()
-                .map(String::valueOf)
-                .toList();
-    }
-
     Statement leave(ActorId node) {
         return Statement.of(
                 "DELETE FROM corrosion_listeners WHERE listener = ? AND node = ?", listener, node.toString());

@@ -49,9 +49,7 @@ record Instance(
                 row.getLong("started"),
                 (int) row.getLong("query"),
                 Set.copyOf(words(row, "accepted")),
-                KeyText.decode(String.valueOf(row.get("busy"))).stream()
-                        .map(String::valueOf)
-                        .collect(Collectors.toSet()),
+                Set.copyOf(KeyText.texts(row, "busy")),
                 row.getBoolean("leaving"),
                 words(row, "versions").stream().map(Long::valueOf).toList());
     }

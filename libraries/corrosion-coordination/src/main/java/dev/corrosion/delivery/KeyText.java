@@ -1,5 +1,6 @@
 package dev.corrosion.delivery;
 
+import dev.corrosion.Row;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -55,6 +56,13 @@ final class KeyText {
             at = end + SEPARATOR.length();
         }
         return values;
+    }
+
+    /** Decodes a column that holds a list of names or keys. */
+    static List<String> texts(Row row, String column) {
+        return decode(String.valueOf(row.get(column))).stream()
+                .map(String::valueOf)
+                .toList();
     }
 
     /** Returns the end of the value that starts here. Only quoted values contain commas. */

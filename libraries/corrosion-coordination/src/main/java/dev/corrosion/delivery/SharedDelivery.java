@@ -391,8 +391,8 @@ public final class SharedDelivery {
     }
 
     private CompletionStage<DeliveryEvent.Compared> compared(int other, Row stored) {
-        List<String> selected = DeliveryTables.storedColumns(stored);
-        List<String> key = DeliveryTables.storedKey(stored);
+        List<String> selected = KeyText.texts(stored, "columns");
+        List<String> key = KeyText.texts(stored, "key_columns");
         return node.query(DeliveryTables.storedQuery(stored)).thenApply(rows -> {
             Map<String, Long> states = new HashMap<>();
             Map<String, String> keys = new HashMap<>();
