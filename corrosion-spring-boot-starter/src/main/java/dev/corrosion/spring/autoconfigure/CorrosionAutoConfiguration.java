@@ -233,9 +233,9 @@ public final class CorrosionAutoConfiguration {
         CorrosionOptions global = layout.global(options);
         String own = database.own();
         boolean dryRun = properties.schema().dryRun();
-        NodeOpener node = new NodeOpener(
-                dryRun && own != null ? layout.named(options, own).build() : global, dryRun, opener);
-        return new RestartableCorrosion(node::open, context::isClosed, HandOverTime.of(context.getEnvironment()));
+        CorrosionOptions opened = dryRun && own != null ? layout.named(options, own).build() : global;
+        return new RestartableCorrosion(
+                () -> NodeOpener.open(opened, dryRun, opener), context::isClosed, HandOverTime.of(context.getEnvironment()));
     }
 
     @Bean(destroyMethod = "close")

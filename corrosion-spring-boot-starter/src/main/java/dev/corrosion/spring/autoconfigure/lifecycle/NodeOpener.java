@@ -14,22 +14,14 @@ public final class NodeOpener {
 
     private static final Logger log = LoggerFactory.getLogger(NodeOpener.class);
 
-    private final CorrosionOptions options;
-    private final boolean dryRun;
-    private final CorrosionOpener opener;
-
-    public NodeOpener(CorrosionOptions options, boolean dryRun, CorrosionOpener opener) {
-        this.options = options;
-        this.dryRun = dryRun;
-        this.opener = opener;
-    }
+    private NodeOpener() {}
 
     /**
      * Opens the node and logs its start.
      *
      * @throws SchemaDryRunException after logging the schema plan, if {@code corrosion.schema.dry-run} is set
      */
-    public Corrosion open() {
+    public static Corrosion open(CorrosionOptions options, boolean dryRun, CorrosionOpener opener) {
         log.info("Starting Corrosion {}", BuildVersion.seenBy(NodeOpener.class));
         if (dryRun) {
             SchemaPlan plan = Corrosion.plan(options);
