@@ -12,9 +12,10 @@ import dev.corrosion.spring.autoconfigure.CorrosionAgentClientAutoConfiguration;
 import dev.corrosion.spring.autoconfigure.lifecycle.NotReadyException;
 import dev.corrosion.spring.autoconfigure.lifecycle.SchemaDryRunException;
 import dev.corrosion.spring.listener.InvalidListenerException;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.BeanCreationException;
 import org.springframework.boot.diagnostics.FailureAnalysis;
@@ -31,7 +32,9 @@ public final class CorrosionFailureAnalyzer implements FailureAnalyzer {
 
     @Override
     public @Nullable FailureAnalysis analyze(Throwable failure) {
-        List<Throwable> causes = causes(failure);
+        List<Throwable> causes = Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
+                .limit(MAX_CAUSES)
+                .toList();
         Throwable root = causes.get(causes.size() - 1);
         if (root instanceof BootVersionCheck.Refusal refusal) {
             return new FailureAnalysis(refusal.description, BootVersionCheck.ADVICE, refusal);
@@ -42,60 +45,56 @@ public final class CorrosionFailureAnalyzer implements FailureAnalyzer {
         if (!BootVersionCheck.isSupported() && lacksLibrary(causes)) {
             return new FailureAnalysis(BootVersionCheck.requirement() + ": " + root, BootVersionCheck.ADVICE, failure);
         }
-        Optional<UnusableSecretException> secret = causes.stream()
-                .filter(UnusableSecretException.class::isInstance)
-                .map(UnusableSecretException.class::cast)
-                .findFirst();
-        if (secret.isPresent()) {
-            return ofSecret(secret.get());
-        }
-        Optional<CorrosionException> known = causes.stream()
-                .filter(CorrosionException.class::isInstance)
-                .map(CorrosionException.class::cast)
-                .findFirst();
-        if (known.isPresent() && causes.stream().anyMatch(OpeningFailure::isFullDisk)) {
+        UnusableSecretException secret = first(causes, UnusableSecretException.class);
+        if (secret != null) {
             return new FailureAnalysis(
-                    "Corrosion cannot write, because the disk is full: "
-                            + known.get().getMessage(),
+                    "The Corrosion node refuses to start with an unusable secret: " + secret.getMessage(),
+                    "Correct the value of " + secret.setting()
+                            + ", or define the environment variable or property to which it refers.",
+                    secret);
+        }
+        CorrosionException known = first(causes, CorrosionException.class);
+        if (known != null && causes.stream().anyMatch(OpeningFailure::isFullDisk)) {
+            return new FailureAnalysis(
+                    "Corrosion cannot write, because the disk is full: " + known.getMessage(),
                     "Free space on the volume of corrosion.node.data-directory, or enlarge it, and start again. Keep the files of the"
                             + " database, also the one that ends in -wal.",
-                    known.get());
+                    known);
         }
-        if (known.orElse(null) instanceof NamedDatabaseException named) {
+        if (known instanceof NamedDatabaseException named) {
             return new FailureAnalysis(named.problem(), named.action(), named);
         }
-        String action = known.map(CorrosionFailureAnalyzer::actionByType).orElse(null);
-        if (known.isPresent() && action != null) {
-            return analysis(known.get(), action);
+        String action = known == null ? null : actionByType(known);
+        if (known != null && action != null) {
+            return analysis(known, action);
         }
         // A failing query in an application runner is a CorrosionException, too; its stack trace is more helpful than
         // an analysis.
-        if (known.isPresent() && causes.stream().anyMatch(CorrosionFailureAnalyzer::servesHttp)) {
+        if (known != null && causes.stream().anyMatch(CorrosionFailureAnalyzer::servesHttp)) {
             return new FailureAnalysis(
-                    "The HTTP API of Corrosion failed to start: " + known.get().getMessage(),
+                    "The HTTP API of Corrosion failed to start: " + known.getMessage(),
                     "Correct the property named above, or remove corrosion.http.* to start without the HTTP API.",
-                    known.get());
+                    known);
         }
-        if (known.isPresent() && causes.stream().anyMatch(CorrosionFailureAnalyzer::connectsToAnAgent)) {
+        if (known != null && causes.stream().anyMatch(CorrosionFailureAnalyzer::connectsToAnAgent)) {
             return new FailureAnalysis(
-                    "This application cannot use its Corrosion agent: "
-                            + known.get().getMessage(),
+                    "This application cannot use its Corrosion agent: " + known.getMessage(),
                     "Check that the agent at corrosion.agent is running and ready, and that it accepts corrosion.agent-token."
                             + " Increase corrosion.agent-timeout if the agent needs more time.",
-                    known.get());
+                    known);
         }
         if (causes.stream().noneMatch(CorrosionFailureAnalyzer::opensTheNode)) {
             return null;
         }
         Optional<String> found = OpeningFailure.action(causes);
-        if (known.isPresent()) {
+        if (known != null) {
             return analysis(
-                    known.get(),
+                    known,
                     found.orElse(
                             "Check that corrosion.node.data-directory is writable and not used by another node, and"
                                     + " that corrosion.cluster.host and corrosion.cluster.port can be bound."));
         }
-        return found.map(what -> analysis(causes.get(causes.size() - 1), what)).orElse(null);
+        return found.map(what -> analysis(root, what)).orElse(null);
     }
 
     /** Returns whether a bean of Corrosion needs a class or method that does not exist. */
@@ -104,14 +103,6 @@ public final class CorrosionFailureAnalyzer implements FailureAnalyzer {
                 && causes.stream()
                         .map(cause -> String.valueOf(cause.getMessage()))
                         .anyMatch(text -> text.contains("dev.corrosion.") || text.contains("'corrosion"));
-    }
-
-    private static FailureAnalysis ofSecret(UnusableSecretException cause) {
-        return new FailureAnalysis(
-                "The Corrosion node refuses to start with an unusable secret: " + cause.getMessage(),
-                "Correct the value of " + cause.setting()
-                        + ", or define the environment variable or property to which it refers.",
-                cause);
     }
 
     private static @Nullable String actionByType(CorrosionException cause) {
@@ -173,11 +164,7 @@ public final class CorrosionFailureAnalyzer implements FailureAnalyzer {
                 || (failure instanceof BeanCreationException creation && NODE_BEANS.contains(creation.getBeanName()));
     }
 
-    private static List<Throwable> causes(Throwable failure) {
-        List<Throwable> causes = new ArrayList<>();
-        for (Throwable t = failure; t != null && causes.size() < MAX_CAUSES; t = t.getCause()) {
-            causes.add(t);
-        }
-        return causes;
+    private static <T> @Nullable T first(List<Throwable> causes, Class<T> type) {
+        return causes.stream().filter(type::isInstance).map(type::cast).findFirst().orElse(null);
     }
 }
