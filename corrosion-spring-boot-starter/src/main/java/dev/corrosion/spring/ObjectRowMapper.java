@@ -48,7 +48,7 @@ final class ObjectRowMapper<T> implements RowMapper<T> {
         T object = type.cast(factory.create(arguments));
         for (int index : current.settable()) {
             Property property = properties.get(index);
-            property.setter().set(object, value(row, current.propertyColumns()[index], property.target()));
+            property.setter().accept(object, value(row, current.propertyColumns()[index], property.target()));
         }
         return object;
     }

@@ -7,6 +7,7 @@ import java.lang.reflect.RecordComponent;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.BeanUtils;
@@ -33,15 +34,11 @@ record ObjectShape(List<Target> parameters, Factory factory, List<Property> prop
         }
     }
 
-    record Property(Target target, Setter setter) {}
+    record Property(Target target, BiConsumer<Object, @Nullable Object> setter) {}
 
     interface Factory {
         /** Creates an object. A parameter with a default takes it in place of null. */
         Object create(@Nullable Object[] arguments);
-    }
-
-    interface Setter {
-        void set(Object object, @Nullable Object value);
     }
 
     static ObjectShape of(Class<?> type) {

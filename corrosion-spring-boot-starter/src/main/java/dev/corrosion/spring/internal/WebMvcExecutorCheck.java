@@ -7,7 +7,6 @@ import org.slf4j.LoggerFactory;
 import org.springframework.beans.BeansException;
 import org.springframework.beans.DirectFieldAccessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
-import org.springframework.beans.factory.support.RootBeanDefinition;
 import org.springframework.scheduling.concurrent.ThreadPoolTaskExecutor;
 import reactor.core.publisher.Flux;
 
@@ -57,7 +56,9 @@ public final class WebMvcExecutorCheck {
     }
 
     private void check() {
-        if (beans.getSingleton(EXECUTOR) instanceof ThreadPoolTaskExecutor pool && isOfBoot() && isOfWebMvc(pool)) {
+        if (beans.getSingleton(EXECUTOR) instanceof ThreadPoolTaskExecutor pool
+                && SpringBean.isDefinedIn("org.springframework.boot.", beans, EXECUTOR)
+                && isOfWebMvc(pool)) {
             // A pool grows only when its queue is full.
             int threads = pool.getQueueCapacity() == Integer.MAX_VALUE ? pool.getCorePoolSize() : pool.getMaxPoolSize();
             if (threads <= DEFAULT_THREADS) {
@@ -70,16 +71,6 @@ public final class WebMvcExecutorCheck {
                         EXECUTOR);
             }
         }
-    }
-
-    private boolean isOfBoot() {
-        return beans.getMergedBeanDefinition(EXECUTOR) instanceof RootBeanDefinition definition
-                && definition.getResolvedFactoryMethod() != null
-                && definition
-                        .getResolvedFactoryMethod()
-                        .getDeclaringClass()
-                        .getName()
-                        .startsWith("org.springframework.boot.");
     }
 
     /** A {@code WebMvcConfigurer} may have set another executor, and the adapter has no getter for it. */

@@ -21,7 +21,6 @@ import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.BeanExpressionContext;
 import org.springframework.beans.factory.config.BeanExpressionResolver;
 import org.springframework.beans.factory.config.BeanPostProcessor;
-import org.springframework.beans.factory.config.ConfigurableBeanFactory;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.support.RootBeanDefinition;
 import org.springframework.core.MethodIntrospector;
@@ -331,10 +330,6 @@ public final class CorrosionListenerPostProcessor implements BeanPostProcessor, 
     private @Nullable Object resolve(String value) {
         String text = beans.resolveEmbeddedValue(value);
         BeanExpressionResolver expressions = beans.getBeanExpressionResolver();
-        return expressions == null ? text : expressions.evaluate(text, context(beans));
-    }
-
-    private static BeanExpressionContext context(ConfigurableBeanFactory beans) {
-        return new BeanExpressionContext(beans, null);
+        return expressions == null ? text : expressions.evaluate(text, new BeanExpressionContext(beans, null));
     }
 }

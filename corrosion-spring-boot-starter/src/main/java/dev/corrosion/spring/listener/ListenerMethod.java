@@ -4,8 +4,10 @@ import dev.corrosion.Row;
 import dev.corrosion.spring.Change;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
+import java.util.Arrays;
 import java.util.List;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.scope.ScopedObject;
 import org.springframework.aop.support.AopUtils;
@@ -86,14 +88,9 @@ record ListenerMethod(
     }
 
     static String name(Class<?> type, Method method) {
-        StringBuilder name = new StringBuilder(type.getName())
-                .append('.')
-                .append(method.getName())
-                .append('(');
-        for (Class<?> parameter : method.getParameterTypes()) {
-            name.append(name.charAt(name.length() - 1) == '(' ? "" : ", ").append(parameter.getSimpleName());
-        }
-        return name.append(')').toString();
+        return Arrays.stream(method.getParameterTypes())
+                .map(Class::getSimpleName)
+                .collect(Collectors.joining(", ", type.getName() + "." + method.getName() + "(", ")"));
     }
 
     /** Invokes the method and waits for the end of its work, also if that goes on after it has returned. Signals its failure. */

@@ -1,7 +1,6 @@
 package dev.corrosion.spring.listener;
 
 import dev.corrosion.Statement;
-import dev.corrosion.spring.CorrosionTemplate;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicReference;
@@ -79,17 +78,17 @@ final class ScheduledJob {
 
     /** Returns the rows of a schedule; null while the listener is not running, or does not know its name in the cluster. */
     @Nullable ScheduledRuns runs(String suffix) {
-        String task = listeners().storedName(listener());
-        return task == null ? null : new ScheduledRuns(template().corrosion(), task, task + suffix);
+        String task = listeners.get().storedName(listener());
+        return task == null ? null : new ScheduledRuns(listeners.get().template().corrosion(), task, task + suffix);
     }
 
     /** Returns whether a run has been requested and has not ended, on any instance. */
     boolean isBusy() {
-        return listeners().isBusy(listener());
+        return listeners.get().isBusy(listener());
     }
 
     Mono<Void> write(List<Statement> statements) {
-        return template().execute(statements).then();
+        return listeners.get().template().execute(statements).then();
     }
 
     private ListenerMethod listener() {
@@ -99,13 +98,5 @@ final class ScheduledJob {
                     name, "@OncePerCluster cannot reach its bean: make it a singleton with @Component", null);
         }
         return found;
-    }
-
-    private CorrosionListeners listeners() {
-        return listeners.get();
-    }
-
-    private CorrosionTemplate template() {
-        return listeners().template();
     }
 }

@@ -2,9 +2,8 @@ package dev.corrosion.spring.position;
 
 import dev.corrosion.ActorId;
 import dev.corrosion.Member;
+import dev.corrosion.internal.Sha256;
 import java.nio.ByteBuffer;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -28,12 +27,8 @@ final class ClusterKeys {
     record ClusterKey(int number, SecretKey secret) {
 
         static ClusterKey of(ActorId actor) {
-            try {
-                byte[] digest = MessageDigest.getInstance("SHA-256").digest(actor.bytes());
-                return new ClusterKey(ByteBuffer.wrap(digest).getInt(), new SecretKeySpec(digest, 16, 16, "AES"));
-            } catch (NoSuchAlgorithmException e) {
-                throw new IllegalStateException("each JDK has SHA-256", e);
-            }
+            byte[] digest = Sha256.newDigest().digest(actor.bytes());
+            return new ClusterKey(ByteBuffer.wrap(digest).getInt(), new SecretKeySpec(digest, 16, 16, "AES"));
         }
     }
 

@@ -55,11 +55,7 @@ class PacedResponse extends ServerHttpResponseDecorator {
         LiveStreamUse use = new LiveStreamUse();
         return super.writeAndFlushWith(Flux.<Publisher<? extends DataBuffer>>from(body)
                 .contextWrite(context -> context.put(LiveStreamUse.class, use))
-                .switchOnFirst((first, all) -> use.isUsed() ? paced(all) : all));
-    }
-
-    private Publisher<? extends Publisher<? extends DataBuffer>> paced(Flux<Publisher<? extends DataBuffer>> events) {
-        return new SocketPacer(netty.channel()).pace(events);
+                .switchOnFirst((first, all) -> use.isUsed() ? new SocketPacer(netty.channel()).pace(all) : all));
     }
 
     /** Files would otherwise be copied through buffers. */

@@ -6,6 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
+import java.util.Arrays;
 import java.util.Locale;
 
 /**
@@ -134,24 +135,15 @@ public final class Der {
         byte[] bytes = BigInteger.valueOf(length).toByteArray();
         // Skips the zero byte that precedes values whose first bit would be taken for a sign.
         int from = bytes[0] == 0 ? 1 : 0;
-        byte[] field = new byte[1 + bytes.length - from];
-        field[0] = (byte) (0x80 | bytes.length - from);
-        System.arraycopy(bytes, from, field, 1, bytes.length - from);
-        return field;
+        return concat(new byte[] {(byte) (0x80 | bytes.length - from)}, Arrays.copyOfRange(bytes, from, bytes.length));
     }
 
     private static byte[] concat(byte[]... parts) {
-        int length = 0;
+        ByteArrayOutputStream whole = new ByteArrayOutputStream();
         for (byte[] part : parts) {
-            length += part.length;
+            whole.writeBytes(part);
         }
-        byte[] whole = new byte[length];
-        int at = 0;
-        for (byte[] part : parts) {
-            System.arraycopy(part, 0, whole, at, part.length);
-            at += part.length;
-        }
-        return whole;
+        return whole.toByteArray();
     }
 
     private static DateTimeFormatter time(String pattern) {

@@ -111,14 +111,13 @@ public final class BundleCertificates implements CertificateSource {
     }
 
     private static List<X509Certificate> all(KeyStore trusted) throws GeneralSecurityException {
-        List<Certificate> found = new ArrayList<>();
+        List<X509Certificate> found = new ArrayList<>();
         for (String alias : Collections.list(trusted.aliases())) {
-            Certificate certificate = trusted.getCertificate(alias);
-            if (certificate != null) {
+            if (trusted.getCertificate(alias) instanceof X509Certificate certificate) {
                 found.add(certificate);
             }
         }
-        return x509(found.toArray(Certificate[]::new));
+        return found;
     }
 
     private static List<X509Certificate> x509(Certificate @Nullable [] certificates) {

@@ -4,7 +4,6 @@ import dev.corrosion.spring.StandardJsonParser;
 import java.io.IOException;
 import java.net.URL;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -73,11 +72,9 @@ final class KnownProperties {
     /** Returns the most similar property name, if any is similar enough. */
     Optional<ConfigurationPropertyName> nearest(ConfigurationPropertyName name) {
         String written = letters(name);
-        List<ConfigurationPropertyName> sorted = new ArrayList<>(names.keySet());
-        sorted.sort(Comparator.<ConfigurationPropertyName>comparingInt(known -> distance(written, letters(known)))
-                .thenComparing(Comparator.naturalOrder()));
-        return sorted.stream()
-                .findFirst()
+        return names.keySet().stream()
+                .min(Comparator.<ConfigurationPropertyName>comparingInt(known -> distance(written, letters(known)))
+                        .thenComparing(Comparator.naturalOrder()))
                 .filter(found -> distance(written, letters(found)) * 10 <= MAX_EDITS_PER_TEN_LETTERS * own(written));
     }
 
