@@ -233,9 +233,12 @@ public final class CorrosionAutoConfiguration {
         CorrosionOptions global = layout.global(options);
         String own = database.own();
         boolean dryRun = properties.schema().dryRun();
-        CorrosionOptions opened = dryRun && own != null ? layout.named(options, own).build() : global;
+        CorrosionOptions opened =
+                dryRun && own != null ? layout.named(options, own).build() : global;
         return new RestartableCorrosion(
-                () -> NodeOpener.open(opened, dryRun, opener), context::isClosed, HandOverTime.of(context.getEnvironment()));
+                () -> NodeOpener.open(opened, dryRun, opener),
+                context::isClosed,
+                HandOverTime.of(context.getEnvironment()));
     }
 
     @Bean(destroyMethod = "close")

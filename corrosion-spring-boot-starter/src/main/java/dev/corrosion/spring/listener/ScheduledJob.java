@@ -79,7 +79,9 @@ final class ScheduledJob {
     /** Returns the rows of a schedule; null while the listener is not running, or does not know its name in the cluster. */
     @Nullable ScheduledRuns runs(String suffix) {
         String task = listeners.get().storedName(listener());
-        return task == null ? null : new ScheduledRuns(listeners.get().template().corrosion(), task, task + suffix);
+        return task == null
+                ? null
+                : new ScheduledRuns(listeners.get().template().corrosion(), task, task + suffix);
     }
 
     /** Returns whether a run has been requested and has not ended, on any instance. */

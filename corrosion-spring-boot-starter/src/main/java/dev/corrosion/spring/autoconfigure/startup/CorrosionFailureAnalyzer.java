@@ -165,6 +165,10 @@ public final class CorrosionFailureAnalyzer implements FailureAnalyzer {
     }
 
     private static <T> @Nullable T first(List<Throwable> causes, Class<T> type) {
-        return causes.stream().filter(type::isInstance).map(type::cast).findFirst().orElse(null);
+        return causes.stream()
+                .filter(type::isInstance)
+                .map(type::cast)
+                .findFirst()
+                .orElse(null);
     }
 }
