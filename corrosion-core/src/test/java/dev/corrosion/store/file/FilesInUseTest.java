@@ -271,7 +271,11 @@ class FilesInUseTest {
             long before = 0;
             for (int i = 1; i <= 60; i++) {
                 assertThat(node.tell("read")).isEqualTo("read");
-                long seen = countOutside();
+                // A program fails if it starts after the previous one has deleted the WAL, and before the node restores
+                // it.
+                long seen = await().ignoreExceptionsMatching(
+                                e -> String.valueOf(e.getMessage()).contains("disk I/O error"))
+                        .until(this::countOutside, count -> true);
                 assertThat(seen).isGreaterThanOrEqualTo(before);
                 before = seen;
             }
