@@ -29,7 +29,7 @@ final class CatalogConnection extends PartialJdbcProxy {
     }
 
     @Override
-    Object call(Method method, @Nullable Object[] arguments) throws SQLException {
+    @Nullable Object call(Method method, @Nullable Object[] arguments) throws SQLException {
         return switch (method.getName()) {
             case "close" -> {
                 closed = true;

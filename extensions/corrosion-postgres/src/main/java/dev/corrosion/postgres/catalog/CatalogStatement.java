@@ -34,7 +34,7 @@ final class CatalogStatement extends PartialJdbcProxy {
     }
 
     @Override
-    Object call(Method method, @Nullable Object[] arguments) throws SQLException {
+    @Nullable Object call(Method method, @Nullable Object[] arguments) throws SQLException {
         switch (method.getName()) {
             case "executeQuery" -> {
                 return execute();
