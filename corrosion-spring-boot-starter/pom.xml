@@ -149,6 +149,11 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-jooq</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
       <!-- jOOQ's settings have its annotations, and javac warns if it cannot find them. -->
       <groupId>jakarta.xml.bind</groupId>
       <artifactId>jakarta.xml.bind-api</artifactId>

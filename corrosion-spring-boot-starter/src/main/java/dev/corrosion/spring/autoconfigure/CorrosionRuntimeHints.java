@@ -18,7 +18,7 @@ import org.springframework.util.ReflectionUtils;
 
 /**
  * Runtime hints for native images: the schema files in their default location, the version of the build, the service
- * provider that {@code Corrosion.open} loads, the messages to an agent, two fields of Spring, two methods of jOOQ, and the JDBC interfaces for which connections create proxies. Libraries
+ * provider that {@code Corrosion.open} loads, the messages to an agent, two fields of Spring, some members of jOOQ, and the JDBC interfaces for which connections create proxies. Libraries
  * provide their own hints. Types to which rows are mapped are registered for listeners; for the template, register them
  * with {@code @RegisterReflectionForBinding}.
  */
@@ -54,7 +54,8 @@ final class CorrosionRuntimeHints implements RuntimeHintsRegistrar {
                         "org.springframework.web.servlet.mvc.method.annotation.RequestMappingHandlerAdapter",
                         type -> type.withField("taskExecutor"))
                 .registerTypeIfPresent(
-                        classLoader, "org.jooq.impl.DefaultExecuteContext", MemberCategory.INVOKE_PUBLIC_METHODS);
+                        classLoader, "org.jooq.impl.DefaultExecuteContext", MemberCategory.INVOKE_PUBLIC_METHODS)
+                .registerTypeIfPresent(classLoader, "org.jooq.Constants", type -> type.withField("MINOR_VERSION"));
         for (Class<?> type : PROXY_INTERFACES) {
             hints.proxies().registerJdkProxy(type);
             ReflectionUtils.doWithMethods(

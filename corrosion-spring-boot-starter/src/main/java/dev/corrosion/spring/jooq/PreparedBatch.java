@@ -7,6 +7,7 @@ import org.jooq.Configuration;
 import org.jooq.DSLContext;
 import org.jooq.ExecuteContext;
 import org.jooq.ExecuteListener;
+import org.jooq.TransactionListener;
 import org.jooq.exception.DataAccessException;
 import org.jooq.impl.DefaultTransactionProvider;
 import org.jooq.tools.jdbc.DefaultPreparedStatement;
@@ -18,19 +19,20 @@ import org.jooq.tools.jdbc.DefaultPreparedStatement;
 final class PreparedBatch extends DefaultPreparedStatement {
 
     private final ExecuteContext context;
-    private final ExecuteListener binding;
 
-    PreparedBatch(ExecuteContext context, ExecuteListener binding) {
+    PreparedBatch(ExecuteContext context) {
         super(context.statement());
         this.context = context;
-        this.binding = binding;
     }
 
     @Override
     public int[] executeBatch() throws SQLException {
         Connection connection = context.connection();
         // The application's listeners see the batch, and must not see each of its queries again.
-        Configuration own = context.configuration().derive(connection).set(binding);
+        Configuration own = context.configuration()
+                .derive(connection)
+                .set(ExecuteListener.onBindStart(query -> UnchangedValues.replaceParameters(query, true)))
+                .set(new TransactionListener[0]);
         DSLContext jooq = own.set(new DefaultTransactionProvider(own.connectionProvider()))
                 .dsl();
         try {
@@ -45,6 +47,9 @@ final class PreparedBatch extends DefaultPreparedStatement {
     }
 
     private int[] run(DSLContext jooq) {
-        return Arrays.stream(context.batchQueries()).mapToInt(jooq::execute).toArray();
+        // To execute the query itself would attach it to this connection, though other threads may use it.
+        return Arrays.stream(context.batchQueries())
+                .mapToInt(query -> jooq.execute("{0}", query))
+                .toArray();
     }
 }

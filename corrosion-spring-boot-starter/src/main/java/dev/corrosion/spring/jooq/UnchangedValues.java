@@ -3,6 +3,7 @@ package dev.corrosion.spring.jooq;
 import dev.corrosion.values.internal.ValueType;
 import dev.corrosion.values.internal.ValueType.Kind;
 import java.sql.SQLException;
+import java.sql.Timestamp;
 import java.util.Arrays;
 import java.util.Objects;
 import java.util.Set;
@@ -13,9 +14,11 @@ import org.jooq.Converters;
 import org.jooq.DataType;
 import org.jooq.ExecuteContext;
 import org.jooq.ExecuteContext.BatchMode;
+import org.jooq.Field;
 import org.jooq.Param;
 import org.jooq.impl.AbstractBinding;
 import org.jooq.impl.DSL;
+import org.jooq.impl.DefaultBinding;
 import org.jooq.impl.SQLDataType;
 import org.jooq.tools.reflect.Reflect;
 import org.jspecify.annotations.Nullable;
@@ -28,28 +31,38 @@ final class UnchangedValues extends AbstractBinding<Object, Object> {
     private static final Set<Kind> KINDS = Set.of(Kind.BIG_NUMBER, Kind.TIME, Kind.TIME_PART, Kind.JDBC_TIME);
 
     private final DataType<?> type;
+    private final boolean inBatch;
 
-    private UnchangedValues(DataType<?> type) {
+    private UnchangedValues(DataType<?> type, boolean inBatch) {
         this.type = type;
+        this.inBatch = inBatch;
     }
 
     /** Gives this binding to the parameters of a statement that may need it. */
-    static void replaceParameters(ExecuteContext context) {
+    static void replaceParameters(ExecuteContext context, boolean inBatch) {
         // jOOQ 3.19 has the methods "params", but only 3.20 declares them in the interface.
         Reflect methods = Reflect.on(context);
         Param<?>[] params = methods.call("params").get();
-        boolean batch = context.batchMode() == BatchMode.SINGLE;
-        if (batch && params.length == 0) {
+        boolean valuesFollow = context.batchMode() == BatchMode.SINGLE;
+        if (valuesFollow && params.length == 0) {
             // Plain SQL does not tell its parameters. It has fewer than characters, and jOOQ ignores the rest.
             params = new Param<?>[Objects.requireNonNull(context.sql()).length()];
-            Arrays.fill(params, replacement(DSL.val(null, SQLDataType.OTHER)));
+            Arrays.fill(params, replacement(DSL.val(null, SQLDataType.OTHER), inBatch));
         } else {
-            params = Arrays.stream(params)
-                    .map(param ->
-                            (batch ? mayBeText(param) : isBoundAsText(param.getValue())) ? replacement(param) : param)
-                    .toArray(Param<?>[]::new);
+            params = params.clone();
+            for (int i = 0; i < params.length; i++) {
+                boolean needed = valuesFollow ? mayBeText(params[i]) : isBoundAsText(params[i].getValue(), inBatch);
+                if (needed && hasDefaultBinding(params[i])) {
+                    params[i] = replacement(params[i], inBatch);
+                }
+            }
         }
         methods.call("params", (Object) params);
+    }
+
+    /** A binding of the application decides the stored form by itself. A field with only a converter keeps jOOQ's. */
+    static boolean hasDefaultBinding(Field<?> field) {
+        return field.getBinding().getClass().getDeclaringClass() == DefaultBinding.class;
     }
 
     private static boolean mayBeText(Param<?> param) {
@@ -57,13 +70,19 @@ final class UnchangedValues extends AbstractBinding<Object, Object> {
                 || KINDS.contains(ValueType.of(param.getType()).kind());
     }
 
-    static boolean isBoundAsText(@Nullable Object value) {
-        return value != null && KINDS.contains(ValueType.of(value.getClass()).kind());
+    /**
+     * A {@link Timestamp} of a batch keeps jOOQ's form. Programs read these in multisets, where jOOQ would turn the
+     * stored form into null, and no listener can step in.
+     */
+    static boolean isBoundAsText(@Nullable Object value, boolean inBatch) {
+        return value != null
+                && KINDS.contains(ValueType.of(value.getClass()).kind())
+                && !(inBatch && value instanceof Timestamp);
     }
 
-    private static Param<?> replacement(Param<?> param) {
-        return DSL.val(
-                param.getValue(), SQLDataType.OTHER.asConvertedDataType(new UnchangedValues(param.getDataType())));
+    private static Param<?> replacement(Param<?> param, boolean inBatch) {
+        UnchangedValues binding = new UnchangedValues(param.getDataType(), inBatch);
+        return DSL.val(param.getValue(), SQLDataType.OTHER.asConvertedDataType(binding));
     }
 
     @Override
@@ -76,14 +95,14 @@ final class UnchangedValues extends AbstractBinding<Object, Object> {
         set(context, DSL.val(context.value(), type));
     }
 
-    private static <T> void set(BindingSetStatementContext<Object> context, Param<T> param) throws SQLException {
+    private <T> void set(BindingSetStatementContext<Object> context, Param<T> param) throws SQLException {
+        T value = param.getValue();
         // A converter of the application may store a time as a number, or a price in cents.
-        Object stored = isBoundAsText(param.getValue()) ? param.getConverter().to(param.getValue()) : null;
-        if (isBoundAsText(stored)) {
+        Object stored = isBoundAsText(value, inBatch) ? param.getConverter().to(value) : null;
+        if (isBoundAsText(stored, inBatch)) {
             context.statement().setObject(context.index(), stored);
         } else {
-            param.getBinding()
-                    .set(context.convert(Converter.to(param.getType(), Object.class, any -> param.getValue())));
+            param.getBinding().set(context.convert(Converter.to(param.getType(), Object.class, any -> value)));
         }
     }
 

@@ -26,14 +26,14 @@ public final class ValueBinding implements ExecuteListener {
     public void prepareEnd(ExecuteContext context) {
         // A batch takes its parameters before it starts to bind.
         if (context.batchMode() == BatchMode.SINGLE && isNode(context)) {
-            UnchangedValues.replaceParameters(context);
+            UnchangedValues.replaceParameters(context, true);
         }
     }
 
     @Override
     public void bindStart(ExecuteContext context) {
         if (context.batchMode() == BatchMode.NONE && isNode(context)) {
-            UnchangedValues.replaceParameters(context);
+            UnchangedValues.replaceParameters(context, false);
         }
     }
 
@@ -43,8 +43,8 @@ public final class ValueBinding implements ExecuteListener {
                 && isNode(context)
                 && Arrays.stream(context.batchQueries())
                         .flatMap(query -> query.getBindValues().stream())
-                        .anyMatch(UnchangedValues::isBoundAsText)) {
-            context.statement(new PreparedBatch(context, this));
+                        .anyMatch(value -> UnchangedValues.isBoundAsText(value, true))) {
+            context.statement(new PreparedBatch(context));
         }
     }
 

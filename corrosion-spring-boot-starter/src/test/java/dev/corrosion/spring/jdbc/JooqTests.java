@@ -12,6 +12,7 @@ import static org.jooq.impl.DSL.val;
 import dev.corrosion.spring.autoconfigure.CorrosionJooqAutoConfiguration;
 import java.math.BigDecimal;
 import java.nio.file.Path;
+import java.sql.SQLException;
 import java.sql.Timestamp;
 import java.time.Instant;
 import java.time.LocalDate;
@@ -19,8 +20,13 @@ import java.time.LocalDateTime;
 import java.time.LocalTime;
 import java.time.ZoneOffset;
 import java.util.List;
+import java.util.Set;
 import java.util.UUID;
 import java.util.function.Function;
+import java.util.stream.IntStream;
+import org.jooq.BindingGetResultSetContext;
+import org.jooq.BindingSQLContext;
+import org.jooq.BindingSetStatementContext;
 import org.jooq.CloseableQuery;
 import org.jooq.Converter;
 import org.jooq.DSLContext;
@@ -31,6 +37,7 @@ import org.jooq.Query;
 import org.jooq.Record;
 import org.jooq.SQLDialect;
 import org.jooq.Table;
+import org.jooq.impl.AbstractBinding;
 import org.jooq.impl.DSL;
 import org.jooq.impl.SQLDataType;
 import org.jooq.impl.TableImpl;
@@ -132,7 +139,7 @@ class JooqTests {
                     assertSameInBatches(jooq, SQLDataType.LOCALDATETIME, LocalDateTime.parse("2026-03-01T08:30:00"));
                     assertSameInBatches(jooq, SQLDataType.LOCALDATE, LocalDate.parse("2026-03-01"));
                     assertSameInBatches(jooq, SQLDataType.LOCALTIME, LocalTime.NOON);
-                    assertSameInBatches(jooq, SQLDataType.TIMESTAMP, Timestamp.from(time));
+                    assertSameInBatches(jooq, SQLDataType.TIMESTAMP.asConvertedDataType(new Millis()), time);
                     assertSameInBatches(jooq, SQLDataType.NUMERIC, new BigDecimal("12.50"));
                     assertSameInBatches(jooq, SQLDataType.UUID, new UUID(1, 2));
                     assertSameInBatches(
@@ -228,6 +235,84 @@ class JooqTests {
 
                     assertThat(titles(context)).isEmpty();
                 });
+    }
+
+    @Test
+    void queryOfABatchCanRunAgain(@TempDir Path directory) {
+        NodeContext.in(directory, JooqAutoConfiguration.class, CorrosionJooqAutoConfiguration.class)
+                .run(context -> {
+                    DSLContext jooq = context.getBean(DSLContext.class);
+                    try (CloseableQuery shared = jooq.update(TASKS)
+                            .set(Reminders.TABLE.at, Instant.EPOCH)
+                            .keepStatement(true)) {
+                        jooq.batch(jooq.insertInto(TASKS, ID, TITLE).values("a", ""), shared)
+                                .execute();
+                        assertThat(shared.execute()).isEqualTo(1);
+                    }
+                });
+    }
+
+    @Test
+    void readsTimesThatItWouldFailToParse(@TempDir Path directory) {
+        NodeContext.in(directory, JooqAutoConfiguration.class, CorrosionJooqAutoConfiguration.class)
+                .run(context -> {
+                    DSLContext jooq = context.getBean(DSLContext.class);
+                    Timestamp time = Timestamp.from(Instant.parse("2026-03-01T08:30:00.250Z"));
+                    assertThat(jooq.fetchValue(val(time))).isEqualTo(time);
+                    assertThat(jooq.fetchValue(field("{0}", LocalDateTime.class, val(time.toInstant()))))
+                            .isEqualTo(time.toLocalDateTime());
+                    assertThat(jooq.fetchValue(val(LocalTime.NOON.plusNanos(5))))
+                            .isEqualTo(LocalTime.NOON);
+
+                    Field<Timestamp> at = field(name("title"), Timestamp.class);
+                    jooq.batch(jooq.insertInto(TASKS, ID, at).values((String) null, (Timestamp) null))
+                            .bind("a", time)
+                            .execute();
+                    assertThat(jooq.fetchValue(DSL.multiset(DSL.select(at).from(TASKS)))
+                                    .getValues(at))
+                            .containsExactly(time);
+                });
+    }
+
+    @Test
+    void statementWithManyValuesStoresTimesAsOthersDo(@TempDir Path directory) {
+        NodeContext.in(directory, JooqAutoConfiguration.class, CorrosionJooqAutoConfiguration.class)
+                .run(context -> {
+                    context.getBean(DSLContext.class)
+                            .insertInto(TASKS, ID, Reminders.TABLE.at)
+                            .valuesOfRows(IntStream.range(0, 600)
+                                    .mapToObj(i -> DSL.row("r" + i, Instant.EPOCH))
+                                    .toList())
+                            .execute();
+                    assertThat(Set.copyOf(titles(context))).containsExactly("1970-01-01T00:00:00.000000000Z");
+                });
+    }
+
+    /** Binding of an application, with a stored form of its own. */
+    private static final class Millis extends AbstractBinding<Timestamp, Instant> {
+
+        private static final long serialVersionUID = 1;
+
+        @Override
+        public Converter<Timestamp, Instant> converter() {
+            return Converter.ofNullable(Timestamp.class, Instant.class, Timestamp::toInstant, Timestamp::from);
+        }
+
+        @Override
+        protected void sqlInline(BindingSQLContext<Instant> context) {
+            context.render().visit(DSL.inline(context.value().toEpochMilli() + "Z"));
+        }
+
+        @Override
+        public void set(BindingSetStatementContext<Instant> context) throws SQLException {
+            context.statement().setString(context.index(), context.value().toEpochMilli() + "Z");
+        }
+
+        @Override
+        public void get(BindingGetResultSetContext<Instant> context) throws SQLException {
+            String text = context.resultSet().getString(context.index());
+            context.value(Instant.ofEpochMilli(Long.parseLong(text.replace("Z", ""))));
+        }
     }
 
     /** A table as jOOQ's generator writes it. */
