@@ -94,7 +94,7 @@ class HibernateTests {
                 Statement statement = local.createStatement();
                 ResultSet stored = statement.executeQuery("SELECT opened || ' ' || seen FROM account")) {
             assertThat(stored.next()).isTrue();
-            assertThat(stored.getString(1)).isEqualTo(DAY + " " + TIME);
+            assertThat(stored.getString(1)).isEqualTo("2024-06-01 2024-06-01T23:30:00.123456000Z");
         }
     }
 
