@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -180,6 +181,15 @@ public final class Ledger {
         Map<ActorId, Long> changing = new HashMap<>();
         lively.forEach((actor, versions) -> changing.put(actor, versions.prefix()));
         return settled.join(changing);
+    }
+
+    /** Passes on each actor whose highest known version is not applied, with that version. */
+    public void forEachMissingHead(BiConsumer<ActorId, Long> action) {
+        lively.forEach((actor, versions) -> {
+            if (versions.gaps().contains(versions.head())) {
+                action.accept(actor, versions.head());
+            }
+        });
     }
 
     public ActorVersions of(ActorId actor) {

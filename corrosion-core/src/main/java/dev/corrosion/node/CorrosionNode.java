@@ -326,6 +326,12 @@ final class CorrosionNode implements SupervisedNode {
     }
 
     @Override
+    public CompletableFuture<Map<ActorId, Long>> unapplied() {
+        requireOpen();
+        return replication.unapplied();
+    }
+
+    @Override
     public void observe(Observer observer) {
         antiEntropy.progress().gate().observe(observer);
         replication.writer().observe(observer);

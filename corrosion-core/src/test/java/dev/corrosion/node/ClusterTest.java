@@ -15,18 +15,22 @@ import dev.corrosion.ActorId;
 import dev.corrosion.AwaitTimeoutException;
 import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionException;
+import dev.corrosion.DataSourceOptions;
 import dev.corrosion.InsecureClusterException;
 import dev.corrosion.Member;
 import dev.corrosion.Statement;
 import dev.corrosion.WriteException;
 import dev.corrosion.WriteResult;
+import dev.corrosion.internal.NodeInternals;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
@@ -69,6 +73,30 @@ class ClusterTest {
         a.write(Statement.of("DELETE FROM todo WHERE id = 'before'"));
         await().until(() -> todos(c).size() == 2);
         awaitSame(a, b);
+    }
+
+    /** Of a version that is too large to be pushed, a node first gets only the head. */
+    @Test
+    void namesVersionsThatWaitForTheWriter() throws SQLException {
+        Corrosion a = cluster.start("a");
+        Corrosion b = cluster.start("b");
+        awaitCluster(a, b);
+        NodeInternals receiver = NodeInternals.of(b);
+        DataSourceOptions patient = DataSourceOptions.defaults().withIdleTimeout(Duration.ofHours(1));
+
+        try (Connection blocking = b.dataSource(patient).getConnection()) {
+            blocking.setAutoCommit(false);
+            blocking.createStatement().execute("INSERT INTO todo (id) VALUES ('open')");
+            for (int bytes : List.of(1, 200_000)) {
+                WriteResult write =
+                        a.write(Statement.of("INSERT INTO todo (id, title) VALUES (?1, hex(zeroblob(?1)))", bytes));
+                await().until(() -> receiver.unapplied().join().equals(Map.of(a.actorId(), write.version())));
+            }
+            blocking.rollback();
+        }
+
+        await().until(() -> receiver.unapplied().join().isEmpty());
+        assertThat(todos(b)).hasSize(2);
     }
 
     @Test

@@ -10,6 +10,7 @@ import dev.corrosion.ledger.VersionRange;
 import dev.corrosion.node.replication.Applier.Method;
 import dev.corrosion.node.runtime.EventLoop;
 import dev.corrosion.protocol.broadcast.Changes;
+import dev.corrosion.protocol.broadcast.VersionHead;
 import dev.corrosion.protocol.broadcast.VersionPart;
 import dev.corrosion.protocol.message.Message;
 import dev.corrosion.store.Database;
@@ -21,6 +22,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -254,6 +256,29 @@ public final class ApplyQueue {
         Map<ActorId, RangeSet> versions = new TreeMap<>();
         ranges.forEach((actor, ofActor) -> versions.put(actor, RangeSet.of(ofActor)));
         return versions;
+    }
+
+    /** Passes on the versions and heads of the latest messages that are queued or being applied, beginning with the last. */
+    void forLatestVersions(BiConsumer<ActorId, Long> action) {
+        List<Item> latest = new ArrayList<>();
+        synchronized (this) {
+            Iterator<Item> queued = waiting.descendingIterator();
+            while (queued.hasNext() && latest.size() < MAX_BATCH_MESSAGES) {
+                latest.add(queued.next());
+            }
+            for (int i = applying.size() - 1; i >= 0; i--) {
+                latest.add(applying.get(i));
+            }
+        }
+        for (Item item : latest) {
+            if (item.event() instanceof ReceivedVersions received) {
+                if (received.message() instanceof Changes changes) {
+                    changes.parts().forEach(part -> action.accept(part.actor(), part.version()));
+                } else if (received.message() instanceof VersionHead head) {
+                    action.accept(head.actor(), head.version());
+                }
+            }
+        }
     }
 
     /** Returns the queued messages, without the batch in progress. */

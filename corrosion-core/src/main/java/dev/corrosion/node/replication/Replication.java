@@ -1,5 +1,6 @@
 package dev.corrosion.node.replication;
 
+import dev.corrosion.ActorId;
 import dev.corrosion.jdbc.PriorityChanges;
 import dev.corrosion.ledger.Horizon;
 import dev.corrosion.node.runtime.Bandwidth;
@@ -13,7 +14,11 @@ import dev.corrosion.subscription.Subscriptions;
 import dev.corrosion.sync.SyncEvent;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -37,6 +42,9 @@ public final class Replication {
 
     /** A shorter flush hardly leaves time to receive a deletion, confirm it, and learn that its tombstone is collected. */
     private static final Duration STALLED_FLUSH = Duration.ofSeconds(1);
+
+    /** Actors that {@link #unapplied} names. */
+    private static final int MAX_UNAPPLIED = 256;
 
     private final Acknowledgements acknowledgements;
     private final LocalWriter writer;
@@ -114,6 +122,28 @@ public final class Replication {
      */
     public void beforeRead() {
         context.host().await(queue.applyGathered(), MAX_READ_DELAY);
+    }
+
+    /** See {@link dev.corrosion.internal.PositionSupport#unapplied}. Any thread. */
+    public CompletableFuture<Map<ActorId, Long>> unapplied() {
+        return broadcaster.inbox().bytes() == 0
+                ? CompletableFuture.completedFuture(queuedOrHeard())
+                : CompletableFuture.supplyAsync(this::queuedOrHeard, context.loop()::execute);
+    }
+
+    /** A version moves from the queue to the ledger, so reading them in that order misses none. */
+    private Map<ActorId, Long> queuedOrHeard() {
+        Map<ActorId, Long> last = new LinkedHashMap<>();
+        BiConsumer<ActorId, Long> add = (actor, version) -> {
+            if ((last.size() < MAX_UNAPPLIED || last.containsKey(actor))
+                    && !actor.equals(context.self())
+                    && !context.ledger().of(actor).contains(version)) {
+                last.merge(actor, version, Math::max);
+            }
+        };
+        queue.forLatestVersions(add);
+        context.ledger().forEachMissingHead(add);
+        return last;
     }
 
     private void report(SyncEvent event) {

@@ -8,6 +8,7 @@ import dev.corrosion.ActorId;
 import dev.corrosion.AwaitTimeoutException;
 import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionException;
+import dev.corrosion.DataSourceOptions;
 import dev.corrosion.Statement;
 import dev.corrosion.WriteResult;
 import dev.corrosion.build.Capability;
@@ -25,7 +26,11 @@ import dev.corrosion.internal.NodeInternals;
 import dev.corrosion.internal.PositionSupport;
 import dev.corrosion.spring.CorrosionTemplate;
 import dev.corrosion.spring.autoconfigure.EarlyAgent;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -178,13 +183,16 @@ class AgentClientTests {
     }
 
     @Test
-    void discoveryMakesNoPositionAndNoRequestWait() {
+    void discoveryMakesNoPositionAndNoRequestWait() throws IOException, SQLException {
+        Path schema = Files.writeString(
+                directory.resolve("notes.sql"), "CREATE TABLE notes (id INTEGER NOT NULL PRIMARY KEY);");
         ConfigurableApplicationContext agent = agent(0);
         ConfigurableApplicationContext orders = orders(port(agent));
         ConfigurableApplicationContext stock = run(
                 WebApplicationType.NONE,
                 "spring.application.name=stock",
                 "corrosion.discovery.port=8081",
+                "corrosion.schema.locations=" + schema.toUri(),
                 "corrosion.cluster.host=127.0.0.1",
                 "corrosion.cluster.bootstrap=127.0.0.1:"
                         + agent.getBean(Corrosion.class).status().address().getPort(),
@@ -214,6 +222,18 @@ class AgentClientTests {
                 .failsWithin(Duration.ofMinutes(2))
                 .withThrowableThat()
                 .withCauseInstanceOf(AwaitTimeoutException.class);
+
+        PositionSupport client = support(orders.getBean(Corrosion.class));
+        DataSourceOptions patient = DataSourceOptions.defaults().withIdleTimeout(Duration.ofHours(1));
+        try (Connection blocking =
+                agent.getBean(Corrosion.class).dataSource(patient).getConnection()) {
+            blocking.setAutoCommit(false);
+            blocking.createStatement().execute("UPDATE services SET updated_at = 3");
+            WriteResult write = stock.getBean(Corrosion.class).write(Statement.of("INSERT INTO notes VALUES (1)"));
+            await().until(() -> client.unapplied().join().getOrDefault(write.actorId(), 0L) >= write.version());
+            blocking.rollback();
+        }
+        await().until(() -> client.unapplied().join().isEmpty());
     }
 
     @Test

@@ -83,6 +83,11 @@ final class SessionOperations {
                     : callForLong(() -> write(caller, write));
         } else if (operation instanceof Operation.Await wait) {
             return Flux.defer(() -> await(caller, wait));
+        } else if (operation instanceof Operation.Unapplied) {
+            return Flux.defer(() -> {
+                caller.require(Scope.READ);
+                return Mono.fromFuture(NodeInternals.of(corrosion).unapplied()).map(Operation.Versions::new);
+            });
         } else if (operation instanceof Operation.Tables count) {
             return call(() -> {
                         caller.require(Scope.READ);

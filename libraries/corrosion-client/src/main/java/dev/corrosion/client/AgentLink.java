@@ -276,6 +276,16 @@ final class AgentLink implements PositionSupport, AutoCloseable {
         return ofConnection.awaited(actor, version, timeout);
     }
 
+    /** @throws CorrosionException if there is no connection */
+    @Override
+    public CompletableFuture<Map<ActorId, Long>> unapplied() {
+        ConfirmedVersions ofConnection = confirmed;
+        if (ofConnection == null) {
+            throw unreachable();
+        }
+        return ofConnection.unapplied();
+    }
+
     @Override
     public void observe(Observer observer) {
         this.observer = observer;

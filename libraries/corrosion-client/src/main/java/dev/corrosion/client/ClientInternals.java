@@ -19,6 +19,7 @@ import dev.corrosion.internal.WithoutLocalNode;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -84,6 +85,11 @@ final class ClientInternals extends WithoutLocalNode implements AgentSession {
     @Override
     public CompletableFuture<Void> awaited(ActorId actor, long version, Duration timeout) {
         return link.awaited(actor, version, timeout);
+    }
+
+    @Override
+    public CompletableFuture<Map<ActorId, Long>> unapplied() {
+        return link.unapplied();
     }
 
     @Override

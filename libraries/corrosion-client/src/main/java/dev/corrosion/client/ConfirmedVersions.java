@@ -31,6 +31,14 @@ final class ConfirmedVersions {
                 .toFuture();
     }
 
+    /** Fails with an agent of release ea968285, which lacks the operation. */
+    CompletableFuture<Map<ActorId, Long>> unapplied() {
+        return ResultStream.of(connection, new Operation.Unapplied(), Operation.Versions.class)
+                .single()
+                .map(Operation.Versions::last)
+                .toFuture();
+    }
+
     private synchronized boolean isConfirmed(ActorId actor, long version) {
         return confirmed.getOrDefault(actor, 0L) >= version;
     }

@@ -2,6 +2,7 @@ package dev.corrosion.internal;
 
 import dev.corrosion.ActorId;
 import java.time.Duration;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /** What a node, or the client of an agent, offers so that the clients of an application read their own writes. */
@@ -37,4 +38,10 @@ public interface PositionSupport {
      * applied. Dependent stages run on threads of the node, and must not block. The result may never complete if the node is closed.
      */
     CompletableFuture<Void> awaited(ActorId actor, long version, Duration timeout);
+
+    /**
+     * Names the last version of each actor that the node has received, or has been told to fetch, and has not applied yet. The latest
+     * arrivals come first, and the number is bounded. Does not block, and completes like {@link #awaited}.
+     */
+    CompletableFuture<Map<ActorId, Long>> unapplied();
 }

@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.sql.Connection;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
@@ -100,6 +101,11 @@ public class WithoutLocalNode implements NodeInternals {
     @Override
     public CompletableFuture<Void> awaited(ActorId actor, long version, Duration timeout) {
         return CompletableFuture.runAsync(() -> corrosion.await(actor, version, timeout), Pool.elastic()::schedule);
+    }
+
+    @Override
+    public CompletableFuture<Map<ActorId, Long>> unapplied() {
+        return CompletableFuture.completedFuture(Map.of());
     }
 
     @Override

@@ -15,6 +15,7 @@ import dev.corrosion.client.ClientOptions;
 import dev.corrosion.client.CorrosionClient;
 import dev.corrosion.client.protocol.Operation;
 import dev.corrosion.dns.autoconfigure.DnsServerLifecycle;
+import dev.corrosion.internal.NodeInternals;
 import dev.corrosion.postgres.autoconfigure.PostgresServerLifecycle;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -288,6 +289,8 @@ class RoutesTests {
                                             () -> log.getAll().substring(before),
                                             text -> text.contains("corrosion.http.tokens"));
                         },
+                Operation.Unapplied.class,
+                        client -> NodeInternals.of(client).unapplied().join(),
                 Operation.Await.class,
                         client -> {
                             client.await(client.actorId(), 1, Duration.ofMinutes(2));

@@ -40,6 +40,7 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
@@ -364,6 +365,14 @@ public final class RestartableCorrosion extends ForwardingInternals
         return open == null
                 ? CompletableFuture.failedFuture(new CorrosionException("the node is closed"))
                 : NodeInternals.of(open).awaited(actor, version, timeout);
+    }
+
+    @Override
+    public CompletableFuture<Map<ActorId, Long>> unapplied() {
+        Corrosion open = node;
+        return open == null
+                ? CompletableFuture.completedFuture(Map.of())
+                : NodeInternals.of(open).unapplied();
     }
 
     @Override

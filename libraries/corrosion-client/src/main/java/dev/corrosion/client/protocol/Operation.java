@@ -34,6 +34,7 @@ public sealed interface Operation {
             Map.entry(Query.class, Rows.class),
             Map.entry(Write.class, AcknowledgedWrite.class),
             Map.entry(Await.class, Void.class),
+            Map.entry(Unapplied.class, Versions.class),
             Map.entry(Subscribe.class, SubscriptionEvent.class),
             Map.entry(Live.class, Rows.class),
             Map.entry(Updates.class, TableUpdate.class),
@@ -74,6 +75,9 @@ public sealed interface Operation {
 
     /** Ends without a result when the version is applied. */
     record Await(ActorId actorId, long version, Duration timeout) implements Operation {}
+
+    /** What the node has received and not applied yet. Agents of release ea968285 do not support it. */
+    record Unapplied() implements Operation {}
 
     /** Endless. */
     record Subscribe(Statement statement, SubscriptionOptions options) implements Operation {}
@@ -147,6 +151,9 @@ public sealed interface Operation {
             this(rows, null);
         }
     }
+
+    /** The last version of each of some actors. */
+    record Versions(Map<ActorId, Long> last) {}
 
     /** All members except the agent's node. */
     record MemberList(List<Member> members) {}
