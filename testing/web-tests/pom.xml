@@ -53,13 +53,14 @@
         <artifactId>build-helper-maven-plugin</artifactId>
         <executions>
           <execution>
-            <id>docs</id>
+            <id>helpers</id>
             <goals>
               <goal>add-test-source</goal>
             </goals>
             <configuration>
               <sources>
                 <source>${maven.multiModuleProjectDirectory}/testing/helpers/docs/java</source>
+                <source>${maven.multiModuleProjectDirectory}/testing/helpers/browser/java</source>
               </sources>
             </configuration>
           </execution>

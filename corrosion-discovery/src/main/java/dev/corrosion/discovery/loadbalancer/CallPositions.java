@@ -77,7 +77,7 @@ public final class CallPositions implements LoadBalancerLifecycle<Object, Object
             String others = cookies.stream()
                     .flatMap(line -> Arrays.stream(line.split(";")))
                     .map(String::strip)
-                    .filter(cookie -> !cookie.startsWith(Positions.COOKIE + "="))
+                    .filter(cookie -> !Positions.isCookie(cookie))
                     .collect(Collectors.joining("; "));
             without.remove(HttpHeaders.COOKIE);
             if (!others.isEmpty()) {

@@ -9,8 +9,10 @@ import dev.corrosion.spring.position.Positions;
 import java.io.IOException;
 import java.net.CookieManager;
 import java.net.HttpCookie;
+import java.net.URI;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.NullUnmarked;
@@ -23,13 +25,31 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.http.HttpHeaders;
 import org.springframework.http.HttpMethod;
+import org.springframework.http.client.JdkClientHttpRequestFactory;
+import org.springframework.web.client.RestClient;
 import org.springframework.web.reactive.function.client.ClientRequest;
 import org.springframework.web.reactive.function.client.WebClient;
 
 /** One client calls another instance each time, while replication lags. */
 @NullUnmarked
 class ReadYourWritesTests {
+
+    private static final Duration LAG = Duration.ofMillis(50);
+
+    /** Stores cookies and sends none, as if all requests had begun before the first answer. */
+    private static final class UnsentCookies extends CookieManager {
+
+        UnsentCookies(CookieManager shared) {
+            super(shared.getCookieStore(), null);
+        }
+
+        @Override
+        public Map<String, List<String>> get(URI uri, Map<String, List<String>> headers) {
+            return Map.of();
+        }
+    }
 
     @Nested
     @Tag("medium")
@@ -62,7 +82,7 @@ class ReadYourWritesTests {
         @BeforeAll
         void start() throws IOException {
             fleet = new Fleet(adaptive);
-            fleet.cluster.delay(Duration.ofMillis(50));
+            fleet.cluster.delay(LAG);
         }
 
         @AfterAll
@@ -145,6 +165,45 @@ class ReadYourWritesTests {
             }
         }
 
+        /** The reader is the instance of the second write, and the first write reaches it late. */
+        @ParameterizedTest
+        @ValueSource(strings = {"Gateway for WebFlux", "Gateway for Web MVC"})
+        void readSeesBothWritesThatWereSentAtOnce(String name) {
+            String id = "?id=order" + ids.incrementAndGet();
+            CookieManager all = new CookieManager();
+            Client atOnce = Client.browser(gateway(name), new UnsentCookies(all));
+            fleet.cluster.delay(Duration.ofMillis(300));
+            try {
+                atOnce.call(POST, Fleet.SHOPS.get(0), "/create" + id);
+                atOnce.call(POST, Fleet.SHOPS.get(1), "/create" + id + "second");
+
+                assertThat(Client.browser(gateway(name), all).call(GET, Fleet.SHOPS.get(1), "/state" + id))
+                        .isEqualTo("new");
+            } finally {
+                fleet.cluster.delay(LAG);
+            }
+        }
+
+        @ParameterizedTest
+        @ValueSource(strings = {"Gateway for WebFlux", "Gateway for Web MVC"})
+        void loginOfAnotherOriginGetsItsCookieFirstAndMayReadTheHeader(String name) {
+            for (String shop : Fleet.SHOPS.subList(0, 2)) {
+                HttpHeaders response = RestClient.builder()
+                        .requestFactory(new JdkClientHttpRequestFactory())
+                        .build()
+                        .get()
+                        .uri("http://127.0.0.1:" + Fleet.port(gateway(name)) + "/login?id=ann")
+                        .header(Fleet.SERVICE, shop)
+                        .header(HttpHeaders.ORIGIN, "http://page.test")
+                        .retrieve()
+                        .toBodilessEntity()
+                        .getHeaders();
+
+                assertThat(response.getFirst(HttpHeaders.SET_COOKIE)).startsWith("SESSION=");
+                assertThat(response.getAccessControlExposeHeaders()).containsExactly(Positions.HEADER);
+            }
+        }
+
         @Test
         void filterAfterTheLoadBalancerSeesThePositionAndKeepsItInACopy() {
             List<String> seen = new CopyOnWriteArrayList<>();
@@ -182,7 +241,8 @@ class ReadYourWritesTests {
             new Order(browser).call(GET, "/login");
             assertThat(cookies.getCookieStore().getCookies())
                     .extracting(HttpCookie::getName)
-                    .containsExactlyInAnyOrder("SESSION", Positions.COOKIE);
+                    .hasSize(3)
+                    .contains("SESSION", Positions.COOKIE);
 
             for (String route : List.of(Fleet.OUTSIDE, Fleet.DIRECT)) {
                 assertThat(browser.call(GET, route, "/echo")).matches("null \\[SESSION=[-\\w]+]");

@@ -4,6 +4,7 @@ import dev.corrosion.ActorId;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongSupplier;
 
 /**
  * Names recent transactions: the last one of each actor, since a node applies the versions of an actor in order. Immutable.
@@ -17,7 +18,7 @@ record Position(List<Write> writes) {
     /** How long a write is remembered. By then it has reached each node for which a request would wait. */
     static final Duration LIFETIME = Duration.ofSeconds(10);
 
-    /** Header and cookie together must fit into the 4 KiB that proxies allow for the headers of a response. */
+    /** Header and cookies together must fit into the 4 KiB that proxies allow for the headers of a response. */
     static final int MAX_WRITES = 24;
 
     /**
@@ -42,15 +43,29 @@ record Position(List<Write> writes) {
         return writes.isEmpty();
     }
 
+    /** Reads the time only if there are writes. */
+    boolean hasUnexpired(LongSupplier nanos) {
+        for (Write write : writes) {
+            if (write.expires() - nanos.getAsLong() > 0) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     /** Returns the writes of both that have not expired. If these are too many, the last ones of the other are left out. */
     Position followedBy(Position other, long now) {
+        return followedBy(other, now, MAX_WRITES);
+    }
+
+    Position followedBy(Position other, long now, int limit) {
         List<Write> all = new ArrayList<>(writes.size() + other.writes.size());
-        writes.forEach(write -> add(all, write, now));
-        other.writes.forEach(write -> add(all, write, now));
+        writes.forEach(write -> add(all, write, now, limit));
+        other.writes.forEach(write -> add(all, write, now, limit));
         return all.isEmpty() ? NONE : new Position(List.copyOf(all));
     }
 
-    private static void add(List<Write> all, Write write, long now) {
+    private static void add(List<Write> all, Write write, long now, int limit) {
         if (write.expires() - now <= 0) {
             return;
         }
@@ -62,7 +77,7 @@ record Position(List<Write> writes) {
                 return;
             }
         }
-        if (all.size() < MAX_WRITES) {
+        if (all.size() < limit) {
             all.add(write);
         }
     }

@@ -6,8 +6,6 @@ import dev.corrosion.spring.position.Position.Write;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.security.GeneralSecurityException;
-import java.time.Duration;
-import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
@@ -22,8 +20,8 @@ import javax.crypto.spec.GCMParameterSpec;
  * The text of a position: in Base64, the number of its key, a random nonce, and the content in AES-GCM. So a client can neither
  * forge it nor read versions from it, and gets another text each time. Thread-safe.
  *
- * <p>The content is the {@link Sender}, the time in seconds, and for each write its database, actor, version and remaining
- * milliseconds. A write expires by the remaining time, so that the clocks of the machines need not agree.
+ * <p>The content is the {@link Sender}, {@link #NEVER_OLD}, and for each write its database, actor, version and remaining
+ * milliseconds. A write expires by the remaining time, so that no wall clock matters.
  */
 final class PositionCodec {
 
@@ -44,8 +42,8 @@ final class PositionCodec {
     /** Taken from the remaining time for the way and for the reuse of a text, so that a write which is passed in a circle expires. */
     private static final long TRANSIT_MILLIS = 250;
 
-    /** Older texts are ignored, so that nobody can keep using a collection of them. It is also the limit for differing clocks. */
-    static final Duration MAX_AGE = Duration.ofHours(1);
+    /** Release ea968285 reads a time in seconds here, and ignores a text that is an hour old by its own clock. */
+    private static final long NEVER_OLD = Long.MAX_VALUE;
 
     private static final int NONCE_BYTES = 12;
     private static final int TAG_BYTES = 16;
@@ -59,17 +57,16 @@ final class PositionCodec {
     private final Queue<Cipher> idle = new ConcurrentLinkedQueue<>();
 
     private final Nonces nonces = Nonces.random();
-    private final InstantSource clock;
 
-    PositionCodec(InstantSource clock) {
-        this.clock = clock;
+    int randomNumber(long now) {
+        return ByteBuffer.wrap(nonces.next(now)).getInt();
     }
 
     String encode(Content content, ClusterKey key, long now) {
         List<Write> writes = content.position().writes();
         ByteBuffer secret = ByteBuffer.allocate(HEAD_BYTES + writes.size() * WRITE_BYTES)
                 .put((byte) (content.sender() == Sender.CLIENT ? 0 : 1))
-                .putLong(clock.instant().getEpochSecond());
+                .putLong(NEVER_OLD);
         for (Write write : writes) {
             secret.putInt(write.database())
                     .put(write.actor().bytes())
@@ -87,7 +84,7 @@ final class PositionCodec {
         return Base64.getUrlEncoder().withoutPadding().encodeToString(text.array());
     }
 
-    /** Returns {@link Content#NONE} for a text that is invalid, too old, or of another cluster. */
+    /** Returns {@link Content#NONE} for a text that is invalid or of another cluster. */
     Content decode(String text, ClusterKeys keys, long now) {
         if (text.length() > MAX_LENGTH) {
             return Content.NONE;
@@ -106,11 +103,9 @@ final class PositionCodec {
         }
     }
 
-    private Content read(ByteBuffer secret, long now) {
+    private static Content read(ByteBuffer secret, long now) {
         Sender sender = secret.get() == 0 ? Sender.CLIENT : Sender.APPLICATION;
-        if (clock.instant().getEpochSecond() - secret.getLong() > MAX_AGE.toSeconds()) {
-            return Content.NONE;
-        }
+        secret.position(HEAD_BYTES);
         List<Write> writes = new ArrayList<>();
         while (secret.hasRemaining()) {
             writes.add(new Write(

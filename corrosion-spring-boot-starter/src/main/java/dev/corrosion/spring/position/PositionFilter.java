@@ -7,9 +7,14 @@ import jakarta.servlet.http.Cookie;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Semaphore;
 import java.util.function.Supplier;
 import org.springframework.core.Ordered;
+import org.springframework.http.HttpHeaders;
 import org.springframework.util.function.SingletonSupplier;
 import org.springframework.web.filter.OncePerRequestFilter;
 import org.springframework.web.util.WebUtils;
@@ -59,12 +64,16 @@ public final class PositionFilter extends OncePerRequestFilter implements Ordere
     protected void doFilterInternal(HttpServletRequest request, HttpServletResponse response, FilterChain chain)
             throws ServletException, IOException {
         // The dispatch to an error page changes the method.
-        PositionResponse.Request first =
-                request.getAttribute(ATTRIBUTE) instanceof PositionResponse.Request known ? known : begin(request);
+        ServletPosition position =
+                request.getAttribute(ATTRIBUTE) instanceof ServletPosition known ? known : begin(request);
         PositionResponse present = WebUtils.getNativeResponse(response, PositionResponse.class);
-        PositionResponse followed = present != null ? present : new PositionResponse(response, supplier.get(), first);
+        PositionResponse followed = present != null ? present : new PositionResponse(response, position);
         try {
-            chain.doFilter(request, present != null ? response : followed);
+            if (present != null) {
+                chain.doFilter(request, response);
+            } else {
+                chain.doFilter(new PositionRequest(request, position), followed);
+            }
         } finally {
             if (!request.isAsyncStarted()) {
                 followed.beforeCommit();
@@ -72,17 +81,21 @@ public final class PositionFilter extends OncePerRequestFilter implements Ordere
         }
     }
 
-    private PositionResponse.Request begin(HttpServletRequest request) {
+    private ServletPosition begin(HttpServletRequest request) {
         Positions positions = supplier.get();
-        Cookie cookie = WebUtils.getCookie(request, Positions.COOKIE);
-        Received received =
-                positions.received(request.getHeader(Positions.HEADER), cookie == null ? null : cookie.getValue());
-        PositionResponse.Request first = new PositionResponse.Request(
-                received, ResponseRules.onlyReads(request.getMethod()), request.isSecure());
-        request.setAttribute(ATTRIBUTE, first);
-        Mono<Void> wait = positions.await(received.position());
+        List<String> headers = request.getHeader(Positions.HEADER) == null
+                ? List.of()
+                : Collections.list(request.getHeaders(Positions.HEADER));
+        Received received = positions.received(headers, cookies(request));
+        String origin = request.getHeader(HttpHeaders.ORIGIN);
+        boolean isCrossOrigin = origin != null
+                && Origins.isOther(origin, request::getHeader, request.getServerName(), request.getServerPort());
+        ServletPosition position = new ServletPosition(
+                positions, received, ResponseRules.onlyReads(request.getMethod()), request.isSecure(), isCrossOrigin);
+        request.setAttribute(ATTRIBUTE, position);
+        Mono<Void> wait = positions.await(received, isCrossOrigin, request.getMethod());
         if (wait == null) {
-            return first;
+            return position;
         }
         if (threads.tryAcquire()) {
             try {
@@ -93,6 +106,20 @@ public final class PositionFilter extends OncePerRequestFilter implements Ordere
         } else {
             positions.counts().ended(false, 0);
         }
-        return first;
+        return position;
+    }
+
+    private static Map<String, String> cookies(HttpServletRequest request) {
+        Cookie[] all = request.getCookies();
+        if (all == null) {
+            return Map.of();
+        }
+        Map<String, String> ours = new LinkedHashMap<>();
+        for (Cookie cookie : all) {
+            if (PositionCookies.isName(cookie.getName()) && cookie.getValue() != null) {
+                ours.putIfAbsent(cookie.getName(), cookie.getValue());
+            }
+        }
+        return ours;
     }
 }

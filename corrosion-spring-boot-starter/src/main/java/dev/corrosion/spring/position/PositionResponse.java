@@ -1,6 +1,5 @@
 package dev.corrosion.spring.position;
 
-import dev.corrosion.spring.position.Positions.Received;
 import jakarta.servlet.ServletOutputStream;
 import jakarta.servlet.WriteListener;
 import jakarta.servlet.http.HttpServletResponse;
@@ -9,60 +8,43 @@ import java.io.FilterWriter;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.ByteBuffer;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
-import org.springframework.http.HttpHeaders;
 
 /** A servlet response does not announce its commit. So this one updates its position before each call that may commit it. */
 final class PositionResponse extends HttpServletResponseWrapper {
 
-    /** What the response needs of its request. */
-    record Request(Received received, boolean onlyReads, boolean secure) {}
-
-    private final Positions positions;
-    private final Request request;
-
-    /** The state from which the headers were last set. */
-    private PositionMemory known = PositionMemory.EMPTY;
-
+    private final ServletPosition position;
     private @Nullable ServletOutputStream stream;
     private @Nullable PrintWriter writer;
 
-    PositionResponse(HttpServletResponse response, Positions positions, Request request) {
+    PositionResponse(HttpServletResponse response, ServletPosition position) {
         super(response);
-        this.positions = positions;
-        this.request = request;
+        this.position = position;
     }
 
     void beforeCommit() {
         update(false);
     }
 
-    @SuppressWarnings("ReferenceEquality") // this runs for each write, and an equal state only costs an update
     private void update(boolean redirects) {
-        PositionMemory now = positions.memory();
-        if (now == known || isCommitted() || !(redirects || getsPosition())) {
-            return;
-        }
-        known = now;
-        String position = positions.forResponse(request.received(), getHeader(Positions.HEADER));
-        if (position != null) {
-            setHeader(Positions.HEADER, position);
-            List<String> cookies =
-                    ResponseRules.withCookie(getHeaders(HttpHeaders.SET_COOKIE), position, request.secure());
-            setHeader(HttpHeaders.SET_COOKIE, cookies.get(0));
-            cookies.subList(1, cookies.size()).forEach(cookie -> addHeader(HttpHeaders.SET_COOKIE, cookie));
-        }
+        position.update((HttpServletResponse) getResponse(), redirects);
     }
 
-    private boolean getsPosition() {
-        return !request.onlyReads() || ResponseRules.redirects(getStatus()) || containsHeader(HttpHeaders.SET_COOKIE);
+    @Override
+    public void setHeader(String name, @Nullable String value) {
+        position.headerSet(name);
+        super.setHeader(name, value);
+    }
+
+    @Override
+    public void addHeader(String name, @Nullable String value) {
+        position.headerSet(name);
+        super.addHeader(name, value);
     }
 
     @Override
     public void reset() {
         super.reset();
-        known = PositionMemory.EMPTY;
         stream = null;
         writer = null;
     }

@@ -25,6 +25,7 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.zip.CRC32;
 import org.jspecify.annotations.Nullable;
+import org.springframework.http.ResponseCookie;
 import reactor.core.Disposable;
 import reactor.core.Disposables;
 import reactor.core.publisher.Mono;
@@ -48,6 +49,10 @@ public final class Positions implements AutoCloseable {
     /** How long calls share a text. It must be shorter than the transit time of {@link PositionCodec}. */
     private static final long REUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
+    /** Writes that a request waits for: the cookies of writers add to a full position. */
+    private static final int MAX_AWAITED =
+            Position.MAX_WRITES + PositionCookies.MAX_WRITERS * PositionCookies.MAX_WRITES;
+
     private record Encoded(
             PositionMemory memory, long at, @Nullable String text) {}
 
@@ -61,6 +66,10 @@ public final class Positions implements AutoCloseable {
     private final InstantSource clock;
     private final LongSupplier nanos;
     private final Duration timeout;
+
+    /** Tells the cookie of this process from those of others, also of the same agent or checkpoint. */
+    private volatile int writer;
+
     private volatile ClusterKeys keys = ClusterKeys.NONE;
     private volatile @Nullable Encoded lastSent;
     private volatile @Nullable Decoded lastReceived;
@@ -82,7 +91,7 @@ public final class Positions implements AutoCloseable {
             Duration timeout,
             InstantSource clock,
             LongSupplier nanos) {
-        this.codec = new PositionCodec(clock);
+        this.codec = new PositionCodec();
         this.clock = clock;
         this.nanos = nanos;
         this.timeout = timeout;
@@ -96,7 +105,8 @@ public final class Positions implements AutoCloseable {
         if (support.isLocal() || support.agent().isPresent()) {
             CRC32 checksum = new CRC32();
             checksum.update(name.getBytes(StandardCharsets.UTF_8));
-            Database database = new Database((int) checksum.getValue(), new DatabaseWaits(support, timeout), isUsed);
+            Database database =
+                    new Database((int) checksum.getValue(), new DatabaseWaits(support, timeout, nanos), isUsed);
             databases.put(database.number, database);
             support.observe(database);
             subscriptions.add(node.members()
@@ -110,6 +120,7 @@ public final class Positions implements AutoCloseable {
     private void updateKeys(ActorId actor, List<Member> members) {
         if (!actor.equals(self)) {
             self = actor;
+            writer = codec.randomNumber(nanos.getAsLong());
             startedAt = clock.instant();
         }
         keys = ClusterKeys.of(actor, startedAt, members);
@@ -126,7 +137,7 @@ public final class Positions implements AutoCloseable {
         long now = nanos.getAsLong();
         Encoded sent = lastSent;
         if (sent == null || sent.memory() != known || now - sent.at() > REUSE_NANOS) {
-            sent = new Encoded(known, now, encode(Sender.APPLICATION, known.forCalls(now), now));
+            sent = new Encoded(known, now, encodeForCalls(known.forCalls(now), now));
             lastSent = sent;
         }
         return sent.text();
@@ -141,35 +152,61 @@ public final class Positions implements AutoCloseable {
         }
     }
 
+    /** Returns whether a cookie, given as its name, an equals sign and its value, has a position. */
+    public static boolean isCookie(String pair) {
+        return PositionCookies.isLine(pair);
+    }
+
     /**
      * What a request has brought.
      *
      * @param position what it waits for
      * @param kept the part that its client loses unless the response repeats it
+     * @param writers names of its cookies of writers
      */
-    record Received(Position position, Position kept) {
-        static final Received NONE = new Received(Position.NONE, Position.NONE);
+    record Received(Position position, Position kept, List<String> writers) {
+        static final Received NONE = new Received(Position.NONE, Position.NONE, List.of());
     }
 
-    /** Remembers the header and the cookie of a request. */
-    Received received(@Nullable String header, @Nullable String cookie) {
-        if (header == null && cookie == null) {
+    /**
+     * Remembers the positions of a request.
+     *
+     * @param headers values of {@link #HEADER}, each of which may be a list
+     * @param cookies those with {@linkplain PositionCookies#isName our names}
+     */
+    Received received(List<String> headers, Map<String, String> cookies) {
+        if (headers.isEmpty() && cookies.isEmpty()) {
             return Received.NONE;
         }
+        List<String> texts = new ArrayList<>(2);
+        for (String header : headers) {
+            for (String text : header.split(",", PositionCookies.MAX_READ)) {
+                texts.add(text.strip());
+            }
+        }
+        String common = cookies.get(COOKIE);
+        if (common != null) {
+            texts.add(common);
+        }
+        List<String> writers = new ArrayList<>(0);
+        cookies.forEach((name, text) -> {
+            if (!name.equals(COOKIE)) {
+                writers.add(name);
+                texts.add(text);
+            }
+        });
         long now = nanos.getAsLong();
         Position all = Position.NONE;
         Position kept = Position.NONE;
-        for (Content content : List.of(remember(header, now), remember(cookie, now))) {
-            all = all.followedBy(content.position(), now);
+        for (int i = 0; i < Math.min(texts.size(), PositionCookies.MAX_READ); i++) {
+            Content content = remember(texts.get(i), now);
+            all = all.followedBy(content.position(), now, MAX_AWAITED);
             kept = content.sender() == Sender.CLIENT ? kept.followedBy(content.position(), now) : kept;
         }
-        return new Received(all, kept);
+        return new Received(all, kept, writers);
     }
 
-    private Content remember(@Nullable String text, long now) {
-        if (text == null) {
-            return Content.NONE;
-        }
+    private Content remember(String text, long now) {
         Decoded last = lastReceived;
         if (last != null && last.text().equals(text)) {
             return last.content();
@@ -187,47 +224,105 @@ public final class Positions implements AutoCloseable {
         return Objects.requireNonNull(memory.get());
     }
 
+    /** Returns whether {@link #forResponse} may have something to add. */
+    boolean hasRecentWrites() {
+        PositionMemory known = memory();
+        return known.own().hasUnexpired(nanos) || known.returned().hasUnexpired(nanos);
+    }
+
     /**
-     * Returns the text for header and cookie, or null if this process has nothing to add.
+     * The position of a response.
+     *
+     * @param all for the header and the common cookie
+     * @param writer name of the writer's cookie
+     * @param latest for that cookie
+     */
+    record Given(String all, String writer, String latest) {
+
+        List<ResponseCookie> cookies(boolean secure) {
+            return List.of(
+                    PositionCookies.of(COOKIE, all, secure).build(),
+                    PositionCookies.of(writer, latest, secure).build());
+        }
+    }
+
+    /**
+     * Returns null if this process has nothing to add.
      *
      * @param present the header that the response already has, as when a gateway has copied it
      */
-    @Nullable String forResponse(Received request, @Nullable String present) {
+    @Nullable Given forResponse(Received request, @Nullable String present) {
         long now = nanos.getAsLong();
-        Position position = memory().forResponses(now);
-        if (position.isEmpty()) {
+        PositionMemory known = memory();
+        Position recent = known.forResponses(now);
+        ClusterKey key = keys.forSending();
+        if (recent.isEmpty() || key == null) {
             return null;
         }
-        if (present != null) {
-            position = position.followedBy(codec.decode(present, keys, now).position(), now);
-        }
-        return encode(Sender.CLIENT, position.followedBy(request.kept(), now), now);
+        Position all = present == null
+                ? recent
+                : recent.followedBy(codec.decode(present, keys, now).position(), now);
+        Position latest = recent.followedBy(Position.NONE, now, PositionCookies.MAX_WRITES);
+        boolean isCrowded = known.forCalls(now).writes().size() == Position.MAX_WRITES;
+        return new Given(
+                codec.encode(new Content(Sender.CLIENT, all.followedBy(request.kept(), now)), key, now),
+                PositionCookies.nameOf(writer, request.writers(), isCrowded),
+                codec.encode(new Content(Sender.CLIENT, latest), key, now));
     }
 
-    private @Nullable String encode(Sender sender, Position position, long now) {
+    private @Nullable String encodeForCalls(Position position, long now) {
         ClusterKey key = keys.forSending();
-        return key == null || position.isEmpty() ? null : codec.encode(new Content(sender, position), key, now);
+        return key == null || position.isEmpty()
+                ? null
+                : codec.encode(new Content(Sender.APPLICATION, position), key, now);
     }
 
-    /** Begins to wait for the writes to databases that the application uses. Returns null if it has them all. */
-    @Nullable Mono<Void> await(Position position) {
+    /**
+     * Begins the wait of a request. Returns null if it may go on.
+     *
+     * <p>A page on another origin sends no cookies unless it asks for that. Its last write is probably among those that the node has
+     * received, since these were sent before the page got its answer. A preflight runs no code of the application.
+     */
+    @Nullable Mono<Void> await(Received request, boolean isCrossOrigin, String method) {
+        if (!request.position().isEmpty()) {
+            return untilEnded(waitsFor(request.position()));
+        } else if (!isCrossOrigin || method.equals("OPTIONS") || keys.forSending() == null) {
+            return null;
+        }
+        List<CompletableFuture<Boolean>> pending = new ArrayList<>(0);
+        for (Database database : databases.values()) {
+            database.hasCrossOriginRequests = true; // first, so that the request waits or the first SQL does
+            if (database.isUsed) {
+                addUnlessApplied(pending, database.waits.awaitReceived());
+            }
+        }
+        return untilEnded(pending);
+    }
+
+    /** Begins to wait for the writes to databases that the application uses. */
+    private List<CompletableFuture<Boolean>> waitsFor(Position position) {
         List<CompletableFuture<Boolean>> pending = new ArrayList<>(0);
         for (Write write : position.writes()) {
             Database database = databases.get(write.database());
             if (database != null && database.isUsed) {
-                CompletableFuture<Boolean> wait = database.waits.await(write);
-                if (!wait.getNow(false)) {
-                    pending.add(wait);
-                }
+                addUnlessApplied(pending, database.waits.await(write.actor(), write.version()));
             }
         }
+        return pending;
+    }
+
+    private static void addUnlessApplied(List<CompletableFuture<Boolean>> pending, CompletableFuture<Boolean> wait) {
+        if (!wait.getNow(false)) {
+            pending.add(wait);
+        }
+    }
+
+    private @Nullable Mono<Void> untilEnded(List<CompletableFuture<Boolean>> pending) {
         if (pending.isEmpty()) {
             return null;
         }
         long start = nanos.getAsLong();
-        CompletableFuture<Boolean> all = CompletableFuture.allOf(pending.toArray(CompletableFuture<?>[]::new))
-                .thenApply(ended -> pending.stream().allMatch(CompletableFuture::join));
-        return Mono.fromFuture(all, true)
+        return Mono.fromFuture(DatabaseWaits.all(pending), true)
                 .timeout(timeout.plus(GRACE), Mono.just(false))
                 .doOnNext(completed -> counts.ended(completed, nanos.getAsLong() - start))
                 .then();
@@ -247,6 +342,7 @@ public final class Positions implements AutoCloseable {
         private final int number;
         private final DatabaseWaits waits;
         private volatile boolean isUsed;
+        private volatile boolean hasCrossOriginRequests;
         private volatile @Nullable CompletableFuture<?> firstWait;
 
         Database(int number, DatabaseWaits waits, boolean isUsed) {
@@ -267,7 +363,12 @@ public final class Positions implements AutoCloseable {
             CompletableFuture<?> wait = firstWait;
             if (wait == null) {
                 isUsed = true; // first, so that a request either waits itself or is among the received ones
-                Mono<Void> received = await(memory().received().followedBy(Position.NONE, nanos.getAsLong()));
+                List<CompletableFuture<Boolean>> pending =
+                        waitsFor(memory().received().followedBy(Position.NONE, nanos.getAsLong()));
+                if (hasCrossOriginRequests) {
+                    addUnlessApplied(pending, waits.awaitReceived());
+                }
+                Mono<Void> received = untilEnded(pending);
                 wait = received == null ? CompletableFuture.completedFuture(true) : received.toFuture();
                 firstWait = wait;
             }

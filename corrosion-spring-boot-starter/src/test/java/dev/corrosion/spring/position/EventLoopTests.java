@@ -8,7 +8,6 @@ import dev.corrosion.spring.position.PositionCodec.Content;
 import dev.corrosion.spring.position.PositionCodec.Sender;
 import dev.corrosion.spring.streams.OwnJvm;
 import java.nio.file.Path;
-import java.time.InstantSource;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -30,7 +29,7 @@ class EventLoopTests {
 
         public static void main(String[] arguments) {
             BlockHound.install();
-            PositionCodec codec = new PositionCodec(InstantSource.system());
+            PositionCodec codec = new PositionCodec();
             ClusterKey key = ClusterKey.of(FakeProcess.actor(1));
             Write write = new Write(0, FakeProcess.actor(1), 1, Position.LIFETIME.toNanos());
             Content content = new Content(Sender.CLIENT, new Position(List.of(write)));

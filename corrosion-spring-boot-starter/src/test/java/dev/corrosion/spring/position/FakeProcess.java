@@ -36,6 +36,9 @@ final class FakeProcess {
     final Node named;
     final Positions positions;
 
+    /** By how much its wall clock is ahead. */
+    Duration skew = Duration.ZERO;
+
     /** @param number gives the IDs of its nodes. It knows the processes 1 to 3, of which 1 has run longest */
     FakeProcess(int number, boolean declaresTables, AtomicLong nanos) {
         global = new Node(actor(number));
@@ -45,7 +48,7 @@ final class FakeProcess {
                 Map.of("orders", named.corrosion),
                 declaresTables ? global.corrosion : null,
                 Duration.ofHours(1),
-                () -> START.plusNanos(nanos.get()),
+                () -> START.plusNanos(nanos.get()).plus(skew),
                 nanos::get);
         List<Member> others = new ArrayList<>();
         for (int other = 1; other <= 3; other++) {
@@ -74,12 +77,18 @@ final class FakeProcess {
 
     /** Returns the position that the response to a POST gets. */
     @Nullable String response(@Nullable String cookie) {
-        return positions.forResponse(positions.received(null, cookie), null);
+        Map<String, String> cookies = cookie == null ? Map.of() : Map.of(Positions.COOKIE, cookie);
+        Positions.Given given = positions.forResponse(positions.received(List.of(), cookies), null);
+        return given == null ? null : given.all();
+    }
+
+    Positions.Received receives(@Nullable String header) {
+        return positions.received(header == null ? List.of() : List.of(header), Map.of());
     }
 
     /** Completes when a request with this position may go on. */
     CompletableFuture<?> request(@Nullable String position) {
-        var wait = positions.await(positions.received(position, null).position());
+        var wait = positions.await(receives(position), false, "GET");
         return wait == null ? CompletableFuture.completedFuture(true) : wait.toFuture();
     }
 
@@ -92,6 +101,7 @@ final class FakeProcess {
         private final Sinks.Many<List<Member>> members = Sinks.many().replay().latest();
         private final Map<ActorId, Long> applied = new HashMap<>();
         private final List<Wait> waits = new CopyOnWriteArrayList<>();
+        volatile CompletableFuture<Map<ActorId, Long>> unapplied = CompletableFuture.completedFuture(Map.of());
         PositionSupport.Observer observer = PositionSupport.Observer.NONE;
 
         Node(ActorId id) {
@@ -102,6 +112,7 @@ final class FakeProcess {
             when(corrosion.members()).thenReturn(members.asFlux());
             when(support.awaited(any(), anyLong(), any()))
                     .thenAnswer(call -> awaited(call.getArgument(0), call.getArgument(1), call.getArgument(2)));
+            when(support.unapplied()).thenAnswer(call -> unapplied);
             doAnswer(call -> observer = call.getArgument(0)).when(support).observe(any());
         }
 
@@ -118,6 +129,10 @@ final class FakeProcess {
 
         void sees(List<Member> all) {
             members.tryEmitNext(all).orThrow();
+        }
+
+        void receives(ActorId actor, long version) {
+            unapplied = CompletableFuture.completedFuture(Map.of(actor, version));
         }
 
         void writes(long version) {

@@ -43,7 +43,7 @@ class PositionFiltersTests {
     }
 
     private void assertNames(@Nullable String position, long version) {
-        assertThat(reader.positions.received(position, null).position().writes())
+        assertThat(reader.receives(position).position().writes())
                 .extracting(Position.Write::version)
                 .containsExactly(version);
     }
@@ -88,7 +88,7 @@ class PositionFiltersTests {
         for (List<String> cookies :
                 List.of(servlet.getHeaders(HttpHeaders.SET_COOKIE), headers.getOrEmpty(HttpHeaders.SET_COOKIE))) {
             assertThat(cookies)
-                    .hasSize((setsCookie ? 1 : 0) + (getsPosition ? 1 : 0))
+                    .hasSize((setsCookie ? 1 : 0) + (getsPosition ? 2 : 0))
                     .filteredOn(cookie -> cookie.startsWith(Positions.COOKIE))
                     .allSatisfy(cookie -> assertThat(cookie).contains("Path=/", "Max-Age=10", "HttpOnly"));
         }
@@ -121,7 +121,7 @@ class PositionFiltersTests {
             });
 
             assertNames(answer.getHeader(Positions.HEADER), last);
-            assertThat(answer.getHeaders(HttpHeaders.SET_COOKIE)).hasSize(1);
+            assertThat(answer.getHeaders(HttpHeaders.SET_COOKIE)).hasSize(2);
         }
     }
 

@@ -96,7 +96,7 @@ class PositionsTests {
     }
 
     @Test
-    void changedForeignAndOldTextsAreIgnored() {
+    void changedAndForeignTextsAreIgnored() {
         String position = write(1);
         byte[] bytes = Base64.getUrlDecoder().decode(position);
         for (int bit = 0; bit < bytes.length * Byte.SIZE; bit++) {
@@ -115,9 +115,6 @@ class PositionsTests {
         foreign.global.sees(List.of(member(8, State.ALIVE)));
         foreign.global.writes(1);
         assertThat(reader.request(foreign.response(null))).isCompleted();
-
-        pass(PositionCodec.MAX_AGE.plusSeconds(1));
-        assertThat(reader.request(position)).isCompleted();
         assertThat(reader.positions.forCall()).isNull();
     }
 
@@ -189,10 +186,10 @@ class PositionsTests {
         for (int i = 0; i < 300; i++) {
             String there = writer.positions.forCall();
             pass(Duration.ofMillis(25));
-            reader.positions.received(there, null);
+            reader.receives(there);
             String back = reader.positions.forCall();
             pass(Duration.ofMillis(25));
-            writer.positions.received(back, null);
+            writer.receives(back);
         }
 
         assertThat(writer.positions.forCall()).isNull();
@@ -211,7 +208,7 @@ class PositionsTests {
         String position = requireNonNull(writer.response(null));
 
         assertThat(position).hasSizeLessThan(1024);
-        assertThat(reader.positions.received(position, null).position().writes())
+        assertThat(reader.receives(position).position().writes())
                 .hasSize(Position.MAX_WRITES)
                 .extracting(Position.Write::actor)
                 .startsWith(actor(2), actor(299));
