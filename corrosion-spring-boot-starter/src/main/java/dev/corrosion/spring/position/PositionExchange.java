@@ -120,8 +120,11 @@ final class PositionExchange extends ServerWebExchangeDecorator {
     private static void putLast(ServerHttpResponse response, List<ResponseCookie> added) {
         MultiValueMap<String, ResponseCookie> cookies = response.getCookies();
         Map<String, ResponseCookie> last = new LinkedHashMap<>();
-        cookies.forEach((name, all) ->
-                all.stream().filter(cookie -> PositionCookies.isName(name)).forEach(cookie -> last.put(name, cookie)));
+        cookies.forEach((name, all) -> {
+            if (PositionCookies.isName(name)) {
+                all.forEach(cookie -> last.put(name, cookie));
+            }
+        });
         last.keySet().forEach(cookies::remove);
         HttpHeaders headers = response.getHeaders();
         List<String> present = headers.getOrEmpty(HttpHeaders.SET_COOKIE);

@@ -69,7 +69,7 @@ class BrowserPositionsTests {
     void readWaitsForAllWritesThatWereSentAtOnce() {
         postAtOnce(writers(10, 6));
 
-        get("");
+        assertThat(get("")).isNotDone();
 
         assertThat(reader.global.waiting()).isEqualTo(6);
     }
@@ -94,7 +94,7 @@ class BrowserPositionsTests {
         }
         postAtOnce(callers);
 
-        get("");
+        assertThat(get("")).isNotDone();
 
         assertThat(reader.global.waiting()).isEqualTo(2);
     }
@@ -105,7 +105,9 @@ class BrowserPositionsTests {
                 .map(instance -> post(instance).getFirst(Positions.HEADER))
                 .toList();
 
-        get("%1$s: %2$s, %3$s|%1$s: %4$s".formatted(Positions.HEADER, headers.get(0), headers.get(1), headers.get(2)));
+        assertThat(get("%1$s: %2$s, %3$s|%1$s: %4$s"
+                        .formatted(Positions.HEADER, headers.get(0), headers.get(1), headers.get(2))))
+                .isNotDone();
 
         assertThat(reader.global.waiting()).isEqualTo(3);
     }
@@ -147,7 +149,7 @@ class BrowserPositionsTests {
             jar.putAll(cookies(post(instance)));
         }
 
-        get("");
+        assertThat(get("")).isNotDone();
 
         assertThat(jar).hasSize(1 + PositionCookies.MAX_WRITERS);
         assertThat(reader.global.waiting()).isEqualTo(12);
@@ -175,7 +177,7 @@ class BrowserPositionsTests {
         jar.putAll(cookies(post(writer)));
         jar.keySet().retainAll(List.of(Positions.COOKIE));
 
-        get("");
+        assertThat(get("")).isNotDone();
 
         assertThat(reader.global.waiting()).isEqualTo(3);
     }
@@ -323,7 +325,7 @@ class BrowserPositionsTests {
             many.put(actor(i), 1L);
         }
         reader.global.unapplied = CompletableFuture.completedFuture(many);
-        get(OTHER_ORIGIN);
+        assertThat(get(OTHER_ORIGIN)).isNotDone();
         assertThat(reader.global.waiting()).isEqualTo(Position.MAX_WRITES);
     }
 
