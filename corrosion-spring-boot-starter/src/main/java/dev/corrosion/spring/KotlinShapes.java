@@ -93,7 +93,7 @@ final class KotlinShapes {
         @Nullable Object[] arguments = new Object[compiled.length];
         int[] leftOut = new int[values.length / Integer.SIZE + 1];
         for (int i = 0; i < values.length; i++) {
-            if (values[i] == null && parameters.get(i).hasDefault()) {
+            if (values[i] == ObjectShape.Factory.DEFAULT) {
                 leftOut[i / Integer.SIZE] |= 1 << (i % Integer.SIZE);
                 arguments[i] = Array.get(Array.newInstance(compiled[i], 1), 0); // null, 0 or false
             } else {

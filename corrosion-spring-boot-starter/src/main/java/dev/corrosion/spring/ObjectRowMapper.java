@@ -54,15 +54,19 @@ final class ObjectRowMapper<T> implements RowMapper<T> {
     }
 
     private @Nullable Object value(Row row, int column, Target target) {
-        boolean takesNull = target.nullable() || target.hasDefault();
-        if (column < 0
-                || (takesNull
-                        && row.get(column) == null
-                        && !CorrosionConversions.isOptional(target.type().toClass()))) {
+        if (column < 0) {
+            return ObjectShape.Factory.DEFAULT;
+        }
+        if (target.nullable()
+                && row.get(column) == null
+                && !CorrosionConversions.isOptional(target.type().toClass())) {
             return null;
         }
         Object value = RowMappers.convert(row, column, target.type(), conversions);
-        if (value == null && !takesNull) {
+        if (value == null && !target.nullable()) {
+            if (target.hasDefault()) {
+                return ObjectShape.Factory.DEFAULT;
+            }
             Class<?> wanted = target.type().toClass();
             String why = wanted.isPrimitive()
                     ? "is of the primitive type " + wanted.getName() + "; use an object type or COALESCE"

@@ -37,7 +37,9 @@ record ObjectShape(List<Target> parameters, Factory factory, List<Property> prop
     record Property(Target target, BiConsumer<Object, @Nullable Object> setter) {}
 
     interface Factory {
-        /** Creates an object. A parameter with a default takes it in place of null. */
+        /** Argument for a parameter that is to take its default. */
+        Object DEFAULT = new Object();
+
         Object create(@Nullable Object[] arguments);
     }
 

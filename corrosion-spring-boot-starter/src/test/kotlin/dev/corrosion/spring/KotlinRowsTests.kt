@@ -104,6 +104,15 @@ class KotlinRowsTests {
 
     data class AllDefaults(val rank: Int = 7)
 
+    data class Clearable(
+        val text: String? = "none",
+        val rank: Int? = 7,
+        val sku: Sku? = Sku("a"),
+        val count: UInt? = 1u,
+        val note: Note = Note("none"),
+        val price: Price = Price(Cents(5)),
+    )
+
     private class Closed private constructor(val sku: Sku, val rank: Int = 7)
 
     open class Entity<T> {
@@ -316,11 +325,19 @@ class KotlinRowsTests {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = ["'t', 1, 'n', 'd'", "NULL, 0, NULL, NULL"])
+    @ValueSource(strings = ["'t', 1, 'n', 'd'", "NULL, 0, 'n', NULL"])
     fun agreesWithTheMapperOfSpring(values: String) {
         val sql = "WITH t (id, title, rank, note, due) AS (VALUES ('a', $values)) SELECT * FROM t"
 
         assertThat(jdbc.query(sql, DataClassRowMapper(Defaults::class.java))).containsExactly(one<Defaults>(sql))
+    }
+
+    @Test
+    fun keepsNullWhereAParameterWithADefaultCanHoldIt() {
+        val nulls = "SELECT NULL AS text, NULL AS rank, NULL AS sku, NULL AS count, NULL AS note, NULL AS price"
+
+        assertThat(one<Clearable>(nulls)).isEqualTo(Clearable(null, null, null, null, Note(null)))
+        assertThat(one<Clearable>("SELECT NULL AS rank")).isEqualTo(Clearable(rank = null))
     }
 
     @Test
