@@ -40,8 +40,8 @@ final class ConfigImportCommand extends AgentCommand {
     @Option(
             names = "--prune",
             negatable = true,
-            description = "Remove the other rows of the imported applications. Default: for a folder, not for a file")
-    private @Nullable Boolean prune;
+            description = "Remove the other rows of the imported applications. Default: keep them")
+    private boolean prune;
 
     @Option(
             names = "--profiles",
@@ -59,12 +59,11 @@ final class ConfigImportCommand extends AgentCommand {
             throw new CorrosionException(file + " has no values");
         }
         List<String> applications = layout.applications();
-        boolean prunes = prune == null ? isFolder : prune;
         Map<RowKey, Row> present;
         try {
             present = present(client);
         } catch (LacksScopeReadException e) {
-            if (dryRun || prunes) {
+            if (dryRun || prune) {
                 throw e;
             }
             write(client, removalsWithoutReading(layout, wanted), wanted);
@@ -80,7 +79,7 @@ final class ConfigImportCommand extends AgentCommand {
                 ofOthers.add(key);
             } else if (!wanted.containsKey(key)) {
                 boolean goes =
-                        prunes || layout.covers(key.place(), key.name()) || ConfigDocument.isCondition(key.name());
+                        prune || layout.covers(key.place(), key.name()) || ConfigDocument.isCondition(key.name());
                 (goes ? removed : kept).add(key);
             }
         }

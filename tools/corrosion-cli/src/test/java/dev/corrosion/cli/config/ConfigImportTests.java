@@ -115,7 +115,7 @@ class ConfigImportTests {
         List<Object> before = rows();
         file("orders.yml", "{a: 1, b: 4}");
         file("orders-prod.yml", "d: 5");
-        assertThat(succeed("import", folder, "--dry-run").out().lines())
+        assertThat(succeed("import", folder, "--dry-run", "--prune").out().lines())
                 .containsExactly("- orders/c=3", "- orders/b=2", "+ orders/b=4", "+ orders,prod/d=5");
         assertThat(succeed("import", folder, "--dry-run", "--no-prune", "--csv").out())
                 .contains("+,orders,prod,d,5")
@@ -126,13 +126,26 @@ class ConfigImportTests {
     }
 
     @Test
+    void folderRemovesOtherRowsOnlyWithPrune() throws IOException {
+        succeed("set", "by-hand", "1", "--application=orders");
+        succeed("set", "by-hand", "2", "--application=orders", "--profile=prod");
+        file("orders.yml", "a: 1");
+
+        assertThat(succeed("import", folder).err()).contains("--prune removes them");
+        assertThat(rows()).containsExactlyInAnyOrder("orders//a=1", "orders//by-hand=1", "orders/prod/by-hand=2");
+
+        succeed("import", folder, "--prune");
+        assertThat(rows()).containsExactly("orders//a=1");
+    }
+
+    @Test
     void importIsOneTransaction() throws IOException {
         file("orders.yml", "a: 1");
         file("stock.yml", "a: 2");
         long before = agent.node
                 .write(Statement.of("INSERT INTO config (application, key) VALUES ('orders', 'old')"))
                 .version();
-        succeed("import", folder);
+        succeed("import", folder, "--prune");
         assertThat(agent.node.write(Statement.of("DELETE FROM config")).version())
                 .isEqualTo(before + 2);
     }
@@ -173,7 +186,7 @@ class ConfigImportTests {
                                 .err())
                         .contains("values set");
             }
-            assertThat(ConfigEnvironments.config(guarded, "import", folder, "--token", secret)
+            assertThat(ConfigEnvironments.config(guarded, "import", folder, "--prune", "--token", secret)
                             .err())
                     .contains("lacks the scope read");
             ConfigEnvironments.config(guarded, "set", "e", "1", "--token", secret);

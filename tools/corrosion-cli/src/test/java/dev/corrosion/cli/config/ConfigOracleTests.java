@@ -84,7 +84,7 @@ class ConfigOracleTests {
                                 "import",
                                 folder.resolve(files.keySet().iterator().next()),
                                 "--prune")
-                        : ConfigEnvironments.config(agent, "import", folder);
+                        : ConfigEnvironments.config(agent, "import", folder, "--prune");
                 if (result.status() != 0) {
                     assertThat(result.err()).contains("need another order of profiles");
                     assertThat(agent.values("SELECT * FROM config")).isEqualTo(before);
