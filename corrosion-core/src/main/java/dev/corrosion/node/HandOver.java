@@ -94,7 +94,7 @@ final class HandOver {
     /** The local version at the end of the last {@link #await}, and whether it ended without a warning. Guarded by this. */
     private long awaitedVersion = -1;
 
-    private boolean succeeded = true;
+    private volatile boolean succeeded = true;
 
     /** Whether this node has left the cluster, so that no member turns to it. */
     private volatile boolean left;
@@ -200,6 +200,10 @@ final class HandOver {
             succeeded = failure.isEmpty();
         }
         return succeeded;
+    }
+
+    boolean hasFailed() {
+        return !succeeded;
     }
 
     /** Hands over without blocking. The result is empty if no version is lost with this node's disk. */

@@ -41,6 +41,11 @@ interface SupervisedNode extends LocalCorrosion {
     }
 
     @Override
+    default boolean hasHandOverFailed() {
+        return handOver().hasFailed();
+    }
+
+    @Override
     default Optional<CorrosionException> unlessDiskStalls(DiskWait wait, Runnable work) {
         return parts().context().database().unlessStalled(wait, work);
     }

@@ -17,6 +17,7 @@ import dev.corrosion.spring.autoconfigure.databases.DatabaseBackups;
 import dev.corrosion.spring.autoconfigure.databases.DatabaseProperties;
 import dev.corrosion.spring.autoconfigure.databases.OnNamedDatabaseCondition;
 import dev.corrosion.spring.autoconfigure.lifecycle.CorrosionOpener;
+import dev.corrosion.spring.autoconfigure.lifecycle.ExitAfterMain;
 import dev.corrosion.spring.autoconfigure.lifecycle.HandOverExitCode;
 import dev.corrosion.spring.autoconfigure.lifecycle.HandOverTime;
 import dev.corrosion.spring.autoconfigure.lifecycle.NodeOpener;
@@ -216,8 +217,22 @@ public final class CorrosionAutoConfiguration {
     /** No candidate, since it would displace Spring Batch's generator, and make the application's own ambiguous. */
     @Bean(autowireCandidate = false)
     @ConditionalOnLocalNode
-    HandOverExitCode corrosionHandOverExitCode(Corrosion corrosion, ObjectProvider<CorrosionDatabases> databases) {
-        return new HandOverExitCode(Databases.global(corrosion, databases));
+    HandOverExitCode corrosionHandOverExitCode(
+            Corrosion corrosion,
+            ObjectProvider<CorrosionDatabases> databases,
+            ObjectProvider<CorrosionOptions> options,
+            ObjectProvider<DefaultOpener> openers,
+            ConfigurableApplicationContext context) {
+        Corrosion global = Databases.global(corrosion, databases);
+        CorrosionOptions opened = options.getIfUnique();
+        boolean inDevelopment = opened != null
+                && openers.stream().anyMatch(opener -> opener.development().hasCompleted(opened));
+        boolean inTest = DevelopmentMode.isCalledByTest()
+                || TestIsolation.find(Binder.get(context.getEnvironment())).isPresent();
+        if (!inDevelopment && !inTest) {
+            ExitAfterMain.watch(context, global, opened == null ? null : opened.database());
+        }
+        return new HandOverExitCode(global);
     }
 
     @Bean(destroyMethod = "close")

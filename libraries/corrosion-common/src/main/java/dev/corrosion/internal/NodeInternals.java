@@ -119,6 +119,11 @@ public interface NodeInternals extends PositionSupport {
      */
     boolean handOverBeforeClose();
 
+    /** Returns whether the last hand-over has ended with a warning. Also answers when the node is closed, and does not block. */
+    default boolean hasHandOverFailed() {
+        return false;
+    }
+
     /**
      * Shows among the node's warnings, until the next call, those of these backups from which its data does not descend. Blocks.
      *

@@ -7,7 +7,7 @@ import org.springframework.core.Ordered;
 
 /**
  * Fails a job whose transactions may be lost with its disk. {@code SpringApplication.exit} asks for the code before it closes the
- * context, so the hand-over begins here.
+ * context, so the hand-over begins here. {@link ExitAfterMain} covers the jobs that do not call it.
  */
 public final class HandOverExitCode implements ExitCodeGenerator, Ordered {
 

@@ -97,6 +97,9 @@ public final class RestartableCorrosion extends ForwardingInternals
     private volatile boolean needsNewId;
     private boolean closed;
 
+    /** Whether the last node was closed with transactions that may exist only on its disk. */
+    private volatile boolean closedWithoutHandOver;
+
     /** Revocations by {@link #revoke}, which also apply to the next node. */
     private final Set<String> revoked = new LinkedHashSet<>();
 
@@ -146,6 +149,7 @@ public final class RestartableCorrosion extends ForwardingInternals
             observe(observer);
             failure = null;
             leftOpen = false;
+            closedWithoutHandOver = false;
             needsNewId = false;
             NodeInternals.of(opened).supervise(() -> needsNewId = true, endsForGood);
             operations.opened(opened.operations());
@@ -275,10 +279,16 @@ public final class RestartableCorrosion extends ForwardingInternals
         for (RestartableCorrosion each : all().toList()) {
             NodeInternals open = each.ofOpenNode();
             open.limitHandOver(handOverTime.left());
-            succeeded &= open.handOverBeforeClose();
+            succeeded &= open.handOverBeforeClose() && !each.closedWithoutHandOver;
         }
         handOverTime.reset(); // the shutdown has not begun, and may write more
         return succeeded;
+    }
+
+    /** Includes the nodes of the named databases. */
+    @Override
+    public boolean hasHandOverFailed() {
+        return all().anyMatch(each -> each.closedWithoutHandOver);
     }
 
     @Override
@@ -294,9 +304,17 @@ public final class RestartableCorrosion extends ForwardingInternals
             streams.closed();
             // The next node has the same disk, and a failed one may be unable to hand over.
             boolean recovers = streams.isReopened(open) && !closed;
-            NodeInternals.of(open).limitHandOver(recovers ? Duration.ZERO : handOverTime.left());
+            NodeInternals internals = NodeInternals.of(open);
+            internals.limitHandOver(recovers ? Duration.ZERO : handOverTime.left());
+            closedWithoutHandOver = recovers && !internals.facts().mayStopLast();
             leftOpen = true;
-            open.close();
+            try {
+                open.close();
+            } finally {
+                if (internals.hasHandOverFailed()) {
+                    closedWithoutHandOver = true;
+                }
+            }
             leftOpen = false;
         }
     }

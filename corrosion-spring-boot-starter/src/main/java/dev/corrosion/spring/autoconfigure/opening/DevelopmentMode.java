@@ -46,8 +46,14 @@ public final class DevelopmentMode {
                 .findFirst()
                 .orElse("");
         this.application = binder.bind("spring.application.name", String.class).orElseGet(() -> "application");
-        this.inTest =
-                callers.stream().anyMatch(frame -> TEST_FRAMEWORKS.stream().anyMatch(frame.getClassName()::startsWith));
+        this.inTest = isCalledByTest();
+    }
+
+    /** Returns whether a test framework has called the running code. */
+    public static boolean isCalledByTest() {
+        return StackWalker.getInstance()
+                .walk(callers ->
+                        callers.anyMatch(frame -> TEST_FRAMEWORKS.stream().anyMatch(frame.getClassName()::startsWith)));
     }
 
     /** Builds the options; in this mode with a free directory, and with the running nodes as seed nodes. */
@@ -78,7 +84,7 @@ public final class DevelopmentMode {
     }
 
     /** Returns whether {@link #complete} has chosen this mode for the options. */
-    boolean hasCompleted(CorrosionOptions options) {
+    public boolean hasCompleted(CorrosionOptions options) {
         return options.database().equals(database);
     }
 
