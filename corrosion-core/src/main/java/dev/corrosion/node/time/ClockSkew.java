@@ -2,7 +2,6 @@ package dev.corrosion.node.time;
 
 import dev.corrosion.ActorId;
 import dev.corrosion.Member;
-import dev.corrosion.crdt.TableOptions;
 import dev.corrosion.internal.QueuedLog;
 import dev.corrosion.node.runtime.ActiveWarnings;
 import dev.corrosion.node.runtime.MemberView;
@@ -16,16 +15,18 @@ import dev.corrosion.transport.ExchangeResponder;
 import dev.corrosion.transport.Peer;
 import java.time.Duration;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
  * Measures how far the clocks of other members are from this node's, as NTP does, and warns of differences. It asks one member
- * after the other while a table has options that depend on clocks. On the event loop, unless stated otherwise.
+ * after the other while the node has tables, since clocks decide between concurrent updates. On the event loop, unless stated otherwise.
  */
 public final class ClockSkew {
 
@@ -62,6 +63,9 @@ public final class ClockSkew {
 
     /** Oldest first, each against the monotonic clock, so that it stays true when the wall clock is set. */
     private final Map<ActorId, Offset> offsets = new LinkedHashMap<>();
+
+    /** The members in {@link #offsets} that have a warning. */
+    private final Set<ActorId> disagreeing = new HashSet<>();
 
     /** The measurements as of the last one. They outlast the presence of their members. */
     private List<Offset> last = List.of();
@@ -101,8 +105,7 @@ public final class ClockSkew {
     }
 
     private boolean isNeeded() {
-        return context.replica().tables().stream()
-                .anyMatch(table -> !table.options().equals(TableOptions.NONE));
+        return !context.replica().tables().isEmpty();
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // it does not fail
@@ -118,7 +121,11 @@ public final class ClockSkew {
                 .toList();
         if (!linked.isEmpty()) {
             // Each node begins at another member.
-            measure(linked.get(Math.floorMod(context.self().hashCode() + turn++, linked.size())));
+            MemberRecord next = linked.get(Math.floorMod(context.self().hashCode() + turn++, linked.size()));
+            // The others are asked out of turn, so that a warning ends soon after its cause.
+            linked.stream()
+                    .filter(member -> member.equals(next) || disagreeing.contains(member.id()))
+                    .forEach(this::measure);
         }
         context.loop().schedule(INTERVAL, this::tick);
     }
@@ -161,21 +168,27 @@ public final class ClockSkew {
         offsets.remove(member.id());
         offsets.put(member.id(), offset.plus(wallAhead()));
         if (offset.agrees()) {
+            disagreeing.remove(member.id());
             warnings.end(member.id());
         } else {
+            disagreeing.add(member.id());
             warnings.begin(
                     member.id(),
                     String.format(
                             Locale.ROOT,
-                            "the clock of %s (%s) is %.1f s %s this node's: check the clocks of both machines. Where the"
-                                    + " latest write wins, an earlier write from the faster clock can replace a later one",
+                            "the clock of %s (%s) is %.1f s %s this node's: check the clocks of both machines. An earlier"
+                                    + " update from the faster clock can replace a later one",
                             member.name(),
                             member.id().shortId(),
                             Math.abs(offset.millis()) / 1000.0,
                             offset.millis() > 0 ? "ahead of" : "behind"));
         }
         if (offsets.size() > MAX_MEMBERS) {
-            forget(offsets.keySet().iterator().next());
+            // Otherwise a warning would come and go with the turns.
+            forget(offsets.keySet().stream()
+                    .filter(known -> !disagreeing.contains(known))
+                    .findFirst()
+                    .orElse(offsets.keySet().iterator().next()));
         }
         last = List.copyOf(offsets.values());
         updateLargest();
@@ -199,6 +212,7 @@ public final class ClockSkew {
 
     private void forget(ActorId member) {
         offsets.remove(member);
+        disagreeing.remove(member);
         warnings.drop(member);
         updateLargest();
     }

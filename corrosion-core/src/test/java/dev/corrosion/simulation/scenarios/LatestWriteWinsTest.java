@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.corrosion.simulation.simulator.LogsDisabled;
 import dev.corrosion.simulation.simulator.Machine;
+import dev.corrosion.simulation.simulator.PlantedBug;
 import dev.corrosion.simulation.simulator.World;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -233,6 +235,51 @@ class LatestWriteWinsTest {
         cluster.healAndAgree();
 
         cluster.assertEverywhere("SELECT k, v FROM t", "[x, latest]", "[y, latest]");
+    }
+
+    @Test
+    void withoutTheOptionEachNodeReportsAClockThatJumps() {
+        cluster.start(WITHOUT, a, b, c);
+        a.skew = Duration.ofHours(2);
+        a.process().adjustClock();
+        world.run(Duration.ofSeconds(30));
+
+        assertThat(a.process().node().status().warnings())
+                .hasSize(2)
+                .allMatch(line -> line.contains("7200.0 s behind"));
+        for (Machine other : List.of(b, c)) {
+            assertThat(other.process().node().status().warnings())
+                    .singleElement()
+                    .asString()
+                    .containsPattern("the clock of node0 .* is 7200.0 s ahead");
+        }
+    }
+
+    @Tag("long")
+    @Test
+    void wrongClockStaysReportedWhileOtherMembersAreAsked(@TempDir Path directory) {
+        World large = new World(1, ScriptedCluster.settings(8, Duration.ofHours(1)), directory, PlantedBug.NONE, null);
+        try {
+            Machine wrong = large.machines.get(0);
+            for (Machine machine : large.machines) {
+                machine.schema = SCHEMA;
+                machine.start();
+            }
+            large.run(Duration.ofSeconds(2));
+            wrong.skew = Duration.ofHours(2);
+            wrong.process().adjustClock();
+            large.run(Duration.ofSeconds(90));
+            assertThat(large.running())
+                    .noneMatch(run -> run.node().status().warnings().isEmpty());
+
+            wrong.skew = Duration.ZERO;
+            wrong.process().adjustClock();
+            large.run(Duration.ofSeconds(15));
+            assertThat(large.running())
+                    .flatMap(run -> run.node().status().warnings()).isEmpty();
+        } finally {
+            large.close();
+        }
     }
 
     @Test
