@@ -1,9 +1,9 @@
 package dev.corrosion.jdbc;
 
-/** The application has rolled back its transaction. Created without a stack trace, since nobody logs it. */
+/** The owner of a transaction has rolled it back, which is no failure. Created without a stack trace, since nobody logs it. */
 public final class RolledBackException extends RuntimeException {
 
-    RolledBackException() {
+    public RolledBackException() {
         super("rolled back", null, false, false);
     }
 }

@@ -62,6 +62,8 @@ final class LocalWrites {
     private long version;
     private long seq;
     private long records;
+    private long ownRecords;
+    private long maxOwnRecords;
 
     LocalWrites(ReplicatedTables catalog, HiddenRows hidden) {
         this.hidden = hidden;
@@ -101,6 +103,8 @@ final class LocalWrites {
         this.ts = Timestamp.of(ts);
         this.version = version;
         this.seq = 0;
+        this.ownRecords = 0;
+        this.maxOwnRecords = Long.MAX_VALUE;
         this.lastTable = -1;
         tables.clear();
     }
@@ -150,6 +154,15 @@ final class LocalWrites {
     /** Returns the number of assigned seqs. */
     long seqs() {
         return seq;
+    }
+
+    /** Returns the number of records that this transaction has begun to write, even if they were rolled back since. */
+    long ownRecords() {
+        return ownRecords;
+    }
+
+    void limitOwnRecords(long max) {
+        maxOwnRecords = max;
     }
 
     Set<Long> tables() {
@@ -236,6 +249,9 @@ final class LocalWrites {
     }
 
     private long nextSeq(long table, long count) throws SQLException {
+        if (++ownRecords > maxOwnRecords) {
+            throw new SQLException("the transaction changes more than " + maxOwnRecords + " rows");
+        }
         countRecord();
         if (table != lastTable) {
             tables.add(table);

@@ -72,6 +72,19 @@ public final class Recorder {
         return local.skipsTriggers();
     }
 
+    /** Lets the statement fail that takes {@link #changedRows} of the running transaction beyond this number. */
+    public void limitChangedRows(long max) {
+        local.limitOwnRecords(max);
+    }
+
+    /**
+     * Returns about how many rows the running transaction has changed, including those of triggers and foreign keys. An updated row
+     * may count once for each column.
+     */
+    public long changedRows() {
+        return local.ownRecords();
+    }
+
     /** Returns the version that the running transaction becomes with its COMMIT; 0 while it has recorded nothing. */
     public long pendingVersion() {
         return local.recorded() ? local.version() : 0;

@@ -280,6 +280,11 @@ public final class LocalWriter implements RunningTransaction {
         return observed(writeAlone(body, () -> {}, timeout, Answer.AFTER_VERSION), true);
     }
 
+    /** Like {@link #writeAlone(TransactionRunner.Body, Duration)}, for the node itself. */
+    public CompletableFuture<WriteResult> maintain(TransactionRunner.Body body, Duration timeout) {
+        return writeAlone(body, () -> {}, timeout, Answer.AFTER_VERSION);
+    }
+
     /** Runs a change of the schema, and {@code committed} on the writer thread, as part of the commit. */
     public CompletableFuture<WriteResult> writeAlone(
             TransactionRunner.Body body, Runnable committed, Duration timeout) {

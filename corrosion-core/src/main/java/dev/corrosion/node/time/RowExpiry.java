@@ -13,6 +13,7 @@ import dev.corrosion.node.runtime.RateLimitedLog;
 import dev.corrosion.node.time.ClockSkew.Offset;
 import dev.corrosion.node.time.ExpiringTable.Survey;
 import dev.corrosion.protocol.membership.MemberRecord;
+import dev.corrosion.store.DeadlineException;
 import dev.corrosion.sync.VersionSets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -66,6 +67,8 @@ public final class RowExpiry {
 
     private record InvalidValues(String table) {}
 
+    private record FailedRows(String table) {}
+
     /** Why this node must not delete now. */
     private static final class Obstacle extends RuntimeException {
 
@@ -81,6 +84,7 @@ public final class RowExpiry {
     private final Executor readers;
     private final ActiveWarnings warnings;
     private final Map<String, Waiting> waiting = new HashMap<>();
+    private final Map<ExpiringTable, ExpiryPace> paces = new HashMap<>();
 
     /** Tables whose last oldest row this node has deleted, and those in which it has deleted since the last survey. */
     private final Set<String> responsible = new HashSet<>();
@@ -124,11 +128,14 @@ public final class RowExpiry {
         List<ExpiringTable> now = declared();
         tables.stream()
                 .filter(table -> !now.contains(table))
-                .forEach(table -> note(new Survey(table, null, false, false)));
+                .forEach(table -> note(new Survey(table, List.of(), false, false)));
         tables = now;
+        paces.keySet().retainAll(now);
+        List<Integer> sizes =
+                now.stream().map(table -> pace(table).surveySize()).toList();
         long before = cutoff();
         CompletableFuture.completedFuture(now)
-                .thenApplyAsync(all -> survey(all, before), readers)
+                .thenApplyAsync(all -> survey(all, sizes, before), readers)
                 .thenComposeAsync(
                         surveys -> expire(surveys, before).thenApply(done -> pauseAfter(surveys)),
                         context.loop()::execute)
@@ -150,11 +157,17 @@ public final class RowExpiry {
         return context.clock().instant().minus(GRACE).getEpochSecond();
     }
 
-    private List<Survey> survey(List<ExpiringTable> all, long before) {
+    private ExpiryPace pace(ExpiringTable table) {
+        return paces.computeIfAbsent(
+                table, added -> new ExpiryPace(context.options().writeTimeout()));
+    }
+
+    private List<Survey> survey(List<ExpiringTable> all, List<Integer> sizes, long before) {
         List<Survey> surveys = new ArrayList<>();
         for (ExpiringTable table : all) {
+            int size = sizes.get(surveys.size());
             surveys.add(context.database()
-                    .read(connection -> table.survey(connection, before, before + GRACE.toSeconds())));
+                    .read(connection -> table.survey(connection, before, before + GRACE.toSeconds(), size)));
         }
         return surveys;
     }
@@ -173,6 +186,7 @@ public final class RowExpiry {
                 * Objects.requireNonNull(random).nextDouble(0.5, 1); // decides between two that have the work
         List<ExpiringTable> due = tables.stream()
                 .filter(table -> waited(table) >= (responsible.contains(table.name()) ? goOn : takeOver))
+                .filter(table -> pace(table).size(context.loop().now()) > 0)
                 .toList();
         if (due.isEmpty()) {
             return CompletableFuture.completedFuture(null);
@@ -187,7 +201,14 @@ public final class RowExpiry {
 
     private void note(Survey survey) {
         String table = survey.table().name();
-        Row oldest = survey.oldest();
+        ExpiryPace pace = pace(survey.table());
+        pace.surveyed(survey.first().stream().map(ExpiringTable::idOf).toList());
+        reportFailedRows(survey.table());
+        Set<String> leftOut = pace.leftOut(context.loop().now());
+        Row oldest = survey.first().stream()
+                .filter(row -> !leftOut.contains(ExpiringTable.idOf(row)))
+                .findFirst()
+                .orElse(null);
         Waiting known = waiting.get(table);
         if (known != null && !known.row().equals(oldest)) {
             waiting.remove(table);
@@ -271,24 +292,62 @@ public final class RowExpiry {
 
     /** Deletes batch after batch. The clock may have been corrected, or the schema changed, since the round began. */
     private CompletableFuture<Void> delete(ExpiringTable table, long before, long begun) {
-        if (context.loop().now() - begun > MAX_ROUND.toNanos()
+        long now = context.loop().now();
+        ExpiryPace pace = pace(table);
+        int size = pace.size(now);
+        if (size == 0
+                || now - begun > MAX_ROUND.toNanos()
                 || !antiEntropy.progress().state().isCurrent()
                 || !declared().contains(table)) {
             return CompletableFuture.completedFuture(null);
         }
-        return writer.write(List.of(table.deleteBatch(Math.min(before, cutoff()))))
+        ExpiryBatch batch =
+                new ExpiryBatch(context, writer, table, Math.min(before, cutoff()), pace.leftOut(now), size);
+        return writer.maintain(batch, context.options().writeTimeout())
+                .handleAsync((result, failure) -> ended(table, batch, failure), context.loop()::execute)
                 .thenComposeAsync(
-                        result -> {
-                            long rows = result.rowsAffected();
-                            if (rows > 0) {
-                                deletedHere.add(table.name());
-                            }
-                            context.counters().rowsExpired.add(rows);
-                            return rows < ExpiringTable.BATCH
-                                    ? CompletableFuture.completedFuture(null)
-                                    : delete(table, before, begun);
-                        },
+                        more -> more ? delete(table, before, begun) : CompletableFuture.completedFuture(null),
                         context.loop()::execute);
+    }
+
+    /** Returns whether another batch should follow. Throws a failure that has nothing to do with the rows. */
+    private boolean ended(ExpiringTable table, ExpiryBatch batch, @Nullable Throwable failure) {
+        ExpiryPace pace = pace(table);
+        List<String> ids = batch.ids();
+        if (failure == null) {
+            pace.committed(ids, batch.changed(), batch.took());
+            context.counters().rowsExpired.add(batch.deleted());
+            if (batch.deleted() > 0) {
+                deletedHere.add(table.name());
+            }
+            return batch.isFull() && batch.deleted() > 0; // a trigger may keep rows
+        }
+        Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+        if (!batch.hasFailed() || ids.isEmpty()) {
+            throw new CompletionException(cause);
+        }
+        if (ids.size() > 1) {
+            pace.split();
+        } else {
+            // The key may be secret, like that of a session.
+            String reason = cause instanceof DeadlineException
+                    ? "one row with its children and triggers takes longer than the write timeout. Delete its children in"
+                            + " parts and then the row, or raise corrosion.store.write-timeout"
+                    : String.valueOf(cause == null ? failure : cause.getMessage());
+            pace.failed(ids.get(0), reason, batch.took(), context.loop().now());
+            reportFailedRows(table);
+        }
+        return true;
+    }
+
+    private void reportFailedRows(ExpiringTable table) {
+        FailedRows key = new FailedRows(table.name());
+        pace(table)
+                .obstacle()
+                .ifPresentOrElse(
+                        reason -> warnings.begin(
+                                key, "some expired rows of the table " + table.name() + " are not deleted: " + reason),
+                        () -> warnings.end(key));
     }
 
     private void report(ExpiringTable table, @Nullable Throwable failure) {

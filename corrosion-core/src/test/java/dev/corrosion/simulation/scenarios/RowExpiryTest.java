@@ -140,6 +140,64 @@ class RowExpiryTest {
         cluster.assertEverywhere("SELECT k FROM t");
     }
 
+    /** The rows without children come first, so that the size of earlier batches says nothing about the next one. */
+    @Tag("long")
+    @ParameterizedTest
+    @CsvSource({"ON DELETE CASCADE, false", "ON DELETE SET NULL, false", "'', true"})
+    void batchesAreSizedByAllRowsThatTheyChange(String action, boolean trigger) {
+        a.seeds = List.of();
+        cluster.start(
+                SCHEMA + "CREATE TABLE child (id INTEGER PRIMARY KEY, parent TEXT REFERENCES t " + action + ");"
+                        + (trigger
+                                ? "CREATE TRIGGER tidy AFTER DELETE ON t BEGIN DELETE FROM child WHERE parent = OLD.k; END;"
+                                : ""),
+                a);
+        insert(a, 300, 0);
+        world.write(a, "INSERT INTO t VALUES ('a', NULL), ('b', NULL), ('c', NULL)");
+        world.write(
+                a,
+                "WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < 6000)"
+                        + " INSERT INTO child SELECT i, char(97 + i % 3) FROM n");
+        cluster.write(a, "UPDATE t SET \"valid until\" = '" + in(1) + "' WHERE \"valid until\" IS NULL");
+        // All are due when the first is deleted.
+        cluster.stop(a);
+        world.run(Duration.ofSeconds(10));
+        a.start();
+        world.run(Duration.ofSeconds(2));
+        world.runUntil(() -> expiredBy(a) == 303, LONG_ENOUGH); // no longer, since the tombstones are evidence
+
+        cluster.assertEverywhere("SELECT k FROM t UNION ALL SELECT id FROM child WHERE parent NOT NULL");
+        assertThat(expiredBy(a)).isEqualTo(303);
+        cluster.assertEverywhere(
+                "SELECT DISTINCT count(DISTINCT pk) < 5000 FROM corrosion_changes WHERE \"table\" = 'child'"
+                        + " AND (cl = 2 OR col_version > 1) GROUP BY db_version",
+                "[1]");
+        assertThat(a.process().node().status().counters().getOrDefault("corrosion.writes.failed", 0L))
+                .isZero();
+    }
+
+    @Test
+    void rowThatCannotBeDeletedIsReportedAndKeepsNoOtherRow() {
+        a.seeds = List.of();
+        cluster.start(SCHEMA + """
+                CREATE TABLE holds (k TEXT PRIMARY KEY);
+                CREATE TRIGGER hold BEFORE DELETE ON t WHEN OLD.k IN (SELECT k FROM holds)
+                BEGIN SELECT RAISE(ABORT, 'it is on hold'); END;""", a);
+        world.write(a, "INSERT INTO holds VALUES ('held')");
+        insert(a, 20, 0);
+        put(a, "held", 1);
+        insert(a, 30, 2);
+        world.run(Duration.ofSeconds(40));
+
+        cluster.assertEverywhere("SELECT k FROM t", "[held]");
+        assertThat(warnings(a)).singleElement().asString().contains("table t are not deleted", "it is on hold");
+
+        world.write(a, "DELETE FROM holds");
+        world.run(LONG_ENOUGH);
+        cluster.assertEverywhere("SELECT k FROM t");
+        assertThat(warnings(a)).isEmpty();
+    }
+
     private void insert(Machine machine, int rows, int seconds) {
         world.write(
                 machine,
