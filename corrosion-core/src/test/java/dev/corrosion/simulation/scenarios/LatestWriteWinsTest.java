@@ -276,7 +276,8 @@ class LatestWriteWinsTest {
             wrong.process().adjustClock();
             large.run(Duration.ofSeconds(15));
             assertThat(large.running())
-                    .flatMap(run -> run.node().status().warnings()).isEmpty();
+                    .flatMap(run -> run.node().status().warnings())
+                    .isEmpty();
         } finally {
             large.close();
         }
