@@ -82,14 +82,8 @@ public record Feature(int number) {
     /** Adds to the exchange of table declarations what is needed to refuse a schema that contradicts the cluster. */
     public static final Feature ADMISSION = new Feature(19);
 
-    /** Says that a node merges no pushed changes of a member that was down, until that member has asked for changes again. */
-    public static final Feature SUSPENDED_ADMISSION = new Feature(20);
-
-    /** Says that a node finds times in their sortable forms, so that the others may write these. */
-    public static final Feature SORTABLE_TIMES = new Feature(21);
-
     /** Features that this release supports. */
-    public static final Set<Feature> SUPPORTED = upTo(SORTABLE_TIMES);
+    public static final Set<Feature> SUPPORTED = upTo(21);
 
     /** Highest feature number. */
     public static final int MAX_NUMBER = 0xFFFF;
@@ -100,7 +94,7 @@ public record Feature(int number) {
         }
     }
 
-    static Set<Feature> upTo(Feature last) {
-        return IntStream.rangeClosed(1, last.number).mapToObj(Feature::new).collect(Collectors.toUnmodifiableSet());
+    static Set<Feature> upTo(int last) {
+        return IntStream.rangeClosed(1, last).mapToObj(Feature::new).collect(Collectors.toUnmodifiableSet());
     }
 }

@@ -21,7 +21,7 @@ public record Software(@Nullable String version, Set<Feature> features) {
     public static final int MAX_VERSION_BYTES = 64;
 
     /** The oldest release that a peer may run. A node refuses a peer that lacks one of its features. */
-    public static final Software OLDEST = new Software("3269f15c", Feature.upTo(Feature.UNRELATED_VERSIONS));
+    public static final Software OLDEST = new Software("ea968285", Feature.upTo(21));
 
     private static final int MAX_FEATURES = 0xFF;
 

@@ -136,7 +136,6 @@ final class CorrosionNode implements SupervisedNode {
                 seeds,
                 state.runs(),
                 state.joining(),
-                state.times(),
                 () -> subscriptions.changed(Set.of(MemberStore.TABLE)));
         HorizonAlignment horizons = new HorizonAlignment(context, membership, state.tombstones());
         this.replication = new Replication(

@@ -2,7 +2,6 @@ package dev.corrosion.node;
 
 import dev.corrosion.ActorId;
 import dev.corrosion.Member;
-import dev.corrosion.feature.Feature;
 import dev.corrosion.internal.LogContext;
 import dev.corrosion.internal.QueuedLog;
 import dev.corrosion.ledger.ActorVersions;
@@ -157,13 +156,11 @@ final class HandOver {
                     run.schedule.finished(id);
                 }
             }
-            // A peer without STAYING gives up on a member that stops, so it is told once this node has its versions.
-            boolean keepsItAsking = run != null && run.stays() && request.fetch() && !from.understands(Feature.STAYING);
             HandOverReply reply = new HandOverReply(
-                    run != null && !keepsItAsking,
+                    run != null,
                     sync.isFetchingFrom(id),
                     run == null ? finishing.getAsBoolean() : run.needs(id));
-            if (request.fetch() && !reply.fetching() && (!reply.stopping() || from.understands(Feature.STAYING))) {
+            if (request.fetch() && !reply.fetching()) {
                 sync.fetchNow(id);
             }
             responder.sendLast(Wire.encode(reply, from.software()));
@@ -433,10 +430,7 @@ final class HandOver {
         /** Completes with whether the member has not begun its own hand-over, and all versions are safe. */
         private CompletableFuture<Boolean> confirm(MemberRecord member, PeerVersions theirs, HandOverReply reply) {
             ActorId id = member.id();
-            boolean cannotStay = !theirs.peer().understands(Feature.STAYING);
-            // A peer without STAYING that stops either asks this node to fetch, or leaves.
-            boolean unfinished =
-                    (reply.unfinished() || (cannotStay && reply.stopping())) && !finishedMembers.contains(id);
+            boolean unfinished = reply.unfinished() && !finishedMembers.contains(id);
             schedule.answered(
                     id,
                     missing(theirs),
@@ -445,7 +439,7 @@ final class HandOver {
                 stoppingMembers.add(id);
             }
             if (reply.stopping()) {
-                if (hasAll(theirs) || cannotStay || !member.canWrite()) {
+                if (hasAll(theirs) || !member.canWrite()) {
                     schedule.served(id);
                 }
                 return CompletableFuture.completedFuture(false);

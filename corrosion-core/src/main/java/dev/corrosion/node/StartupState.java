@@ -14,7 +14,6 @@ import dev.corrosion.node.damage.DamageWatch;
 import dev.corrosion.node.damage.Healing;
 import dev.corrosion.node.damage.StartCheck;
 import dev.corrosion.node.members.MemberStore;
-import dev.corrosion.node.members.TimeFormGate;
 import dev.corrosion.node.replication.Applier;
 import dev.corrosion.node.runtime.MemberView;
 import dev.corrosion.node.runtime.NodeContext;
@@ -59,8 +58,7 @@ record StartupState(
         boolean healing,
         Optional<String> damage,
         boolean lostWrites,
-        Optional<Admission> undecided,
-        TimeFormGate times) {
+        Optional<Admission> undecided) {
 
     private static final NodeLog log = new NodeLog(StartupState.class);
 
@@ -147,8 +145,7 @@ record StartupState(
                 healing,
                 check.damage(),
                 check.hasLostWrites(),
-                undecided,
-                TimeFormGate.load(connection, replica.own().id()));
+                undecided);
     }
 
     /** Records which database this is, so that a backup of it is not restored into another one. */

@@ -27,7 +27,7 @@ class SoftwareTest {
 
     @Test
     void needsEachFeatureOfTheOldestRelease() {
-        assertThat(Software.OLDEST.features()).hasSize(16);
+        assertThat(Software.OLDEST.features()).hasSize(21);
         assertThat(List.of(Software.OLDEST, Software.current())).noneMatch(Software::isTooOld);
         for (Feature lacked : Software.OLDEST.features()) {
             Set<Feature> features = new HashSet<>(Feature.SUPPORTED);

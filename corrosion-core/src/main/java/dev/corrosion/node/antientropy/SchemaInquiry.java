@@ -1,7 +1,6 @@
 package dev.corrosion.node.antientropy;
 
 import dev.corrosion.SchemaException;
-import dev.corrosion.feature.Feature;
 import dev.corrosion.node.runtime.Host;
 import dev.corrosion.node.security.WriteGuard;
 import dev.corrosion.schema.Admission;
@@ -51,16 +50,14 @@ public final class SchemaInquiry {
         ClusterTables told = stored.plus(survey.answers().stream()
                 .flatMap(answer -> answer.tables().declarations().stream())
                 .toList());
-        boolean needsAll = !isAdmitted(admission, told, survey);
-        if (needsAll || !isAdmitted(admission, stored.plus(survey.accepted()), survey)) {
+        if (!isAdmitted(admission, told, survey) || !isAdmitted(admission, stored.plus(survey.accepted()), survey)) {
             List<InetSocketAddress> all = new ArrayList<>(addresses);
             survey.answers().forEach(one -> all.addAll(one.tables().joining().members()));
             host.await(survey.ask(all, () -> isAdmitted(admission, told, survey)), TableSurvey.PATIENCE);
             require(admission, stored.plus(survey.accepted()), survey.running());
         }
         return survey.answers().stream()
-                .anyMatch(one -> !one.tables().joining().isNew()
-                        && (!needsAll || one.from().understands(Feature.ADMISSION)));
+                .anyMatch(one -> !one.tables().joining().isNew());
     }
 
     /**

@@ -78,7 +78,6 @@ public final class Membership implements MemberView {
     private final MembershipInbox inbox;
     private final ConnectivityWarnings connectivity;
     private final RateLimitedLog lines;
-    private final TimeFormGate times;
 
     /** Members shown by {@link #members} and {@link #published}, updated with each effect of the state machine. */
     private final MemberList shown = new MemberList();
@@ -103,9 +102,7 @@ public final class Membership implements MemberView {
             SeedResolver seeds,
             List<MemberRecord> remembered,
             boolean isNew,
-            TimeFormGate times,
             Runnable stored) {
-        this.times = times;
         this.loop = context.loop();
         this.transport = context.transport();
         this.journal = new MemberStoreWriter(loop, context.database(), context.self(), stored, this::healthMultiplier);
@@ -403,7 +400,6 @@ public final class Membership implements MemberView {
 
     /** Stores the software versions in a message: that of the peer, and those of other members. */
     private void updateSoftware(Peer from, Message message) {
-        stale |= times.heard(from);
         setSoftware(SenderCheck.sender(message), from.software().version());
         if (message instanceof PushPull view) {
             learnSoftware(view.members().stream(), view.software());
@@ -579,7 +575,6 @@ public final class Membership implements MemberView {
         }
         members = shown.records();
         view = shown.members();
-        times.update(view);
         if (reconnected
                 || untold.stream().anyMatch(change -> NeighbourLinks.isAffectedBy(change.before(), change.after()))) {
             links.update(self, members, swim.neighbours(), swim.deferred());

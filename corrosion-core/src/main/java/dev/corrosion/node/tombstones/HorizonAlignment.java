@@ -5,7 +5,6 @@ import dev.corrosion.crdt.replica.OwnActor;
 import dev.corrosion.crdt.replica.Replica;
 import dev.corrosion.crdt.replica.Tombstones;
 import dev.corrosion.crdt.replica.Tombstones.Epoch;
-import dev.corrosion.feature.Feature;
 import dev.corrosion.internal.QueuedLog;
 import dev.corrosion.ledger.ActorVersions;
 import dev.corrosion.ledger.Horizon;
@@ -339,7 +338,7 @@ public final class HorizonAlignment {
 
     /** Records that a peer has asked. */
     public void met(Peer peer) {
-        rule.metSuspending(peer.actorId(), peer.understands(Feature.SUSPENDED_ADMISSION));
+        rule.met(peer.actorId());
     }
 
     /** Returns the epoch that a new node continues; null if there is none. */

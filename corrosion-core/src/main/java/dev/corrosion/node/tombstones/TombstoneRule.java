@@ -46,8 +46,8 @@ final class TombstoneRule {
     /** Peers that have asked under the present horizon. */
     private final Set<ActorId> aligned = new HashSet<>();
 
-    /** Members that have asked in this run, and whether each suspends the admission of a member that is down. */
-    private final Map<ActorId, Boolean> met = new HashMap<>();
+    /** Members that have asked in this run. Their questions count only for the present epoch. */
+    private final Set<ActorId> met = new HashSet<>();
 
     private volatile Horizon horizon;
     private volatile boolean hasMetAnybody;
@@ -173,7 +173,7 @@ final class TombstoneRule {
     synchronized void replaced(Horizon now, TombstoneEpoch begun) {
         horizon = now;
         epoch = begun;
-        forgetQuestions();
+        met.clear();
         aligned.clear();
         admitted.clear();
         behind.clear();
@@ -203,19 +203,19 @@ final class TombstoneRule {
      * @param memberMillis time after which a member that is down is forgotten
      */
     synchronized MemberPresence awaited(MemberPresence known, long nowMillis, long runMillis, long memberMillis) {
-        met.keySet().retainAll(known.counted());
+        met.retainAll(known.counted());
         long margin = memberMillis / MARGINS_PER_RETENTION;
-        if (nowMillis - epoch.startedAt() - margin < memberMillis || runMillis < margin || met.containsValue(false)) {
+        if (nowMillis - epoch.startedAt() - margin < memberMillis || runMillis < margin) {
             return known;
         }
         Set<ActorId> counted = new LinkedHashSet<>(known.counted());
-        counted.removeIf(member -> !known.present().contains(member) && !met.containsKey(member));
+        counted.removeIf(member -> !known.present().contains(member) && !met.contains(member));
         return new MemberPresence(counted, known.present(), known.current());
     }
 
-    /** Records whether a peer that has asked suspends the admission of a member that is down. Otherwise it would merge its pushes. */
-    synchronized void metSuspending(ActorId peer, boolean suspends) {
-        met.put(peer, suspends);
+    /** Records that a peer has asked. */
+    synchronized void met(ActorId peer) {
+        met.add(peer);
     }
 
     /** Returns the point up to which all members have received everything, if the epoch is complete; otherwise null. */
@@ -281,7 +281,7 @@ final class TombstoneRule {
             return null;
         }
         if (theirs == null || theirs.startedAt() > nowMillis) {
-            forgetQuestions();
+            met.clear();
             return begin(here, nowMillis);
         }
         if (!theirs.isHeld(here)) {
@@ -289,13 +289,8 @@ final class TombstoneRule {
         }
         offered = null;
         epoch = theirs;
-        forgetQuestions();
+        met.clear();
         return epoch;
-    }
-
-    /** What members have shown so far counted for an epoch that is dropped. Members that do not suspend stay known. */
-    private void forgetQuestions() {
-        met.values().removeIf(suspends -> suspends);
     }
 
     private boolean isOfNewNode(TombstoneEpoch known) {

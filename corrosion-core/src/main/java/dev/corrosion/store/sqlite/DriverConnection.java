@@ -63,7 +63,7 @@ final class DriverConnection extends JDBC4Connection implements PlainSql.Prepare
             Letters.install(this);
             DecimalFunctions.install(this);
             Routine.install(this);
-            TimeRoutines.install(this, PREFIX + database);
+            TimeRoutines.install(this);
         } catch (SQLException e) {
             super.close();
             throw e;

@@ -31,7 +31,7 @@ class TombstoneRuleTest {
     }
 
     private void askWithoutThePoint() {
-        rule.metSuspending(MEMBER, true);
+        rule.met(MEMBER);
         rule.asked(MEMBER, Map.of(SELF, new ActorVersions(4, RangeSet.EMPTY)), HORIZON, HERE, ALIVE);
     }
 

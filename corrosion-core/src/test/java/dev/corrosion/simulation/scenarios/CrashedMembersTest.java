@@ -106,20 +106,6 @@ class CrashedMembersTest {
         }
     }
 
-    /** Such a node would merge what the member pushes when it returns. */
-    @Test
-    void waitsWhileAnEarlierReleaseIsAMember(@TempDir Path directory) {
-        try (ScriptedCluster cluster = new ScriptedCluster(directory)) {
-            Set<Feature> features = new HashSet<>(Feature.SUPPORTED);
-            features.remove(Feature.SUSPENDED_ADMISSION);
-            cluster.b.software = new Software("0.1", features);
-            Machine added = loseLaggingMember(cluster);
-            assertThat(cluster.tombstones(added)).isOne();
-
-            returnWithUpdates(cluster);
-        }
-    }
-
     /** Returns a new node, which has learned that c is down. That member is alive for long without applying a deletion. */
     private static Machine loseLaggingMember(ScriptedCluster cluster) {
         World world = cluster.world;

@@ -150,17 +150,6 @@ class HandOverTest {
     }
 
     @Test
-    void handsOverToTheOldestRelease() {
-        a.software = Software.OLDEST;
-        cluster.start(SCHEMA, a, job);
-        world.write(job, LARGE, SMALL);
-
-        assertThat(stop(job)).containsOnly(HANDED_OVER);
-
-        cluster.assertEverywhere(COUNT, "[501]");
-    }
-
-    @Test
     void givesUpIfTheDiskOfTheOnlyMemberIsFull() {
         cluster.start(SCHEMA, a, job);
         a.diskFull = true;
@@ -223,12 +212,8 @@ class HandOverTest {
         cluster.assertEverywhere(COUNT, "[501]");
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void staysWhileAMemberHandsOver(boolean ofOldestRelease) {
-        if (ofOldestRelease) {
-            job.software = Software.OLDEST;
-        }
+    @Test
+    void staysWhileAMemberHandsOver() {
         cluster.start(SCHEMA, a, job);
         a.process().occupyWriter(Duration.ofSeconds(8));
         world.write(job, LARGE);

@@ -28,37 +28,23 @@ class TimeFormsClusterTest {
             "CREATE TABLE t (at TEXT PRIMARY KEY, n INTEGER, created TEXT DEFAULT CURRENT_TIMESTAMP, day DATE, ends DATE)";
 
     @Test
-    void writesSortableFormsOnceNoMemberIsOfAnEarlierRelease(@TempDir Path directory) {
+    void writesSortableFormsWhileAMemberOfAnotherReleaseIsCutOff(@TempDir Path directory) {
         try (ScriptedCluster cluster = new ScriptedCluster(directory)) {
-            Set<Feature> features = new HashSet<>(Feature.SUPPORTED);
-            features.remove(Feature.SORTABLE_TIMES);
             cluster.world.membership = MembershipOptions.builder().build(); // which remembers a member for long
-            Software today = cluster.c.software;
-            cluster.c.software = new Software("0.1", features);
+            cluster.c.software = new Software("next", Feature.SUPPORTED);
             cluster.start(SCHEMA, cluster.a, cluster.b, cluster.c);
-            upsert(cluster, cluster.a, 1);
+            cluster.world.run(Duration.ofSeconds(10));
 
-            // The old member may be writing on the other side, also while this node restarts.
-            cluster.world.cutOff(cluster.c);
-            cluster.world.run(Duration.ofSeconds(40));
+            cluster.world.cutOff(cluster.b);
             cluster.start(SCHEMA, cluster.b);
             cluster.world.run(Duration.ofSeconds(10));
-            upsert(cluster, cluster.b, 2);
-
-            cluster.healAndAgree();
-            cluster.c.software = today;
-            cluster.start(SCHEMA, cluster.c);
-            cluster.world.run(Duration.ofSeconds(10));
             upsert(cluster, cluster.a, 1);
-            upsert(cluster, cluster.b, 3);
-            upsert(cluster, cluster.c, 4);
+            upsert(cluster, cluster.b, 1);
+            cluster.healAndAgree();
 
             cluster.assertEverywhere(
                     "SELECT at, n, length(created), day, ends FROM t",
-                    "[1970-01-01T00:00:01Z, 2, 19, 1970-01-01T01:00, +999999999-12-31]",
-                    "[1970-01-01T00:00:02Z, 1, 19, 1970-01-01T01:00, +999999999-12-31]",
-                    "[1970-01-01T00:00:03.000000000Z, 1, 30, 1970-01-01, Y0999999999-12-31]",
-                    "[1970-01-01T00:00:04.000000000Z, 1, 30, 1970-01-01, Y0999999999-12-31]");
+                    "[1970-01-01T00:00:01.000000000Z, 1, 30, 1970-01-01, Y0999999999-12-31]");
         }
     }
 

@@ -172,7 +172,7 @@ class RefusalTest {
     @ValueSource(booleans = {true, false})
     void refusesNodeThatIsTooOldWhicheverConnects(boolean oldConnects) {
         Set<Feature> features = new HashSet<>(Software.OLDEST.features());
-        features.remove(Feature.UNRELATED_VERSIONS);
+        features.remove(new Feature(21));
         try (TestNode old = TestNode.open(options -> options.withSoftware(new Software("0.0.1", features)));
                 TestNode node = TestNode.open()) {
             (oldConnects ? old : node)
@@ -182,8 +182,8 @@ class RefusalTest {
                     && !node.listener().refusals.isEmpty());
             assertThat(List.of(old, node))
                     .allSatisfy(side -> assertThat(side.listener().refusals.get(0))
-                            .contains(":" + old.address().getPort() + " runs a release of Corrosion before 3269f15c")
-                            .contains("Upgrade that node to 3269f15c first, or stop the whole cluster")
+                            .contains(":" + old.address().getPort() + " runs a release of Corrosion before ea968285")
+                            .contains("Upgrade that node to ea968285 first, or stop the whole cluster")
                             .endsWith("upgrading.md)"));
             assertThat(node.listener().frames).isEmpty();
             assertThat(node.transport().hasLink(old.address())).isFalse();

@@ -263,11 +263,11 @@ final class ValueTranslator<T extends JdbcOperation> extends QueryTranslator<T> 
                         .toList();
     }
 
-    /** A calculated time goes to the node in its old form, which it stores while a member is of an earlier release. */
+    /** A calculated time is marked as written, so that the node looks for its key in all forms. */
     private static Expression stored(Expression value, ColumnReference column) {
         Expression converted = converted(value, column);
         return isCalculated(converted, column)
-                ? Sql.of("corrosion_time(time_in_other_form(sortable_time(?1)))", converted)
+                ? Sql.of("corrosion_time(?1)", converted)
                 : converted;
     }
 }

@@ -447,27 +447,18 @@ public final class CorrosionClient implements Corrosion, NodeInternals.Provider 
         return delivery.latest(stream(new Operation.States(), SyncState.class));
     }
 
-    private static boolean isUnsupported(Throwable failure) {
-        return String.valueOf(failure.getMessage()).contains("does not support the operation");
-    }
-
     /** Returns the ports of lost nodes of which the agent knows that they have refused a connection. */
     @Internal
     public Operation.PortList refusedPorts() {
         return link.isUnused()
                 ? Operation.PortList.NONE
-                : get(refusedPortsOfAgent().next());
+                : one(new Operation.RefusedPorts(), Operation.PortList.class);
     }
 
-    /** Emits {@link #refusedPorts} now and after each change. Asks again on each connection, since the agent may have been updated. */
+    /** Emits {@link #refusedPorts} now and after each change. */
     @Internal
     public Flux<Operation.PortList> liveRefusedPorts() {
-        return delivery.latest(link.connections().switchMap(open -> refusedPortsOfAgent()));
-    }
-
-    private Flux<Operation.PortList> refusedPortsOfAgent() {
-        return stream(new Operation.RefusedPorts(), Operation.PortList.class)
-                .onErrorReturn(CorrosionClient::isUnsupported, Operation.PortList.NONE);
+        return delivery.latest(stream(new Operation.RefusedPorts(), Operation.PortList.class));
     }
 
     @Override

@@ -14,7 +14,7 @@ import reactor.core.publisher.Flux;
 
 /**
  * Rows of the view {@code corrosion_members}, which includes the node itself. A node has them in memory, so they stay current while
- * the view cannot be written. Clients and agents of release 3269f15c know these queries by their SQL, which must not change.
+ * the view cannot be written. Clients and agents know these queries by their SQL, which must not change.
  */
 public enum MemberQuery {
     DETAILS("SELECT id, state, started_at, since, name, region, host, port FROM corrosion_members"),

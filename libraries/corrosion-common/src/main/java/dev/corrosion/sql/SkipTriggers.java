@@ -7,7 +7,7 @@ import dev.corrosion.Statement;
  * of the triggers that a schema declares on tables, and their values are not rounded. Their changes are recorded, replicated and seen by subscribers like any others.
  *
  * <p>It is a fixed text and no SQL function, so that it cannot be part of another statement, where the checks of access would miss it.
- * SQLite never sees it. Clients and agents of release 3269f15c know it by this text.
+ * SQLite never sees it. Clients and agents know it by this text, which must not change.
  */
 public final class SkipTriggers {
 

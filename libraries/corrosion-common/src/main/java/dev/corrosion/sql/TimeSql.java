@@ -17,15 +17,15 @@ import java.util.regex.Pattern;
  * SQL that compares times in any stored form by their values. It uses only SQLite's own functions, so an agent of any release runs
  * it. Operands are repeated, so their parameters must have numbers.
  *
- * <p>What only a node can decide is a {@code coalesce} whose last argument is a mark. As it stands it gives its first argument,
- * which is right for an earlier release. The node's rewriter replaces it.
+ * <p>What only a node can decide is a {@code coalesce} whose last argument is a mark. The node's rewriter replaces it.
+ * Clients send the marks to agents, and durable subscriptions store them, so they must not change.
  */
 public final class TimeSql {
 
     /** Format for {@code strftime} that gives the form of an instant. */
     public static final String INSTANT_FORMAT = "'%Y-%m-%dT%H:%M:%f000000Z'";
 
-    /** Marks the old form of a time, which becomes that of an existing key, or else the one that the cluster writes. */
+    /** Marks the old form of a time, which becomes that of an existing key, or else the sortable one. */
     public static final String WRITTEN = "'corrosion:time'";
 
     /** Like {@link #WRITTEN}, for a time with an offset whose text is that of an instant. Old keys may have other offsets. */

@@ -2,7 +2,7 @@ package dev.corrosion.sql;
 
 /**
  * Marks a statement of {@code Corrosion.write} that no foreign key refuses. Actions such as ON DELETE CASCADE still run. The mark is
- * a comment, so that an agent of release 3269f15c runs the statement too.
+ * a comment. Clients and agents know it by its text, which must not change.
  */
 public final class UncheckedWrites {
 

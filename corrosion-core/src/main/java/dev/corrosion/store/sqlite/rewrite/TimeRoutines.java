@@ -9,8 +9,6 @@ import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.LocalDateTime;
 import java.util.List;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.UnaryOperator;
 import org.sqlite.Function;
 
@@ -18,12 +16,12 @@ import org.sqlite.Function;
 public final class TimeRoutines {
 
     /**
-     * Returns the form that the cluster writes: the argument while a member is of an earlier release, and else its sortable form.
-     * With a second argument, the sortable form is that of the second.
+     * Returns the sortable form of a time that is written. With a second argument, the sortable form is that of the second. Stored
+     * triggers call both.
      */
     static final String WRITTEN = "corrosion_time";
 
-    /** Returns the day of a time, as {@link #LOCAL} has it. An earlier release would write another key, so nothing is cut while it is a member. */
+    /** Returns the day of a time, as {@link #LOCAL} has it. */
     static final String WRITTEN_DAY = "corrosion_day";
 
     /** Returns the sortable form. Users convert a column with it. */
@@ -50,23 +48,11 @@ public final class TimeRoutines {
     /** What follows the day in the sortable form of midnight. */
     private static final String MIDNIGHT = TimeForms.ZEROS.substring(TimeForms.ZEROS.indexOf('T'));
 
-    /** The URLs of nodes that have a member of an earlier release. Connections are opened before the members are known. */
-    private static final Set<String> HELD_BACK = ConcurrentHashMap.newKeySet();
-
     private TimeRoutines() {}
 
-    /** Sets whether the database with this JDBC URL gets the sortable forms. Any thread. */
-    public static void writeSortable(String url, boolean sortable) {
-        if (sortable) {
-            HELD_BACK.remove(url);
-        } else {
-            HELD_BACK.add(url);
-        }
-    }
-
-    public static void install(Connection connection, String url) throws SQLException {
-        create(connection, WRITTEN, text -> HELD_BACK.contains(url) ? text : TimeForms.converted(text));
-        Function.create(connection, WRITTEN, new Either(url), 2, Function.FLAG_DETERMINISTIC);
+    public static void install(Connection connection) throws SQLException {
+        create(connection, WRITTEN, TimeForms::converted);
+        Function.create(connection, WRITTEN, new OfSecond(), 2, Function.FLAG_DETERMINISTIC);
         create(connection, SORTABLE, TimeForms::converted);
         create(connection, INSTANT, text -> {
             String form = dateTime(text);
@@ -79,7 +65,7 @@ public final class TimeRoutines {
                     ? TimeForms.sortable(StoredTimes.zoned(local))
                     : form;
         });
-        create(connection, WRITTEN_DAY, text -> HELD_BACK.contains(url) ? text : day(text));
+        create(connection, WRITTEN_DAY, TimeRoutines::day);
         create(connection, OTHER, TimeRoutines::other);
         create(connection, FORMS, text -> {
             Object time = TimeForms.parse(text);
@@ -144,20 +130,14 @@ public final class TimeRoutines {
         }
     }
 
-    private static final class Either extends Function {
-        private final String url;
-
-        Either(String url) {
-            this.url = url;
-        }
+    private static final class OfSecond extends Function {
 
         @Override
         protected void xFunc() throws SQLException {
-            boolean old = HELD_BACK.contains(url);
-            String text = value_text(old ? 0 : 1);
+            String text = value_text(1);
             // A text with a space and no zone may be in UTC or local, so what is calculated from it keeps that form.
-            boolean kept = old || (text != null && text.indexOf(' ') >= 0 && !text.endsWith("Z"));
-            result(kept || text == null ? text : TimeForms.converted(text.replace(' ', 'T')));
+            boolean kept = text == null || (text.indexOf(' ') >= 0 && !text.endsWith("Z"));
+            result(kept ? text : TimeForms.converted(text.replace(' ', 'T')));
         }
     }
 }

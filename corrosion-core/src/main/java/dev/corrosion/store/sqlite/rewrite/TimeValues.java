@@ -217,7 +217,7 @@ final class TimeValues {
 
     /** It is no time itself, but its times may reach a key. */
     private void writtenJson(int first, String old, String sortable) {
-        String json = "iif(" + TimeRoutines.WRITTEN + "('00:00') = '00:00', " + old + ", " + sortable + ")";
+        String json = "coalesce(" + sortable + ", " + old + ")"; // both parameters are bound
         sql.replace(first, sql.at - 1, json);
         written.add(new Time(first, sql.at - 1, Kind.WRITTEN, json));
     }

@@ -29,7 +29,7 @@ class WritesTest {
     void open() throws SQLException {
         database = DriverManager.getConnection("jdbc:sqlite::memory:");
         new SqlFunctions().install(database);
-        TimeRoutines.install(database, "");
+        TimeRoutines.install(database);
         try (Statement statement = database.createStatement()) {
             statement.execute(
                     "CREATE TABLE notes (id TEXT PRIMARY KEY, size INTEGER DEFAULT 7, at TIMESTAMP, active BOOLEAN)");

@@ -17,7 +17,6 @@ import org.jspecify.annotations.Nullable;
  * @param statement index of the failed statement of a transaction; -1 if there is none
  * @param sqlMessage message of the database; null if the error is not from there
  * @param sqlCode extended result code of SQLite
- * @param code null from agents of release 3269f15c
  */
 public record Failure(
         Kind kind,
@@ -25,7 +24,7 @@ public record Failure(
         int statement,
         @Nullable String sqlMessage,
         int sqlCode,
-        @Nullable Code code) {
+        Code code) {
 
     /** Kind of an error. */
     public enum Kind {
@@ -41,7 +40,7 @@ public record Failure(
         OTHER
     }
 
-    /** What sets an error apart within its kind. Clients of release 3269f15c skip it, but fail on a kind that they do not know. */
+    /** What sets an error apart within its kind. */
     public enum Code {
         NONE,
         LACKS_SCOPE_READ
@@ -81,11 +80,7 @@ public record Failure(
             case LAG -> new SubscriptionLagException(message);
             case LOST -> new SubscriptionLostException(message);
             case OTHER ->
-                lacksScopeRead() ? new LacksScopeReadException(message) : new CorrosionException(message, cause);
+                code == Code.LACKS_SCOPE_READ ? new LacksScopeReadException(message) : new CorrosionException(message, cause);
         };
-    }
-
-    private boolean lacksScopeRead() {
-        return code == null ? message.contains(" lacks the scope read") : code == Code.LACKS_SCOPE_READ;
     }
 }

@@ -94,7 +94,7 @@ public sealed interface Operation {
     /** Endless. */
     record States() implements Operation {}
 
-    /** Endless; each result is complete. Agents of release 3269f15c do not support it. */
+    /** Endless; each result is complete. */
     record RefusedPorts() implements Operation {}
 
     /** Status of the agent's node. */

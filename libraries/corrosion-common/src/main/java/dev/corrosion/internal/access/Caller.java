@@ -16,7 +16,6 @@ public record Caller(String name, Set<Scope> scopes, Set<String> tables) {
 
     private static final String ALL = "*";
 
-    /** The command line of release 3269f15c recognizes a token that may not read by this text. */
     static final String LACKS_SCOPE = " lacks the scope ";
 
     /** Client with all permissions, for requests that need no token. */
