@@ -94,7 +94,7 @@ def ecs(folder):
     page = Page("ecs")
     namespace, secret = page.find(r"create-private-dns-namespace --name (\S+)"), page.secret()
     ttl, negative_ttl = int(page.find(r"Type=A,TTL=(\d+)")), int(page.find(r"SOA=\{TTL=(\d+)"))
-    strict = json.loads(page.block('FAILONTIMEOUT", "value": "true"'))
+    patient = {"name": "CORROSION_READINESS_FAILONTIMEOUT", "value": "false"}
     registration_seconds = 10
 
     def lookup(name):
@@ -119,14 +119,14 @@ def ecs(folder):
     await_health([start(name) for name in APPLICATIONS])
     works(page, "all start at once", store=True)
 
-    cut_off, waiting = start("orders", strict, firewall=True), start("stock", firewall=True)
+    cut_off, waiting = start("orders", firewall=True), start("stock", patient, firewall=True)
     Application.running.remove(cut_off)  # these are never listed, since their services have healthy tasks
     Application.running.remove(waiting)
     with callers(page, running("gateway")[0]):
-        await_health([start("stock", strict)])
+        await_health([start("stock")])
         works(page, "stock is scaled up")
         old = list(Application.running)
-        await_health([start(task.service, strict) for task in old])
+        await_health([start(task.service) for task in old])
         remove(task for task in old if task.service != "gateway")
     with callers(page, running("gateway")[-1]):
         remove(running("gateway")[:1])
@@ -141,7 +141,7 @@ def ecs(folder):
     print("without fail-on-timeout, such a task with tables stays unhealthy")
 
     remove(Application.running)
-    await_health([start(name, strict) for name in APPLICATIONS])
+    await_health([start(name) for name in APPLICATIONS])
     works(page, "all stop, and start at once while DNS still lists the former tasks", store=True)
 
 
@@ -154,7 +154,6 @@ def vms(folder):
         findings = run("systemd-analyze", "verify", folder / "shop@.service", stderr=subprocess.STDOUT)
         assert "shop@" not in findings, findings
     shared = page.block("CORROSION_CLUSTER_BOOTSTRAP=").replace("random-key:REPLACE", page.secret())
-    strict = page.block("FAILONTIMEOUT=true")
     names = re.search("BOOTSTRAP=(.*)", shared)[1].split(",")
     machines = {name: Host(name.split(".")[0], next(ADDRESSES)) for name in names}
     serve_dns(lambda name: [machines[name].address] if name in machines else [], ttl=300)
@@ -171,18 +170,20 @@ def vms(folder):
         return Application(folder, name, machine, shlex.split(service["ExecStart"]), environment, health_check, int(service["TimeoutStopSec"]), state)
 
     places = [(name, machines[page.find(rf"enable --now shop@{name} +# on (\S+)")]) for name in APPLICATIONS]
-    await_health([start(*place) for place in places])
-    works(page, "all start at once", store=True)
+    first = start(*places[0])
+    wait("the first node has outlasted its timeout", lambda: "stays unready" in first.text())
+    await_health([first, *(start(*place) for place in places[1:])])
+    works(page, "one starts long before the others", store=True)
 
     with callers(page, running("gateway")[0]):
-        await_health([start("stock", places[1][1], strict + page.block("CORROSION_CLUSTER_PORT="))])
+        await_health([start("stock", places[1][1], page.block("CORROSION_CLUSTER_PORT="))])
         works(page, "a machine gets a second application")
         stop(running("stock")[:1])
-        await_health([start(*places[2], strict)])
+        await_health([start(*places[2])])
         works(page, "an application restarts")
 
     stop(Application.running)
-    await_health([start(*place, strict) for place in places])
+    await_health([start(*place) for place in places])
     works(page, "all restart")
 
 

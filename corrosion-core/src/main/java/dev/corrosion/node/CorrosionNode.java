@@ -132,11 +132,7 @@ final class CorrosionNode implements SupervisedNode {
         Bandwidth bandwidth = new Bandwidth(options.maxBytesPerSecond());
         WriteGuard guard = new WriteGuard(context);
         this.membership = new Membership(
-                context,
-                seeds,
-                state.runs(),
-                state.joining(),
-                () -> subscriptions.changed(Set.of(MemberStore.TABLE)));
+                context, seeds, state.runs(), state.joining(), () -> subscriptions.changed(Set.of(MemberStore.TABLE)));
         HorizonAlignment horizons = new HorizonAlignment(context, membership, state.tombstones());
         this.replication = new Replication(
                 context,

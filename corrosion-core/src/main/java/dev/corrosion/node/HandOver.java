@@ -157,9 +157,7 @@ final class HandOver {
                 }
             }
             HandOverReply reply = new HandOverReply(
-                    run != null,
-                    sync.isFetchingFrom(id),
-                    run == null ? finishing.getAsBoolean() : run.needs(id));
+                    run != null, sync.isFetchingFrom(id), run == null ? finishing.getAsBoolean() : run.needs(id));
             if (request.fetch() && !reply.fetching()) {
                 sync.fetchNow(id);
             }

@@ -103,6 +103,16 @@ final class PeerMessageRouter implements TransportListener {
     }
 
     @Override
+    public boolean hasData() {
+        return parts.antiEntropy().progress().hasData();
+    }
+
+    @Override
+    public void onGreetedWithData(Peer peer) {
+        parts.membership().seeds().greetedWithData(peer.actorId(), peer.address());
+    }
+
+    @Override
     public void onShed(InetSocketAddress to) {
         counters.framesShed.increment();
         parts.replication().broadcaster().shed(to);

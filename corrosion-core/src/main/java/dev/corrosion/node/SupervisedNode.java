@@ -94,6 +94,7 @@ interface SupervisedNode extends LocalCorrosion {
                 handOver().mayStopLast(),
                 parts().antiEntropy().progress().isStrict(),
                 parts().membership().isOnlySeed(),
+                parts().antiEntropy().progress().awaitsSeeds(),
                 hasDiskFailure,
                 parts().damage().isDamaged());
     }

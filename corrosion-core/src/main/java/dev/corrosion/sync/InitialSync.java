@@ -22,7 +22,8 @@ import org.jspecify.annotations.Nullable;
  * there is none, new nodes begin a cluster together once all seed nodes are among them, or the timeout is over.
  *
  * <p>A {@linkplain #strict strict} wait accepts only evidence, and its caller tells it the confirmed phases of the peers. No timeout
- * ends it for a new node. Such a node begins a cluster only if it is a seed node, all seed nodes have answered, and no member has data.
+ * ends it for a new node. Such a node begins a cluster only if it is a seed node, all seed nodes have answered, no member has data,
+ * and no node with data has greeted it.
  *
  * <p>With a list of {@link ReadyNodes}, the wait only ends when the node has caught up with a peer in service, or when no node is ready.
  * Otherwise starting nodes that reach only each other would replace the cluster in a rollout.
@@ -113,6 +114,7 @@ public final class InitialSync {
     private boolean mayBegin;
 
     private boolean seedsAnswered;
+    private boolean expectsInvitation;
 
     /** Why a write of a strict wait has failed, until the copy advances again. Small writes may succeed in between. */
     private @Nullable String writeFailure;
@@ -227,6 +229,7 @@ public final class InitialSync {
                 && goals.values().stream().noneMatch(Goal::inService);
         mayBegin = false;
         seedsAnswered = facts.hasAllSeeds() && !facts.seeds().includesSelf();
+        expectsInvitation = facts.seeds().includesSelf() && facts.seeds().expectsInvitation();
         if (lacksReadyNode) {
             refused = facts.ready() == ReadyNodes.REFUSING
                     || (refusedByReadyNode && (facts.ready().isNone() || facts.ready() == ReadyNodes.NONE_UNCONFIRMED));
@@ -357,9 +360,9 @@ public final class InitialSync {
         return strict && waiting && start == Start.JOINING;
     }
 
-    /** Returns whether the node will begin a cluster in a moment, unless a member with data appears. */
-    boolean isAboutToBegin(long now) {
-        return needsEvidence() && mayBegin && !hasListened(now);
+    /** Returns whether the wait is about to end: the node begins a cluster in a moment, or a member with data lets it join. */
+    boolean isAboutToEnd(long now) {
+        return needsEvidence() && (expectsInvitation || (mayBegin && !hasListened(now)));
     }
 
     /** Returns whether only comparisons with further members keep the node from beginning a cluster. */

@@ -285,7 +285,7 @@ public final class SyncStateMachine {
                 taken.reason().get(),
                 initial.isRefused() && taken.to() != Phase.STANDALONE,
                 repair().isPresent(),
-                initial.isFirst() || initial.isAboutToBegin(updatedAt));
+                initial.isFirst() || initial.isAboutToEnd(updatedAt));
     }
 
     private boolean isReceiving() {
@@ -400,6 +400,19 @@ public final class SyncStateMachine {
         return strict ? hasFirstCopy() : confirmation == null;
     }
 
+    /** See {@link dev.corrosion.internal.NodeFacts#awaitsSeeds}. */
+    public boolean awaitsSeeds() {
+        InitialSync deciding = strict ? initial : confirmation;
+        return deciding != null
+                && deciding.phase() == SyncPhase.SEARCHING
+                && facts.sync().seeds().includesSelf()
+                && !facts.sync().refused()
+                && !initial.isRefused()
+                && !initial.lacksReadyNode()
+                && !deciding.isPeerCopying()
+                && canWrite();
+    }
+
     /** See {@link InitialSync#hasMetCluster}. */
     public boolean hasMetCluster() {
         return initial.hasMetCluster();
@@ -416,9 +429,9 @@ public final class SyncStateMachine {
                         .toList();
     }
 
-    /** Returns whether the wait is coming to an end by itself: data arrives, or the node is about to begin a cluster. */
+    /** Returns whether the wait is coming to an end by itself: data arrives, or the node is about to begin or join a cluster. */
     public boolean isAdvancing() {
-        return isReceiving() || initial.isAboutToBegin(updatedAt);
+        return isReceiving() || initial.isAboutToEnd(updatedAt);
     }
 
     /** Returns the number of versions that a joining node still needs; 0 for any other. */

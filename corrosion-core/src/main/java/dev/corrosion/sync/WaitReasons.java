@@ -49,6 +49,13 @@ final class WaitReasons {
         } else if (facts.sync().refused()) {
             return REFUSED;
         }
+        List<String> withData = facts.sync().seeds().withData();
+        if (sync.needsEvidence() && facts.sync().seeds().includesSelf() && !withData.isEmpty()) {
+            return "it waits for the node at " + withData.get(0)
+                    + ", which has data and has reached it. That node lets it"
+                    + " join within about a minute, or at once in a cluster with a corrosion.cluster.id. If that node"
+                    + " is lost for good or belongs to another cluster, restart this one";
+        }
         return missingSeeds(sync, facts).orElseGet(() -> search(sync, facts));
     }
 

@@ -28,6 +28,14 @@ public interface TransportListener {
         return true;
     }
 
+    /** Returns whether this node has the data of its cluster, or is copying it. Its greeting tells that to each node that it reaches. */
+    default boolean hasData() {
+        return false;
+    }
+
+    /** Called when the greeting of a node says that it {@linkplain #hasData has data}. That node may send nothing else. */
+    default void onGreetedWithData(Peer peer) {}
+
     /** Called when one or more frames to a peer were dropped. */
     void onShed(InetSocketAddress to);
 

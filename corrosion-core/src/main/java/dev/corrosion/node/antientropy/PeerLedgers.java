@@ -13,7 +13,6 @@ import dev.corrosion.protocol.sync.SyncHolds;
 import dev.corrosion.protocol.sync.SyncMessage;
 import dev.corrosion.protocol.sync.SyncPhase;
 import dev.corrosion.protocol.sync.SyncRequest;
-import dev.corrosion.transport.Peer;
 import java.net.InetSocketAddress;
 import java.util.Map;
 import java.util.Set;
@@ -40,21 +39,13 @@ public final class PeerLedgers {
 
     /** See {@link LedgerComparison#run}. Fails if another node answers at the address. */
     CompletableFuture<LedgerComparison.Found> compare(ActorId member, InetSocketAddress address, boolean lacking) {
-        return compare(member, address, lacking, peer -> {});
-    }
-
-    private CompletableFuture<LedgerComparison.Found> compare(
-            ActorId member, InetSocketAddress address, boolean lacking, Consumer<Peer> answering) {
         if (context.database().isDamaged()) {
             // A member that saw this ledger and horizon would wait for rows that it never gets.
             return CompletableFuture.failedFuture(new CorrosionException("the database of this node is damaged"));
         }
         Function<SyncMessage, CompletableFuture<Message>> ask =
                 question -> SingleReplyExchange.ask(context.transport(), address, question)
-                        .thenApply(answer -> {
-                            answering.accept(answer.from());
-                            return answer.messageOf(member);
-                        });
+                        .thenApply(answer -> answer.messageOf(member));
         return new LedgerComparison(context.ledger(), horizon, ask).run(lacking).thenApply(found -> {
             replicated.accumulateAndGet(found.ledger().apply(context.self()).prefix(), Math::max);
             return found;
@@ -83,15 +74,14 @@ public final class PeerLedgers {
 
     /** Asks a member which versions it has. */
     public CompletableFuture<PeerVersions> versionsOf(MemberRecord member) {
-        CompletableFuture<Peer> peer = new CompletableFuture<>();
-        return compare(member.id(), member.address(), true, peer::complete)
-                .thenCompose(found -> peer.thenApply(from -> new PeerVersions(from, found.ledger())))
+        return compare(member.id(), member.address(), true)
+                .thenApply(found -> new PeerVersions(found.ledger()))
                 .exceptionallyCompose(failure -> {
                     if (!(failure.getCause() instanceof LedgerComparison.OtherHorizon)) {
                         return CompletableFuture.failedFuture(failure);
                     }
                     align.accept(member.id());
-                    return peer.thenApply(from -> new PeerVersions(from, null));
+                    return CompletableFuture.completedFuture(new PeerVersions(null));
                 });
     }
 

@@ -2,7 +2,6 @@ package dev.corrosion.node.antientropy;
 
 import dev.corrosion.ActorId;
 import dev.corrosion.ledger.ActorVersions;
-import dev.corrosion.transport.Peer;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.function.Function;
@@ -13,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param ledger null if the tombstone horizons differ, so that the ledgers were not compared
  */
-public record PeerVersions(Peer peer, @Nullable Function<ActorId, ActorVersions> ledger) {
+public record PeerVersions(@Nullable Function<ActorId, ActorVersions> ledger) {
 
     /** Returns how many of these versions the peer lacked; empty if that is unknown. */
     public OptionalLong missing(Map<ActorId, ActorVersions> versions) {

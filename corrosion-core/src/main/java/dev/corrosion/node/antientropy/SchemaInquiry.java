@@ -56,8 +56,7 @@ public final class SchemaInquiry {
             host.await(survey.ask(all, () -> isAdmitted(admission, told, survey)), TableSurvey.PATIENCE);
             require(admission, stored.plus(survey.accepted()), survey.running());
         }
-        return survey.answers().stream()
-                .anyMatch(one -> !one.tables().joining().isNew());
+        return survey.answers().stream().anyMatch(one -> !one.tables().joining().isNew());
     }
 
     /**

@@ -76,6 +76,7 @@ public final class SyncProgress {
     private volatile SyncState state;
     private volatile SyncPhase phase;
     private volatile SyncPhase confirmedPhase;
+    private volatile boolean awaitsSeeds;
     private volatile boolean closed;
     private volatile boolean identityGivenUp;
     private volatile DatedView view = new DatedView(QuorumView.UNKNOWN, 0);
@@ -446,6 +447,7 @@ public final class SyncProgress {
     private void publish(SyncState next) {
         phase = machine.phase();
         confirmedPhase = machine.confirmedPhase();
+        awaitsSeeds = machine.awaitsSeeds();
         if (next.equals(state)) {
             return;
         }
@@ -496,6 +498,17 @@ public final class SyncProgress {
 
     SyncPhase confirmedPhase() {
         return confirmedPhase;
+    }
+
+    /** See {@link dev.corrosion.transport.TransportListener#hasData}. Any thread. */
+    public boolean hasData() {
+        SyncPhase now = confirmedPhase;
+        return now == SyncPhase.COMPLETE || now == SyncPhase.COPYING;
+    }
+
+    /** See {@link dev.corrosion.internal.NodeFacts#awaitsSeeds}. Any thread. */
+    public boolean awaitsSeeds() {
+        return awaitsSeeds;
     }
 
     /** Returns whether this node accepts only evidence as the end of its wait for the data. */

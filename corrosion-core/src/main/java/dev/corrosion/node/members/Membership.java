@@ -98,11 +98,7 @@ public final class Membership implements MemberView {
      * @param stored called on the writer thread after changes of the membership have been written to {@link MemberStore}
      */
     public Membership(
-            NodeContext context,
-            SeedResolver seeds,
-            List<MemberRecord> remembered,
-            boolean isNew,
-            Runnable stored) {
+            NodeContext context, SeedResolver seeds, List<MemberRecord> remembered, boolean isNew, Runnable stored) {
         this.loop = context.loop();
         this.transport = context.transport();
         this.journal = new MemberStoreWriter(loop, context.database(), context.self(), stored, this::healthMultiplier);
@@ -314,6 +310,7 @@ public final class Membership implements MemberView {
     /** See {@link dev.corrosion.internal.NodeFacts#isOnlySeed}. Any thread. */
     public boolean isOnlySeed() {
         return seeds.readyName().isEmpty()
+                && !seedWatch.missesNodeWithData()
                 && seeds.areAmong(transport.address(), List.of())
                 && members().stream().noneMatch(MemberRecord::isPresent);
     }

@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -21,10 +22,22 @@ import org.jspecify.annotations.Nullable;
 /**
  * Finds out which seed nodes have answered. A node may be listed under another address than it advertises, but not under another
  * port or at another machine, since a load balancer there could hide further nodes. On the event loop.
+ *
+ * <p>A node with data that has greeted this node is awaited like a seed node. It may take this node for a {@linkplain Strangers stranger}
+ * for a while, and this node must not go to it, since it may belong to another cluster.
  */
 final class SeedRollCall {
 
     private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(5);
+
+    /** A member needs one more lookup after the outdated ones, and pauses before it. */
+    private static final long INVITED_WITHIN =
+            Strangers.STALE_LOOKUPS.plusSeconds(30).toNanos();
+
+    /** One is enough to wait for; the others only make the reason more precise. */
+    private static final int MAX_GREETINGS = 16;
+
+    record Greeting(InetSocketAddress from, long at) {}
 
     private final NodeContext context;
     private final MemberList members;
@@ -37,6 +50,9 @@ final class SeedRollCall {
 
     private final Map<InetSocketAddress, ActorId> answeredBy = new HashMap<>();
     private SeedResolver.Found found = SeedResolver.Found.NOTHING;
+
+    /** The first greeting of each node with data; null once this node has the data itself. Guarded by this. */
+    private @Nullable Map<ActorId, Greeting> greetings = new LinkedHashMap<>();
 
     SeedRollCall(NodeContext context, MemberList members) {
         this.context = context;
@@ -55,6 +71,27 @@ final class SeedRollCall {
         if (found.addresses().contains(at)) {
             answeredBy.put(at, peer);
         }
+    }
+
+    /** Any thread. */
+    synchronized void greetedWithData(ActorId peer, InetSocketAddress address) {
+        if (greetings != null && greetings.size() < MAX_GREETINGS) {
+            greetings.putIfAbsent(peer, new Greeting(address, context.loop().now()));
+        }
+    }
+
+    synchronized void ignoreGreetings() {
+        greetings = null;
+    }
+
+    /** Returns the greetings of the nodes with data that are no present members. Any thread. */
+    synchronized List<Greeting> absentWithData() {
+        return greetings == null
+                ? List.of()
+                : greetings.entrySet().stream()
+                        .filter(greeting -> !isPresent(greeting.getKey()))
+                        .map(Map.Entry::getValue)
+                        .toList();
     }
 
     /** Looks for this node behind addresses that it does not advertise, such as that of its host name in {@code /etc/hosts}. */
@@ -84,8 +121,15 @@ final class SeedRollCall {
         List<String> missing = new ArrayList<>();
         found.unknown().forEach(name -> missing.add(name + " (the name cannot be resolved)"));
         silent().forEach(address -> missing.add(describe(address)));
+        List<Greeting> absent = absentWithData();
+        long now = context.loop().now();
         return new SeedAnswers(
-                missing, found.byName().stream().flatMap(List::stream).anyMatch(this::isOwn));
+                missing,
+                found.byName().stream().flatMap(List::stream).anyMatch(this::isOwn),
+                absent.stream()
+                        .map(greeting -> AddressText.numeric(greeting.from()))
+                        .toList(),
+                absent.stream().anyMatch(greeting -> now - greeting.at() < INVITED_WITHIN));
     }
 
     /** A name may list each node with an IPv4 and an IPv6 address, so one of the two families is enough. */

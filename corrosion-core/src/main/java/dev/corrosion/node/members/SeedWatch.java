@@ -179,6 +179,9 @@ final class SeedWatch implements SeedView {
             joinedAt = context.loop().now();
         }
         joining = isJoining;
+        if (confirmed) {
+            rollCall.ignoreGreetings();
+        }
         boolean hasReadyName = resolver.readyName().isPresent();
         resolver.includeReadyNodes(joining || !sawSome);
         boolean settling = context.loop().now() - joinedAt < 2 * LISTED_WITHIN.toNanos();
@@ -217,6 +220,18 @@ final class SeedWatch implements SeedView {
     @Override
     public void linked(ActorId peer, InetSocketAddress at) {
         context.loop().execute(() -> rollCall.linked(peer, at));
+    }
+
+    @Override
+    public void greetedWithData(ActorId peer, InetSocketAddress address) {
+        if (areConfigured()) {
+            rollCall.greetedWithData(peer, address);
+        }
+    }
+
+    /** Returns whether a node with data is known, but is no present member. Any thread. */
+    boolean missesNodeWithData() {
+        return !rollCall.absentWithData().isEmpty();
     }
 
     @Override
@@ -311,12 +326,12 @@ final class SeedWatch implements SeedView {
 
     @Override
     public boolean areAllPresent() {
-        return resolver.areAmong(context.transport().address(), members.records());
+        return !missesNodeWithData() && resolver.areAmong(context.transport().address(), members.records());
     }
 
     @Override
     public SyncStateMachine.Others others() {
-        return resolver.others(connectivity.hasOtherSeeds());
+        return resolver.others(connectivity.hasOtherSeeds() || missesNodeWithData());
     }
 
     @Override

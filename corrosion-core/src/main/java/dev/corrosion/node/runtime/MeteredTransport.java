@@ -215,6 +215,16 @@ public final class MeteredTransport implements Transport {
         }
 
         @Override
+        public boolean hasData() {
+            return listener.hasData();
+        }
+
+        @Override
+        public void onGreetedWithData(Peer peer) {
+            listener.onGreetedWithData(peer);
+        }
+
+        @Override
         public void onShed(InetSocketAddress to) {
             listener.onShed(to);
         }

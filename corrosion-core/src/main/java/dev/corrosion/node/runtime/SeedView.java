@@ -27,6 +27,9 @@ public interface SeedView {
     /** Records that a node has answered at an address. Any thread. */
     void linked(ActorId peer, InetSocketAddress at);
 
+    /** Records that a node with data has reached this node, which then begins no cluster without it. Any thread. */
+    void greetedWithData(ActorId peer, InetSocketAddress address);
+
     SeedAnswers answers();
 
     /** Returns whether there are seed nodes, and they come from the configuration instead of a registry. */

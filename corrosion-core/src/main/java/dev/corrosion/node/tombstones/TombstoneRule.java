@@ -4,7 +4,6 @@ import dev.corrosion.ActorId;
 import dev.corrosion.ledger.ActorVersions;
 import dev.corrosion.ledger.Horizon;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.Map;

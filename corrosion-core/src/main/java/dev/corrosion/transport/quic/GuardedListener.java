@@ -43,6 +43,16 @@ final class GuardedListener implements TransportListener {
     }
 
     @Override
+    public boolean hasData() {
+        return target.hasData();
+    }
+
+    @Override
+    public void onGreetedWithData(Peer peer) {
+        guard("a greeting", () -> target.onGreetedWithData(peer));
+    }
+
+    @Override
     public void onShed(InetSocketAddress to) {
         guard("a dropped frame", () -> target.onShed(to));
     }

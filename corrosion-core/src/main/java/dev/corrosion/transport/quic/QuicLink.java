@@ -278,7 +278,7 @@ final class QuicLink implements FrameSink {
     private void greet(QuicStreamChannel stream) {
         frames = new FrameWriter(stream, node.limits().queuedBytes(), () -> {});
         greetedAs = node.hello().address();
-        frames.offer(node.hello().encode(), null);
+        frames.offer(node.hello().withData(node.listener().hasData()).encode(), null);
         readyIfGreeted();
     }
 
@@ -305,6 +305,9 @@ final class QuicLink implements FrameSink {
             check(hello);
             peerInstance = hello.instance();
             peer = new Peer(hello.actorId(), hello.address(), peerCertificate().credentials(), hello.software());
+            if (hello.hasData() && !ledToSelf()) {
+                node.listener().onGreetedWithData(peer);
+            }
         } catch (RefusedException e) {
             refuse(String.valueOf(e.getMessage()));
             return;

@@ -130,7 +130,8 @@ public final class QuicTransport implements Transport {
                     new SecureRandom().nextLong(),
                     advertised,
                     options.cluster(),
-                    options.software());
+                    options.software(),
+                    /* hasData= */ false);
             return new QuicTransport(options, contexts, addresses, sockets, greeting.apply(hello));
         } catch (RuntimeException e) {
             sockets.close();

@@ -4,8 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.corrosion.CorrosionOptions;
 import dev.corrosion.MembershipOptions;
-import dev.corrosion.feature.Feature;
-import dev.corrosion.feature.Software;
 import dev.corrosion.simulation.simulator.LogsDisabled;
 import dev.corrosion.simulation.simulator.Machine;
 import dev.corrosion.simulation.simulator.PlantedBug;
@@ -15,8 +13,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.HashSet;
-import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;

@@ -74,9 +74,7 @@ class FirstCopyFaultsTest {
             this.random = random;
             this.seeds = world.machines.subList(0, 1 + random.nextInt(3));
             for (Machine machine : world.machines) {
-                machine.seeds = seeds.stream()
-                        .map(seed -> "127.0.0.1:" + seed.address.getPort())
-                        .toList();
+                machine.seeds = seeds.stream().map(World::seedNode).toList();
                 machine.waitForSync = random.nextInt(3) == 0 ? null : Duration.ofSeconds(5 + random.nextInt(26));
             }
         }

@@ -67,8 +67,12 @@ class FirstCopyTest {
     }
 
     private void stayUnready(Machine... machines) {
+        stayUnreadyFor(LONG, machines);
+    }
+
+    private void stayUnreadyFor(Duration time, Machine... machines) {
         start(machines);
-        crowd.hold("are not ready", List.of(machines), machine -> !Pods.isReady(machine), LONG);
+        crowd.hold("are not ready", List.of(machines), machine -> !Pods.isReady(machine), time);
     }
 
     private void deployWithRow(Machine... machines) {
@@ -79,6 +83,10 @@ class FirstCopyTest {
     }
 
     private void becomeReadyWithRow(Machine... machines) {
+        becomeReadyWithRow(Duration.ofSeconds(40), machines);
+    }
+
+    private void becomeReadyWithRow(Duration limit, Machine... machines) {
         start(machines);
         crowd.await(
                 "are ready",
@@ -89,7 +97,7 @@ class FirstCopyTest {
                             .isTrue();
                     return Pods.isReady(machine);
                 },
-                Duration.ofSeconds(40));
+                limit);
     }
 
     @Test
@@ -204,6 +212,67 @@ class FirstCopyTest {
         crowd.world.run(Duration.ofSeconds(secondsDown));
 
         becomeReadyWithRow(a);
+    }
+
+    private void loseTheOnlySeedNodeThatIsGivenByName() {
+        crowd.world.names = (name, port) -> List.of(a.address);
+        crowd.world.machines.forEach(machine -> machine.seeds = List.of("node-1"));
+        deployWithRow(a, b);
+        a.crash(1);
+        a.wipe();
+    }
+
+    /** The member waits for the caches of DNS to expire, which takes longer than the timeout of the seed node. */
+    @ParameterizedTest
+    @ValueSource(ints = {0, 20})
+    void onlySeedNodeThatIsGivenByNameCopiesFromTheOthers(int secondsDown) {
+        loseTheOnlySeedNodeThatIsGivenByName();
+        crowd.world.run(Duration.ofSeconds(secondsDown));
+
+        stayUnreadyFor(TIMEOUT, a);
+        assertThat(Pods.state(a).waitEndsByItself()).isTrue();
+        becomeReadyWithRow(Duration.ofSeconds(60), a);
+    }
+
+    @Test
+    void seedNodeThatAMemberWithDataHasGreetedWaitsForItHoweverLong() {
+        loseTheOnlySeedNodeThatIsGivenByName();
+        start(a);
+        crowd.world.run(Duration.ofSeconds(9));
+        b.crash(1);
+
+        stayUnready(a);
+        stayUnready(a);
+        assertThat(Pods.state(a).reason()).contains(addresses(b).get(0), "corrosion.cluster.id");
+        assertThat(Pods.state(a).waitEndsByItself()).isFalse();
+        becomeReadyWithRow(a, b);
+    }
+
+    @Test
+    void seedNodeWithoutAWaitThatAMemberHasGreetedIsNoEvidenceAndNotAlone() {
+        loseTheOnlySeedNodeThatIsGivenByName();
+        a.waitForSync = null;
+        start(a);
+        crowd.world.run(Duration.ofSeconds(15));
+
+        assertThat(Pods.state(a).hasCaughtUp()).isFalse();
+        stayUnreadyFor(Duration.ofSeconds(20), c);
+        becomeReadyWithRow(Duration.ofSeconds(60), c);
+    }
+
+    @Test
+    void greetingOfANodeWithoutDataDoesNotKeepASeedNodeFromBeginning() {
+        crowd.world.names = (name, port) -> List.of(a.address);
+        crowd.world.machines.forEach(machine -> machine.seeds = List.of("node-1"));
+        start(a, b);
+        crowd.world.run(Duration.ofSeconds(5));
+        a.crash(1);
+        a.wipe();
+        start(a);
+        crowd.world.run(Duration.ofSeconds(5));
+        b.crash(1);
+
+        becomeReady(7, a);
     }
 
     @Test

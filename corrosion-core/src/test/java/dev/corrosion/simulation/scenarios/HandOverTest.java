@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.corrosion.Statement;
 import dev.corrosion.WriteResult;
-import dev.corrosion.feature.Software;
 import dev.corrosion.internal.NodeInternals;
 import dev.corrosion.simulation.simulator.LogsDisabled;
 import dev.corrosion.simulation.simulator.Machine;

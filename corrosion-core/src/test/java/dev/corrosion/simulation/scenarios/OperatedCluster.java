@@ -116,7 +116,7 @@ final class OperatedCluster {
 
     private List<String> seeds() {
         return Stream.concat(machines.stream(), Stream.ofNullable(agent))
-                .map(seed -> "127.0.0.1:" + seed.address.getPort())
+                .map(World::seedNode)
                 .toList();
     }
 

@@ -175,7 +175,13 @@ final class SimulatedNetwork {
 
         /** A message that is on its way when its sender stops is still judged by that sender. */
         private boolean accepts(Port receiver) {
-            return Objects.requireNonNull(owner).accepts(receiver.address, receiver.actor);
+            TransportListener sender = Objects.requireNonNull(owner);
+            boolean accepted = sender.accepts(receiver.address, receiver.actor);
+            // This network has no links, and a greeting only matters if nothing follows it.
+            if (!accepted && sender.hasData()) {
+                receiver.tell(listener -> listener.onGreetedWithData(peer()));
+            }
+            return accepted;
         }
 
         private Peer peer() {

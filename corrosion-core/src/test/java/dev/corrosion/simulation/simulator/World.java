@@ -45,6 +45,11 @@ public final class World {
 
     private static final int SEEDS = 2;
 
+    private static final String SEED_NAME = "seed.test";
+
+    /** Nodes distrust a stranger at a name for a while, but not one at an IP address. */
+    private static final String SEED_HOST = Boolean.getBoolean("simulation.names") ? SEED_NAME : "127.0.0.1";
+
     public interface PacketListener {
         void sent(InetSocketAddress from, InetSocketAddress to, int bytes);
     }
@@ -80,7 +85,8 @@ public final class World {
      */
     public @Nullable Synchronous synchronous = Synchronous.NORMAL;
 
-    public NameLookup names = UncachedLookup.SYSTEM;
+    public NameLookup names =
+            (host, port) -> UncachedLookup.SYSTEM.resolve(host.equals(SEED_NAME) ? "127.0.0.1" : host, port);
 
     private final Settings settings;
     private final Path directory;
@@ -128,9 +134,14 @@ public final class World {
         invariants.add(invariant);
     }
 
+    /** Returns a machine as an entry in the list of seed nodes. */
+    public static String seedNode(Machine machine) {
+        return SEED_HOST + ":" + machine.address.getPort();
+    }
+
     CorrosionOptions options(Machine machine) {
         List<String> seeds = machines.subList(0, Math.min(SEEDS, machines.size())).stream()
-                .map(seed -> "127.0.0.1:" + seed.address.getPort())
+                .map(World::seedNode)
                 .toList();
         CorrosionOptions.Builder options = machine.options();
         if (synchronous != null) {

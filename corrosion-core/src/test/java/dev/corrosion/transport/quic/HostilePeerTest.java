@@ -287,7 +287,12 @@ class HostilePeerTest {
                 new RawClient(node.address(), CLUSTER.issue(actor, Instant.now(), List.of()), QuicContexts.PROTOCOL);
         long before = node.stats().connectionsOpened();
         client.write(frame(new HelloFrame(
-                        actor, 1, new InetSocketAddress(InetAddress.getLoopbackAddress(), 9), "", Software.current())
+                        actor,
+                        1,
+                        new InetSocketAddress(InetAddress.getLoopbackAddress(), 9),
+                        "",
+                        Software.current(),
+                        false)
                 .encode()));
         await().until(() -> node.stats().connectionsOpened() > before);
         return client;

@@ -139,7 +139,8 @@ class RefusalTest {
                         self,
                         TestNode.DEVELOPMENT,
                         UnaryOperator.identity(),
-                        hello -> new HelloFrame(other, hello.instance(), hello.address(), "", Software.current()));
+                        hello -> new HelloFrame(
+                                other, hello.instance(), hello.address(), "", Software.current(), false));
                 TestNode b = TestNode.open()) {
             a.transport().sendFrame(b.address(), Payloads.raw(numbered(1, 8)));
             await().until(() ->
@@ -209,7 +210,12 @@ class RefusalTest {
         ActorId actor = new ActorId(UUID.randomUUID());
         NodeIdentity identity = TestNode.DEVELOPMENT.issue(actor, Instant.now(), List.of());
         byte[] hello = new HelloFrame(
-                        actor, 1, new InetSocketAddress(InetAddress.getLoopbackAddress(), 9), "", Software.current())
+                        actor,
+                        1,
+                        new InetSocketAddress(InetAddress.getLoopbackAddress(), 9),
+                        "",
+                        Software.current(),
+                        false)
                 .encode();
         try (TestNode b = TestNode.open();
                 RawClient client = new RawClient(b.address(), identity, QuicContexts.PROTOCOL)) {

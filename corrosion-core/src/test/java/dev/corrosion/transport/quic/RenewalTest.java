@@ -196,7 +196,12 @@ class RenewalTest {
                         TestNode.DEVELOPMENT,
                         options -> options,
                         hello -> new HelloFrame(
-                                hello.actorId(), hello.instance(), closedPort, hello.cluster(), Software.current()))) {
+                                hello.actorId(),
+                                hello.instance(),
+                                closedPort,
+                                hello.cluster(),
+                                Software.current(),
+                                false))) {
             b.transport().sendFrame(a.address(), Payloads.raw(numbered(0, 8)));
             await().until(() -> a.listener().frames.size() == 1);
             String before = seenFingerprint(b, a);

@@ -79,7 +79,8 @@ class TransportFuzzTest {
                         -3,
                         new InetSocketAddress(InetAddress.getByAddress(address), 8787),
                         cluster,
-                        Software.OLDEST)
+                        Software.OLDEST,
+                        true)
                 .encode();
     }
 

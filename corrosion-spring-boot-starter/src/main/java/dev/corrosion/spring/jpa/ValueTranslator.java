@@ -266,8 +266,6 @@ final class ValueTranslator<T extends JdbcOperation> extends QueryTranslator<T> 
     /** A calculated time is marked as written, so that the node looks for its key in all forms. */
     private static Expression stored(Expression value, ColumnReference column) {
         Expression converted = converted(value, column);
-        return isCalculated(converted, column)
-                ? Sql.of("corrosion_time(?1)", converted)
-                : converted;
+        return isCalculated(converted, column) ? Sql.of("corrosion_time(?1)", converted) : converted;
     }
 }

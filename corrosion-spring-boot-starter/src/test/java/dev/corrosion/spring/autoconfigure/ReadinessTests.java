@@ -169,14 +169,16 @@ class ReadinessTests {
     }
 
     @Test
-    void nodeThatIsOneOfItsSeedsFailsIfTheOthersAreSilent() throws IOException {
+    void seedNodeWithDataFailsIfTheOthersAreSilent() throws IOException {
+        run(other(), "corrosion.cluster.id=one").close();
+        other.close();
         try (DatagramSocket published = silentSocket();
                 DatagramSocket blocked = silentSocket()) {
             String self = "127.0.0.1:" + published.getLocalPort();
             assertThat(catchThrowable(() -> run(
                             self + ",127.0.0.1:" + blocked.getLocalPort(),
+                            "corrosion.cluster.id=one",
                             "corrosion.cluster.advertised-host=" + self,
-                            "corrosion.readiness.wait-for=synced",
                             "corrosion.readiness.timeout=300ms",
                             "corrosion.readiness.fail-on-timeout=true")))
                     .isInstanceOf(NotReadyException.class);

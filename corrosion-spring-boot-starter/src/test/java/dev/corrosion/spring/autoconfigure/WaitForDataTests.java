@@ -12,6 +12,8 @@ import dev.corrosion.spring.CorrosionSchema;
 import dev.corrosion.spring.CorrosionTemplate;
 import dev.corrosion.spring.actuate.CorrosionHealthIndicator;
 import java.io.IOException;
+import java.net.DatagramSocket;
+import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -34,6 +36,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.beans.factory.InitializingBean;
 import org.springframework.boot.WebApplicationType;
@@ -70,6 +73,7 @@ class WaitForDataTests {
     private Corrosion seed;
 
     private int seedPort;
+    private String otherSeeds = "";
     private CorrosionSchema schema = new CorrosionSchema("banned", SCHEMA);
 
     @Configuration(proxyBeanMethods = false)
@@ -100,7 +104,7 @@ class WaitForDataTests {
                         Stream.of(
                                 "corrosion.node.data-directory=" + directory.resolve("data"),
                                 "corrosion.cluster.port=0",
-                                "corrosion.cluster.bootstrap=127.0.0.1:" + seedPort),
+                                "corrosion.cluster.bootstrap=127.0.0.1:" + seedPort + otherSeeds),
                         Stream.of(settings))
                 .map(setting -> "--" + setting)
                 .toArray(String[]::new);
@@ -255,6 +259,35 @@ class WaitForDataTests {
                                 "corrosion.readiness.fail-on-timeout=true")
                         .close())
                 .hasStackTraceContaining("waits for the seed node");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "banned, corrosion.readiness.wait-for=synced",
+        "banned, corrosion.readiness.wait-for=joined",
+        "banned, corrosion.database.name=own",
+        BuiltInSchemas.DISCOVERY + ", corrosion.readiness.wait-for=synced"
+    })
+    void emptySeedNodeWaitsForTheOthersInsteadOfFailing(String schemaName, String setting, CapturedOutput output)
+            throws Exception {
+        schema = new CorrosionSchema(schemaName, SCHEMA);
+        try (DatagramSocket published = new DatagramSocket(0, InetAddress.getLoopbackAddress())) {
+            String self = "127.0.0.1:" + published.getLocalPort();
+            otherSeeds = "," + self;
+            Future<ConfigurableApplicationContext> start = threads.submit(() -> run(
+                    context -> {},
+                    setting,
+                    "corrosion.database.existing-tables=ignore",
+                    "corrosion.cluster.advertised-host=" + self,
+                    "corrosion.readiness.timeout=1500ms",
+                    "corrosion.readiness.fail-on-timeout=true"));
+
+            await().until(() -> start.isDone() || output.getAll().contains("stays unready"));
+            assertThat(start).isNotDone();
+            startSeedNode();
+
+            start.get().close();
+        }
     }
 
     private static long count(ConfigurableApplicationContext context) {

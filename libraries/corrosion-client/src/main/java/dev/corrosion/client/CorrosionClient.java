@@ -450,9 +450,7 @@ public final class CorrosionClient implements Corrosion, NodeInternals.Provider 
     /** Returns the ports of lost nodes of which the agent knows that they have refused a connection. */
     @Internal
     public Operation.PortList refusedPorts() {
-        return link.isUnused()
-                ? Operation.PortList.NONE
-                : one(new Operation.RefusedPorts(), Operation.PortList.class);
+        return link.isUnused() ? Operation.PortList.NONE : one(new Operation.RefusedPorts(), Operation.PortList.class);
     }
 
     /** Emits {@link #refusedPorts} now and after each change. */

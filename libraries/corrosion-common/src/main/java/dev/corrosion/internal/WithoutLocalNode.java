@@ -154,7 +154,7 @@ public class WithoutLocalNode implements NodeInternals {
 
     @Override
     public NodeFacts facts() {
-        return new NodeFacts(Optional.empty(), /* mayStopLast= */ true, false, false, false, false);
+        return new NodeFacts(Optional.empty(), /* mayStopLast= */ true, false, false, false, false, false);
     }
 
     @Override

@@ -235,13 +235,23 @@ public final class NamedNode {
         return await(global, isEnough).flatMap(isMet -> {
             hasWaited |= !isMet;
             SyncState state = global.syncState();
-            return isMet || isEnough.test(state)
-                    ? Mono.empty()
-                    : Mono.error(
-                            database.refusal(
-                                    "cannot be used before the global one is synced, which lists its holders: "
-                                            + state.reason(),
-                                    "Check corrosion.cluster.bootstrap and corrosion.security, or increase corrosion.readiness.timeout."));
+            if (isMet || isEnough.test(state)) {
+                return Mono.empty();
+            } else if (NodeInternals.of(global).facts().awaitsSeeds()) {
+                log.warn(
+                        "The application stays unready, and database {} closed, because {}",
+                        database.name(),
+                        state.reason());
+                return await(global, isEnough)
+                        .repeat()
+                        .any(Boolean::booleanValue)
+                        .then();
+            }
+            return Mono.error(
+                    database.refusal(
+                            "cannot be used before the global one is synced, which lists its holders: "
+                                    + state.reason(),
+                            "Check corrosion.cluster.bootstrap and corrosion.security, or increase corrosion.readiness.timeout."));
         });
     }
 

@@ -16,8 +16,8 @@ import java.nio.charset.StandardCharsets;
  * source port of the packets.
  *
  * <p>Encoding: version u8, actor ID 16 bytes, instance i64, port u16, length of the address u8 (4 or 16), address,
- * length of the cluster ID u8, cluster ID in UTF-8, then the bytes of {@link Software#encode}. Further bytes are
- * ignored, so that later releases can append fields.
+ * length of the cluster ID u8, cluster ID in UTF-8, the bytes of {@link Software#encode}, and whether the sender has
+ * data u8. Further bytes are ignored, so that later releases can append fields.
  *
  * <p>Certificates cannot contain the software, since they may come from an authority outside the cluster.
  *
@@ -26,17 +26,23 @@ import java.nio.charset.StandardCharsets;
  * @param address listening address of the sender
  * @param cluster cluster ID of the sender
  * @param software software of the sender
+ * @param hasData see {@link dev.corrosion.transport.TransportListener#hasData}; true if the sender does not tell
  */
-public record HelloFrame(ActorId actorId, long instance, InetSocketAddress address, String cluster, Software software) {
+public record HelloFrame(
+        ActorId actorId, long instance, InetSocketAddress address, String cluster, Software software, boolean hasData) {
 
     static final int VERSION = 1;
 
-    private static final int FIXED_BYTES = 1 + ActorId.BYTES + Long.BYTES + Short.BYTES + 2;
+    private static final int FIXED_BYTES = 1 + ActorId.BYTES + Long.BYTES + Short.BYTES + 3;
     private static final int MAX_PORT = 0xFFFF;
 
     /** Returns this greeting with another address. */
     public HelloFrame from(InetSocketAddress other) {
-        return new HelloFrame(actorId, instance, other, cluster, software);
+        return new HelloFrame(actorId, instance, other, cluster, software, hasData);
+    }
+
+    public HelloFrame withData(boolean has) {
+        return new HelloFrame(actorId, instance, address, cluster, software, has);
     }
 
     public byte[] encode() {
@@ -53,6 +59,7 @@ public record HelloFrame(ActorId actorId, long instance, InetSocketAddress addre
                 .put((byte) id.length)
                 .put(id)
                 .put(announced)
+                .put((byte) (hasData ? 1 : 0))
                 .array();
     }
 
@@ -83,7 +90,8 @@ public record HelloFrame(ActorId actorId, long instance, InetSocketAddress addre
                     instance,
                     new InetSocketAddress(host, port),
                     cluster(id),
-                    Software.decode(buffer));
+                    Software.decode(buffer),
+                    !buffer.hasRemaining() || buffer.get() != 0);
         } catch (BufferUnderflowException | UnknownHostException | CharacterCodingException e) {
             throw new RefusedException("the greeting is malformed: run the same release on all nodes", e);
         }

@@ -17,6 +17,7 @@ import org.slf4j.LoggerFactory;
 import org.springframework.boot.ApplicationArguments;
 import org.springframework.boot.ApplicationRunner;
 import org.springframework.core.Ordered;
+import reactor.core.publisher.Flux;
 
 /**
  * Delays the readiness of the application until the node has joined the cluster or caught up. Unless the node requires
@@ -52,7 +53,7 @@ public final class ReadinessGate implements ApplicationRunner, Ordered {
         return Ordered.HIGHEST_PRECEDENCE;
     }
 
-    /** @throws NotReadyException if the timeout expires and the node {@linkplain #mustFail must fail} then */
+    /** @throws NotReadyException if the timeout expires and the node {@linkplain #failOrWait must fail} then */
     @Override
     public void run(ApplicationArguments arguments) {
         if (condition(readiness, corrosion) == WaitFor.NOTHING) {
@@ -67,63 +68,73 @@ public final class ReadinessGate implements ApplicationRunner, Ordered {
         } else if (readiness.waitFor() != WaitFor.JOINED
                 && NodeInternals.of(corrosion).facts().requiresData()) {
             awaitRequiredData();
-        } else if (!(readiness.waitFor() == WaitFor.JOINED ? awaitMember() : awaitData())) {
-            timedOut(describe(corrosion.status()));
+        } else if (!(readiness.waitFor() == WaitFor.JOINED
+                ? SyncWaits.await(joined().take(readiness.timeout(), Pool.elastic()))
+                : awaitData())) {
+            timedOut();
         }
     }
 
-    private boolean awaitMember() {
-        return SyncWaits.await(corrosion
+    private Flux<Boolean> joined() {
+        return corrosion
                 .members()
                 .map(members -> members.stream().anyMatch(Member::isPresent))
-                .filter(joined -> joined)
-                .take(readiness.timeout(), Pool.elastic()));
+                .filter(joined -> joined);
     }
 
     private boolean awaitData() {
-        Predicate<SyncState> isOver = state -> state.may(SyncState.Permission.STOP_WAITING);
-        if (!SyncWaits.await(corrosion, isOver, readiness.timeout()) && !mustFail()) {
+        if (!SyncWaits.await(corrosion, ReadinessGate::isSynced, readiness.timeout()) && !needsPeer()) {
             awaitAvailable();
         }
-        return isOver.test(corrosion.syncState());
+        return isSynced(corrosion.syncState());
+    }
+
+    private static boolean isSynced(SyncState state) {
+        return state.may(SyncState.Permission.STOP_WAITING);
     }
 
     /** The node itself decides when it may serve. Only a start that must fail also insists on a member, if the node has an old copy. */
     private void awaitRequiredData() {
-        Predicate<SyncState> isOver = state ->
-                state.may(SyncState.Permission.STOP_WAITING) || (state.may(SyncState.Permission.ANSWER) && !mustFail());
-        if (SyncWaits.await(corrosion, isOver, readiness.timeout()) || isOver.test(corrosion.syncState())) {
-            return;
-        }
-        String state = describe(corrosion.status());
-        if (mustFail()) {
-            throw new NotReadyException(state);
-        }
-        log.warn("{}. The application stays unready until the node has the data", state);
-        if (!awaitAvailable()) {
-            throw new NotReadyException("The Corrosion node was closed before it had the data of its cluster");
+        Predicate<SyncState> isOver =
+                state -> isSynced(state) || (state.may(SyncState.Permission.ANSWER) && !needsPeer());
+        if (!SyncWaits.await(corrosion, isOver, readiness.timeout()) && !isOver.test(corrosion.syncState())) {
+            failOrWait(reached(isOver));
         }
     }
 
-    private boolean awaitAvailable() {
-        return SyncWaits.await(corrosion
-                .syncStates()
-                .any(state -> state.unavailable().isEmpty())
-                .flux());
+    private void awaitAvailable() {
+        SyncWaits.await(reached(state -> state.unavailable().isEmpty()));
+    }
+
+    private Flux<Boolean> reached(Predicate<SyncState> wanted) {
+        return corrosion.syncStates().map(SyncState::unlessRejected).any(wanted).flux();
     }
 
     /** The first node of a cluster, or the first one after a stop of all, has nobody to reach. */
-    private boolean mustFail() {
+    private boolean needsPeer() {
         return readiness.failOnTimeout() && !NodeInternals.of(corrosion).facts().isOnlySeed();
     }
 
-    private void timedOut(String state) {
-        if (mustFail()) {
+    private void timedOut() {
+        if (needsPeer()) {
+            failOrWait(readiness.waitFor() == WaitFor.JOINED ? joined() : reached(ReadinessGate::isSynced));
+        } else {
+            log.warn(
+                    corrosion.syncState().stopsRollout() ? "{}" : "{}; accepting traffic with the data of this node",
+                    describe(corrosion.status()));
+        }
+    }
+
+    /** A new seed node does not fail, since the other seed nodes of a first deployment could never all meet it then. */
+    private void failOrWait(Flux<Boolean> ended) {
+        String state = describe(corrosion.status());
+        if (needsPeer() && !NodeInternals.of(corrosion).facts().awaitsSeeds()) {
             throw new NotReadyException(state);
         }
-        log.warn(
-                corrosion.syncState().stopsRollout() ? "{}" : "{}; accepting traffic with the data of this node",
-                state);
+        log.warn("{}. The application stays unready until the node has the data", state);
+        if (!SyncWaits.await(ended)) {
+            throw new NotReadyException("The Corrosion node was closed before it had the data of its cluster");
+        }
     }
 
     private String describe(NodeStatus status) {

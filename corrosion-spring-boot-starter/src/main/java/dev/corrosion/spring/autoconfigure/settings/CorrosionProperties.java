@@ -411,7 +411,7 @@ public record CorrosionProperties(
      * @param failOnTimeout Whether the application fails to start if the condition in wait-for is not met within
      *     corrosion.readiness.timeout. If false, a new node that waits for the data stays unready, unless it uses
      *     only discovery. Any other node accepts traffic with the data that it has. A node that is its own only seed node
-     *     never fails in this way.
+     *     never fails in this way, and a new seed node that waits for the other seed nodes stays unready instead.
      * @param readyNodes DNS name that resolves only to the nodes that are ready, such as that of a Kubernetes service.
      *     The name in corrosion.cluster.bootstrap must resolve to all nodes. A starting node then waits until it has the
      *     data of a ready node, or until no node is ready. Requires wait-for=synced.

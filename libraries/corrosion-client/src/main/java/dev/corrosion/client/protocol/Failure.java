@@ -19,12 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param sqlCode extended result code of SQLite
  */
 public record Failure(
-        Kind kind,
-        String message,
-        int statement,
-        @Nullable String sqlMessage,
-        int sqlCode,
-        Code code) {
+        Kind kind, String message, int statement, @Nullable String sqlMessage, int sqlCode, Code code) {
 
     /** Kind of an error. */
     public enum Kind {
@@ -80,7 +75,9 @@ public record Failure(
             case LAG -> new SubscriptionLagException(message);
             case LOST -> new SubscriptionLostException(message);
             case OTHER ->
-                code == Code.LACKS_SCOPE_READ ? new LacksScopeReadException(message) : new CorrosionException(message, cause);
+                code == Code.LACKS_SCOPE_READ
+                        ? new LacksScopeReadException(message)
+                        : new CorrosionException(message, cause);
         };
     }
 }

@@ -25,7 +25,7 @@ import org.springframework.web.client.RestClient;
 /** Starts applications with the files of the pages. Only their addresses and directories are replaced. */
 class ProductionTest {
 
-    /** The argument with which the page starts one node alone after a stop of all. */
+    /** Lets one node start alone after a stop of all. */
     private static final String ALONE = "--corrosion.readiness.fail-on-timeout=false";
 
     private static final String SHORT_WAIT = "--corrosion.readiness.timeout=2s";
