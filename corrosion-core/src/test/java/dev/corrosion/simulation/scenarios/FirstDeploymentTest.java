@@ -73,4 +73,62 @@ class FirstDeploymentTest {
         app.run(5);
         assertThat(app.calls).containsExactly("shop UPDATE 7 bob");
     }
+
+    private static Statement above(int id) {
+        return Statement.of("SELECT id, owner FROM account WHERE balance IS NULL AND id > " + id);
+    }
+
+    @Test
+    void widenedQuerySkipsTheOldRowsButNotTheWorkThatTheEarlierOneHasLeft() {
+        app.query = above(1000);
+        app.await(app.start(0, "shop").begun());
+        app.stop(0);
+        app.pay(2001, 2003);
+
+        app.query = above(900);
+        app.await(app.start(0, "shop").begun());
+        app.run(5);
+        assertThat(app.mailed("shop")).isEqualTo(orders(2001, 2003));
+        assertThat(app.calls).hasSize(3);
+    }
+
+    @Test
+    void queryIsWidenedAndRolledBackWhileInstancesRun() {
+        app.query = above(1000);
+        app.await(app.start(0, "shop").begun());
+        app.query = above(0);
+        app.start(1, "shop");
+        app.start(2, "shop");
+        for (int id = 2001; id <= 2040; id++) {
+            app.pay(id, id);
+            app.world.run(Duration.ofMillis(300));
+        }
+        app.stop(1);
+        app.stop(2);
+        app.pay(2041, 2045);
+        app.run(15);
+        app.start(1, "shop");
+        app.run(15);
+
+        assertThat(app.mailed("shop")).isEqualTo(orders(2001, 2045));
+        assertThat(app.calls).hasSize(45);
+    }
+
+    @Test
+    void queryThatWasGivenUpLongAgoOwesNothing() {
+        app.query = above(1000);
+        app.await(app.start(0, "shop").begun());
+        app.stop(0);
+        app.query = above(3000);
+        app.await(app.start(0, "shop").begun());
+        app.run(1);
+        app.pay(2001, 2003);
+        app.stop(0);
+
+        app.query = above(1500);
+        app.await(app.start(0, "shop").begun());
+        app.pay(3001, 3001);
+        app.run(5);
+        assertThat(app.calls).containsExactly("shop INSERT 3001 ann");
+    }
 }

@@ -34,7 +34,7 @@ final class Mailers implements AutoCloseable {
 
     final World world;
 
-    /** Group, kind of the change, and the first two columns. */
+    /** Group or parameter of the instance, kind of the change, and the first two columns. */
     final List<String> calls = new ArrayList<>();
 
     final List<Row> rows = new ArrayList<>();
@@ -48,6 +48,9 @@ final class Mailers implements AutoCloseable {
     Duration callTime = Duration.ofMillis(200);
     boolean isFailing;
 
+    /** Whether a call deletes the row that it gets as an INSERT, as the sender of an outbox does. */
+    boolean deletes;
+
     /** Seconds for which a listener on the first machine waits for another node. */
     private int joinTimeout;
 
@@ -60,6 +63,10 @@ final class Mailers implements AutoCloseable {
     private final Map<Integer, ApplicationDelivery> running = new HashMap<>();
 
     Mailers(Path directory) {
+        this(directory, 1);
+    }
+
+    Mailers(Path directory, long seed) {
         Settings settings = new Settings(
                 3,
                 1,
@@ -73,7 +80,7 @@ final class Mailers implements AutoCloseable {
                 0,
                 CorrosionOptions.DEFAULT_MAX_BYTES_PER_SECOND,
                 0);
-        world = new World(1, settings, directory, PlantedBug.NONE, null);
+        world = new World(seed, settings, directory, PlantedBug.NONE, null);
         world.machines.forEach(machine -> machine.schema = SharedWork.SCHEMA);
         machine(0).seeds = List.of();
         machine(0).start();
@@ -118,12 +125,16 @@ final class Mailers implements AutoCloseable {
                 return super.subscribe(statement).filter(event -> number != blind || !statement.equals(query));
             }
         };
+        String caller = query.parameters().isEmpty() || kind == DeliveryOptions.Kind.RUNS
+                ? group
+                : String.valueOf(query.parameters().get(0));
         ApplicationDelivery delivery =
-                ApplicationDelivery.start(node, options, columns, row -> call(process, group, row));
+                ApplicationDelivery.start(node, options, columns, row -> call(process, caller, row));
         running.put(number, delivery);
         return delivery;
     }
 
+    @SuppressWarnings("FutureReturnValueIgnored") // otherwise the row stays
     private CompletionStage<?> call(NodeRun process, String group, RowDelivery row) {
         CompletableFuture<Boolean> done = new CompletableFuture<>();
         process.schedule(callTime, () -> {
@@ -134,6 +145,9 @@ final class Mailers implements AutoCloseable {
                                 + row.row().get(1))
                         .strip());
                 rows.add(row.row());
+                if (deletes && row.type() == SubscriptionEvent.Type.INSERT) {
+                    process.node().write(List.of(Statement.of("DELETE FROM account WHERE id = " + row.key())));
+                }
                 done.complete(true);
             }
         });

@@ -41,6 +41,7 @@ class SameHistoryTest {
             selectMethod(SubscriptionOracleTest.class, "matchesQueriesOfManyUsers", Path.class.getName()),
             selectIteration(selectMethod(SharedWorkTest.class, "rollingRestartRepeatsNothing", "long"), 0),
             selectMethod(LeavingRowsTest.class, "rowsThatTheOwnerNeverSawAreDelivered"),
+            selectMethod(ListenerSidesTest.class, "rowsThatLeaveBeforeTheirCallsReachTheirSides"),
             selectMethod(ListenerNamesTest.class, "applicationsThatSharedANameKeepItsMarks"),
             selectMethod(FirstDeploymentTest.class, "emptyNodesThatStartTogetherSkipTheOldRowsOnly"),
             selectMethod(JoiningTest.class, "installsSnapshotAfterRestartOfPeer"),

@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -37,6 +38,7 @@ public final class ApplicationDelivery {
     private final DeliveryHandler handler;
     private final DeliveryLog log;
     private final int query;
+    private final int shape;
     private final List<Disposable> subscriptions = new CopyOnWriteArrayList<>();
     private final CompletableFuture<Void> begun = new CompletableFuture<>();
     private final Table notes = new Table();
@@ -52,7 +54,12 @@ public final class ApplicationDelivery {
 
     private boolean hasSettled;
     private boolean isMoving;
+
+    /** Whether the listener has run under its name, with any query. */
+    private volatile boolean isDeployed;
+
     private volatile boolean isEnding;
+    private volatile @Nullable Throwable refusal;
     private volatile @Nullable SharedDelivery running;
     private volatile @Nullable String name;
 
@@ -85,8 +92,12 @@ public final class ApplicationDelivery {
         this.likelyName = options.name();
         this.log = new DeliveryLog(options.name());
         this.query = RowState.query(options.query(), options.key(), columns);
+        this.shape = RowState.shape(options, columns);
         this.witness = new Witness(
-                node, options, log, () -> options.kind() == DeliveryOptions.Kind.ALL_ROWS || begun.isDone());
+                node,
+                options,
+                log,
+                () -> options.kind() != DeliveryOptions.Kind.NEW_ROWS || isDeployed || begun.isDone());
         if (options.kind() == DeliveryOptions.Kind.RUNS) {
             witness.dispose();
         }
@@ -115,7 +126,9 @@ public final class ApplicationDelivery {
                 .thenApply(this::names)
                 .thenAccept(known -> {
                     likelyName = known.choose(Set.of());
-                    if (known.hasBegun(likelyName)) {
+                    isDeployed = known.notes().stream()
+                            .anyMatch(note -> Note.hasRun(known.notes(), likelyName, note.query()));
+                    if (Note.hasRun(known.notes(), likelyName, query)) {
                         begun.complete(null);
                     }
                 });
@@ -295,7 +308,14 @@ public final class ApplicationDelivery {
         SharedDelivery delivery = SharedDelivery.start(node, named, columns, handler);
         running = delivery;
         name = named.name();
-        delivery.onFound(witness::leaveOut);
+        delivery.witnessedBy(witness);
+        delivery.begun().exceptionally(cause -> {
+            witness.discard();
+            refusal = cause;
+            begun.completeExceptionally(cause);
+            close();
+            return null;
+        });
         delivery.begun().thenRun(() -> {
             begun.complete(null);
             node.schedule(OVERLAP, () -> {
@@ -310,7 +330,7 @@ public final class ApplicationDelivery {
     }
 
     private CompletionStage<?> storeWitnessed(String listener) {
-        List<Statement> all = witness.end(listener, storedName() != null, query);
+        List<Statement> all = witness.end(listener, storedName() != null, query, shape);
         for (int from = 0; from < all.size(); from += Departures.MAX_BATCH) {
             List<Statement> batch = all.subList(from, Math.min(all.size(), from + Departures.MAX_BATCH));
             CompletableFuture<Void> next = new CompletableFuture<>();
@@ -342,9 +362,17 @@ public final class ApplicationDelivery {
         return options.group().isEmpty() ? options.name() : name;
     }
 
-    /** Completes when a first deployment has finished skipping rows. No row that is written later is skipped. */
+    /**
+     * Completes when the first deployment of the query has dealt with the old rows. No row that is written later is skipped. Fails
+     * with an {@link OldRowsException} if the listener has ended because of such rows.
+     */
     public CompletionStage<Void> begun() {
         return begun;
+    }
+
+    /** Returns the exception with which {@link #begun} has failed. Thread-safe. */
+    public Optional<Throwable> refusal() {
+        return Optional.ofNullable(refusal);
     }
 
     /** Returns the number of rows that wait for a call on any instance, as far as this one knows. Thread-safe. */

@@ -35,7 +35,7 @@ record Assignment(boolean active, long seed, List<Long> rivals, Set<String> busy
     }
 
     /** Mixes the bits as SplitMix64 does. Different instances have different weights, since this is a bijection. */
-    private static long weight(long seed, String key) {
+    static long weight(long seed, String key) {
         long mixed = seed + key.hashCode() * 0x9e3779b97f4a7c15L;
         mixed = (mixed ^ (mixed >>> 30)) * 0xbf58476d1ce4e5b9L;
         mixed = (mixed ^ (mixed >>> 27)) * 0x94d049bb133111ebL;

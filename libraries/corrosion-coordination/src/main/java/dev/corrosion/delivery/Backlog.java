@@ -25,13 +25,14 @@ import org.jspecify.annotations.Nullable;
  *   <li>A mark without a row needs a DELETE.
  * </ul>
  *
- * <p>Three things complicate this:
+ * <p>Four things complicate this:
  *
  * <ul>
  *   <li>A row can enter and leave before its call, or an operator can ask for a retry. The comparison shows neither, so
  *       a row with an {@link Arrival} or a {@link Request} is open too.
  *   <li>A change and its mark replicate separately, so the mark can be here first. The row then looks open although it
  *       is not, and gets a grace period in which the change can arrive.
+ *   <li>Instances can have different parameters. Rows that belong to other {@link Sides} are left alone.
  *   <li>A release can change the query. Marks of the other query cannot be compared with the present states, so their
  *       rows wait until that query has been executed once more ({@link #compared(DeliveryEvent.Compared)}).
  * </ul>
@@ -88,6 +89,7 @@ final class Backlog {
     private final Set<BacklogRow> parked = new LinkedHashSet<>();
 
     private final Departures departures;
+    private final Sides sides;
     private boolean hasStale;
     private boolean rowsRead;
     private boolean marksRead;
@@ -96,7 +98,8 @@ final class Backlog {
     /** @param query number of the query */
     Backlog(int query) {
         this.query = query;
-        this.departures = new Departures(query, this::update);
+        this.sides = new Sides(query);
+        this.departures = new Departures(query, sides, this::update);
     }
 
     /** Returns whether rows and marks are known. */
@@ -132,6 +135,7 @@ final class Backlog {
         long state = row.isDeleted() ? RowState.NONE : RowState.of(query, row.row());
         if (state != entry.state) {
             entry.isChanged |= isNew && isOfOtherQuery(entry.mark);
+            entry.wasDeferred = false;
             if (entry.state == entry.mark) {
                 entry.handled = entry.row;
             }
@@ -159,7 +163,7 @@ final class Backlog {
     private void entered(BacklogRow entry, ChangedRow row, long state, Sight sight) {
         Arrival arrival = new Arrival(row, state, entry.row);
         arrival.isLate = sight.isLate().test(row);
-        arrival.isOwn = !arrival.isLate && assignment.isMine(entry.key);
+        arrival.isOwn = !arrival.isLate && assignment.isMine(entry.key) && sides.isSure(entry);
         boolean isOwed = !isSettled(entry, arrival) && (sight.keeps() || !entry.isMarked());
         entry.arrival = isOwed ? arrival : null;
         if (sight.keeps() && (arrival.before != null || departures.storesAll)) {
@@ -172,6 +176,9 @@ final class Backlog {
      * may be left from an earlier stay of the row in the result proves nothing.
      */
     private boolean isSettled(BacklogRow entry, Arrival arrival) {
+        if (sides.hasMarked(entry)) { // with other values, the row may be on its way from that side to this one
+            return arrival.states().stream().anyMatch(state -> RowState.hasSameValues(state, entry.mark));
+        }
         return entry.isMarked()
                 && (arrival.before == null
                         || isOfOtherQuery(entry.mark)
@@ -203,7 +210,7 @@ final class Backlog {
     /** @param changed requests by key; null for those that are fulfilled or withdrawn */
     void requests(boolean all, Map<String, @Nullable Request> changed, long now) {
         if (all) {
-            List.copyOf(open).stream()
+            List.copyOf(entries.values()).stream()
                     .filter(entry -> entry.request != null && !changed.containsKey(entry.key))
                     .forEach(entry -> request(entry, null));
         }
@@ -214,7 +221,7 @@ final class Backlog {
             } else if (request != null && !request.isArrival()) {
                 entry.notBefore = 0;
                 entry.failures = 0;
-            } else if (request != null && !all && entry.row == null) {
+            } else if (request != null && !all && (entry.row == null || sides.exist())) {
                 allowGracePeriod(entry, now + LAG_NANOS);
             }
             request(entry, request);
@@ -258,6 +265,7 @@ final class Backlog {
             } else {
                 BacklogRow entry = entry(key);
                 entry.isStale = false;
+                entry.original = RowState.NONE;
                 // A mark can replicate faster than the change that it records, so the row gets time to arrive. At the
                 // start that is needed only if the row is missing.
                 mark(entry, state, all && entry.state != RowState.NONE ? 0 : now + GRACE_NANOS);
@@ -280,15 +288,18 @@ final class Backlog {
     private void mark(BacklogRow entry, long mark, long notBefore) {
         if (mark != entry.mark) {
             boolean wasOpen = differs(entry) && entry.mark != RowState.NONE;
+            boolean hasComeOver = mark == RowState.NONE && sides.hasMarked(entry) && entry.arrival != null;
             entry.mark = mark;
             if (entry.arrival != null) {
                 entry.arrival.isOwn &= assignment.isMine(entry.key);
             }
-            if (isOfOtherQuery(mark)) {
+            if (sides.hasMarked(entry)) {
+                entry.arrival = null;
+            } else if (isOfOtherQuery(mark)) {
                 entry.isChanged |= wasOpen;
                 comparisons.want(RowState.query(mark), entry.key);
             }
-            allowGracePeriod(entry, notBefore);
+            allowGracePeriod(entry, hasComeOver ? 0 : notBefore);
         }
         if (entry.arrival != null && isSettled(entry, entry.arrival)) {
             entry.arrival = null;
@@ -325,6 +336,7 @@ final class Backlog {
     /** Puts a row into the sets and queues that fit it after any change, and forgets it when nothing is left of it. */
     private void update(BacklogRow entry) {
         departures.count(entry);
+        entry.isRequestOfOthers = sides.haveRequested(entry);
         if (isOpen(entry)) {
             open.add(entry);
             enqueue(entry);
@@ -335,14 +347,14 @@ final class Backlog {
             entry.handled = null;
             entry.failures = 0;
             entry.notBefore = 0;
-            if (entry.state == RowState.NONE && entry.mark == RowState.NONE) {
+            if (entry.state == RowState.NONE && entry.mark == RowState.NONE && entry.request == null) {
                 entries.remove(entry.key);
             }
         }
     }
 
     private void enqueue(BacklogRow entry) {
-        if (entry.isRunning() || entry.isReady || !assignment.isMine(entry.key)) {
+        if (entry.isRunning() || entry.isReady || !assignment.isMine(entry.key) || sides.holdBack(entry)) {
             return;
         }
         if (entry.notBefore == 0) {
@@ -379,39 +391,26 @@ final class Backlog {
             }
             Long present = states == null ? null : states.get(key);
             if (keys == null) {
-                compared(entry, states != null, present);
+                translate(entry, compared, present);
                 continue;
             }
             String next = keys.get(key);
             BacklogRow successor = next == null ? null : entries.get(next);
             if (successor != null && successor.mark == RowState.NONE && !successor.isRunning()) {
                 successor.mark = entry.mark;
-                compared(successor, true, present);
+                translate(successor, compared, present);
             }
-            remark(key, RowState.OBSOLETE);
+            remark(key, compared.isSide() && successor == null ? RowState.LEFT_OUT : RowState.OBSOLETE);
         }
         findStale();
     }
 
-    /**
-     * Gives one row the mark that it would have under the present query.
-     *
-     * @param isExecuted whether the other query could be executed
-     * @param present state of the row in the result of the other query; null if it is not in that result
-     */
-    private void compared(BacklogRow entry, boolean isExecuted, @Nullable Long present) {
-        boolean isHandled = !isExecuted || (present != null && present == entry.mark);
-        if (entry.isChanged) {
-            remark(entry.key, RowState.CHANGED);
-        } else if (entry.state != RowState.NONE) {
-            remark(entry.key, isHandled ? entry.state : RowState.CHANGED);
-            entry.isStale = isHandled;
-        } else if (isExecuted) {
-            remark(entry.key, present == null ? RowState.CHANGED : RowState.LEFT_OUT);
-        } else {
-            remark(entry.key, RowState.OBSOLETE);
-        }
+    private void translate(BacklogRow entry, DeliveryEvent.Compared compared, @Nullable Long present) {
+        long mark = entry.translated(compared, present);
+        entry.original = entry.mark;
         entry.isChanged = false;
+        entry.isStale = mark == entry.state;
+        remark(entry.key, mark);
     }
 
     private void findStale() {
@@ -430,10 +429,25 @@ final class Backlog {
             BacklogRow entry = stale.remove();
             if (entry.isStale && assignment.isMine(entry.key)) {
                 entry.isStale = false;
+                entry.original = RowState.NONE;
                 marks.put(entry.key, entry.mark);
             }
         }
         return marks;
+    }
+
+    /** Sets the queries of the other sides that are running. Their marks hold; those of a side that has gone are translated. */
+    void sides(Set<Integer> running) {
+        Set<Integer> before = sides.set(running);
+        running.forEach(comparisons::cancel);
+        for (BacklogRow entry : List.copyOf(entries.values())) {
+            sides.adjust(entry);
+            if (before.contains(RowState.query(entry.mark)) && !sides.hasMarked(entry)) {
+                entry.isChanged = false;
+                comparisons.want(RowState.query(entry.mark), entry.key);
+            }
+            update(entry);
+        }
     }
 
     /** Sets which rows this instance may begin. */
@@ -482,7 +496,7 @@ final class Backlog {
         while (!ready.isEmpty()) {
             BacklogRow entry = ready.remove();
             entry.isReady = false;
-            if (isOpen(entry) && !entry.isRunning()) {
+            if (isOpen(entry) && !entry.isRunning() && !sides.holdBack(entry)) {
                 if (entry.notBefore > now) {
                     enqueue(entry);
                     continue;
@@ -543,11 +557,26 @@ final class Backlog {
             }
         }
         entry.isStale = false;
+        entry.original = RowState.NONE;
         entry.failures = 0;
         entry.notBefore = 0;
         entry.mark = work.state();
         entry.handled = work.row();
         update(entry);
+    }
+
+    /** Ends work that is left to another side, until the row changes or that time has come. */
+    void deferred(Work work, long until) {
+        BacklogRow entry = end(work);
+        if (entry.state == work.state() || work.cause().needsProof()) {
+            entry.wasDeferred = true;
+            allowGracePeriod(entry, until);
+        }
+        update(entry);
+    }
+
+    boolean wasDeferred(Work work) {
+        return entry(work.key()).wasDeferred;
     }
 
     /** Ends work that failed and is repeated later. */

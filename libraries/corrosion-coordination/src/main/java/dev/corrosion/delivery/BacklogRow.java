@@ -28,6 +28,15 @@ final class BacklogRow {
     /** Whether the database still records the row as handled under another query. */
     boolean isStale;
 
+    /** Mark of another query that {@link #mark} was translated from, while the database still has it; otherwise none. */
+    long original = RowState.NONE;
+
+    /** Whether its {@link #request} is for other {@link Sides}, and so asks nothing of this instance. */
+    boolean isRequestOfOthers;
+
+    /** Whether its call in the present state has been left to other {@link Sides} before. */
+    boolean wasDeferred;
+
     int failures;
 
     /** Earliest time of the next call; 0 for no delay. */
@@ -67,7 +76,35 @@ final class BacklogRow {
 
     /** Returns whether the row needs a call even if its present values are recorded as handled. */
     boolean isOwed() {
-        return arrival != null || request != null;
+        return arrival != null || isRequested();
+    }
+
+    boolean isRequested() {
+        return request != null && !isRequestOfOthers;
+    }
+
+    /**
+     * Returns the mark that the row would have under the present query, when the query of its mark has been executed.
+     *
+     * @param present state of the row in the result of that query; null if it is not in that result
+     */
+    long translated(DeliveryEvent.Compared compared, @Nullable Long present) {
+        boolean isExecuted = compared.states() != null;
+        // The deletion of a row that only the other side has had waits for that side. A row that has come over is new
+        // here.
+        if (compared.isSide() && present == null && (row == null || state != RowState.NONE)) {
+            return RowState.LEFT_OUT;
+        }
+        if (isChanged) {
+            return RowState.CHANGED;
+        }
+        if (state != RowState.NONE) {
+            return !isExecuted || (present != null && present == mark) ? state : RowState.CHANGED;
+        }
+        if (!isExecuted) {
+            return RowState.OBSOLETE;
+        }
+        return present == null ? RowState.CHANGED : RowState.LEFT_OUT;
     }
 
     /**
@@ -88,7 +125,7 @@ final class BacklogRow {
                     failures + 1,
                     Work.Cause.CHANGE);
         }
-        if (request != null) {
+        if (request != null && !isRequestOfOthers) {
             return requested(request, query);
         }
         if (owed != null) {

@@ -19,6 +19,12 @@ final class Comparisons {
         wanted.computeIfAbsent(query, number -> new HashSet<>()).add(key);
     }
 
+    /** Gives up the comparison with a query. */
+    void cancel(int query) {
+        wanted.remove(query);
+        running.computeIfPresent(query, (same, keys) -> new HashSet<>());
+    }
+
     /** Returns the numbers of the queries to execute. */
     Set<Integer> begin() {
         Set<Integer> next = new HashSet<>(wanted.keySet());

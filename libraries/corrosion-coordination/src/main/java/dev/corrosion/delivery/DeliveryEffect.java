@@ -3,6 +3,7 @@ package dev.corrosion.delivery;
 import dev.corrosion.ActorId;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 
 /** Action that {@link DeliveryState} asks its caller to carry out. */
 sealed interface DeliveryEffect {
@@ -11,8 +12,10 @@ sealed interface DeliveryEffect {
      * Call the handler, then {@link DeliveryEvent.Called}.
      *
      * @param isChecked whether to look first if the database already has a mark for this state, of another instance
+     * @param sides queries of the other {@link Sides} that are running
+     * @param wasDeferred whether this call has been {@linkplain DeliveryEvent.Deferred deferred} before
      */
-    record Call(Work work, boolean isChecked) implements DeliveryEffect {}
+    record Call(Work work, boolean isChecked, Set<Integer> sides, boolean wasDeferred) implements DeliveryEffect {}
 
     /** Write a transaction, then {@link DeliveryEvent.Written}. */
     record Write(Batch batch) implements DeliveryEffect {}

@@ -2,6 +2,7 @@ package dev.corrosion.delivery;
 
 import dev.corrosion.ActorId;
 import dev.corrosion.Member;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -59,11 +60,13 @@ sealed interface DeliveryEvent {
      *
      * @param states states by the key that the other query had; null if it cannot be executed
      * @param keys present keys of these rows; null if the rows have the same key as before
+     * @param isSide whether the query belongs to other {@link Sides}, whose instances may return, rather than to an earlier release
      */
     record Compared(
             int query,
             @Nullable Map<String, Long> states,
-            @Nullable Map<String, String> keys) implements DeliveryEvent {}
+            @Nullable Map<String, String> keys,
+            boolean isSide) implements DeliveryEvent {}
 
     /**
      * A call has ended.
@@ -72,6 +75,13 @@ sealed interface DeliveryEvent {
      * @param isMarked whether the database showed that no call was needed
      */
     record Called(String key, @Nullable String error, boolean isMarked) implements DeliveryEvent {}
+
+    /**
+     * A call was not made, because the row seems to belong to instances with other parameters.
+     *
+     * @param pause time after which to look again, unless something changes before
+     */
+    record Deferred(String key, Duration pause) implements DeliveryEvent {}
 
     /**
      * A transaction has ended.

@@ -18,6 +18,7 @@ final class DeliveryLog {
     private final String listener;
     private List<Member> members = List.of();
     private final FailureLog writes = new FailureLog(log.target());
+    private final FailureLog checks = new FailureLog(log.target());
     private final FailureLog starts = new FailureLog(log.target());
 
     /** Where the last exceptions were thrown that were reported; empty after a success. */
@@ -67,7 +68,7 @@ final class DeliveryLog {
             }
         } else if (effect instanceof DeliveryEffect.Outdated outdated) {
             log.info(
-                    "Listener {} handles nothing here, since {} was started later with another query or other parameters:"
+                    "Listener {} handles nothing here, since {} was started later with another query:"
                             + " the instances with the latest query handle all rows",
                     listener,
                     name(outdated.node()));
@@ -168,22 +169,22 @@ final class DeliveryLog {
         }
     }
 
-    /** @param rows number of rows in the result at the first deployment */
-    void first(int rows) {
-        if (rows > 0) {
-            log.warn(
-                    "Listener {} runs for the first time in this cluster, and delivers the {} rows that its query already has."
-                            + " To skip existing rows, give a new listener startFrom = NOW",
-                    listener,
-                    rows);
-        }
-    }
-
     void skipped(int rows) {
         log.info(
-                "Listener {} runs for the first time in this cluster, and skips the {} rows that its query already has",
+                "Listener {} runs its query for the first time in this cluster, and skips {} existing rows",
                 listener,
                 rows);
+    }
+
+    void refused(OldRowsException cause) {
+        log.error("Listener {} does not run, since {}", listener, cause.getMessage());
+    }
+
+    void notChecked(Throwable failure) {
+        checks.failed(
+                "Listener {} cannot find out whether instances with other parameters select a row, which both may now get",
+                listener,
+                failure);
     }
 
     /** Logs the name under which a listener is stored when another application has a listener of the same name. */
@@ -213,8 +214,8 @@ final class DeliveryLog {
 
     void takesOver() {
         log.warn(
-                "Listener {} takes over from instances with another query that did not tell their application, and delivers all"
-                        + " rows that only the new query has. If they belong to another application, that one gets no rows now:"
+                "Listener {} takes over from instances with another query that did not tell their application."
+                        + " If they belong to another application, that one gets no rows now:"
                         + " update Corrosion there, or rename this listener",
                 listener);
     }
@@ -235,7 +236,7 @@ final class DeliveryLog {
         log.warn(
                 "Listener {} has another query than before, which cannot be executed any more or lacks a column of the present"
                         + " key. What was handled then is not delivered again if the key is the same, even if it has changed"
-                        + " before this instance was started; with another key, all rows are",
+                        + " before this instance was started; with another key, all rows count as new",
                 listener,
                 failure);
     }

@@ -18,6 +18,7 @@ import java.util.List;
  * @param joinTimeout how long to wait for the data of other nodes before the first delivery; zero if there are none
  * @param group application to which the name belongs; empty if it has no name
  * @param kind what is delivered
+ * @param template text of the query before its parameters were bound, which can change the text; empty if it has none
  */
 public record DeliveryOptions(
         String name,
@@ -29,14 +30,17 @@ public record DeliveryOptions(
         Duration lastRetry,
         Duration joinTimeout,
         String group,
-        Kind kind) {
+        Kind kind,
+        String template) {
 
     /** What a listener delivers. */
     public enum Kind {
-        /** Changes, beginning with the rows that the result has at the first deployment. */
+        /** Changes, beginning with the old rows, which a query has when it first runs and no earlier query selects. */
         ALL_ROWS,
-        /** Changes after the first deployment. */
+        /** Changes, but not the old rows. */
         NEW_ROWS,
+        /** Changes. If there are old rows, the listener does not begin but reports an {@link OldRowsException}. */
+        UNDECIDED,
         /** Requests in {@code corrosion_scheduled_runs}. The query ends with the condition for the task, its only parameter. */
         RUNS
     }
@@ -46,6 +50,42 @@ public record DeliveryOptions(
         if (name.isBlank() || key.isEmpty() || concurrency < 1 || maxAttempts < 1) {
             throw new IllegalArgumentException("a listener needs a name, a key, and at least one call and one attempt");
         }
+    }
+
+    /** Creates the options for a query whose parameters have not changed its text. */
+    public DeliveryOptions(
+            String name,
+            Statement query,
+            List<String> key,
+            int concurrency,
+            int maxAttempts,
+            Duration firstRetry,
+            Duration lastRetry,
+            Duration joinTimeout,
+            String group,
+            Kind kind) {
+        this(
+                name,
+                query,
+                key,
+                concurrency,
+                maxAttempts,
+                firstRetry,
+                lastRetry,
+                joinTimeout,
+                group,
+                kind,
+                template(query));
+    }
+
+    /** Returns the {@link #template} of a query that is not bound yet. */
+    public static String template(Statement query) {
+        return query.parameters().isEmpty() ? "" : query.sql();
+    }
+
+    /** Returns whether other instances may run the same query with other parameters. */
+    boolean hasSides() {
+        return kind != Kind.RUNS && !template.isEmpty();
     }
 
     /** Returns the delay after this number of consecutive failures. */

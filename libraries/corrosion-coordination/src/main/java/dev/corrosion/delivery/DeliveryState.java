@@ -4,8 +4,10 @@ import dev.corrosion.ActorId;
 import dev.corrosion.SubscriptionEvent;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Decides which rows this instance handles, and when. State machine: events with their time in, effects out. Times are
@@ -33,6 +35,12 @@ final class DeliveryState {
     private boolean cannotWrite;
     private boolean isOverflowing;
     private Assignment assignment = Assignment.NOTHING;
+
+    /** Queries of the other {@link Sides} that are running. */
+    private Set<Integer> sides = Set.of();
+
+    /** Rows whose calls began before one of these sides was known, which may select them too. */
+    private final Set<String> unshared = new HashSet<>();
 
     /** Whether a partition or a fault of the disk has just ended, and this node does not know yet which rows others have handled. */
     private boolean isBehind;
@@ -86,6 +94,11 @@ final class DeliveryState {
             backlog.compared(compared);
         } else if (event instanceof DeliveryEvent.Called called) {
             called(called, now, effects);
+        } else if (event instanceof DeliveryEvent.Deferred deferred) {
+            Work work = end(deferred.key(), now, effects);
+            if (work != null) {
+                backlog.deferred(work, now + deferred.pause().toNanos());
+            }
         } else if (event instanceof DeliveryEvent.Written written) {
             written(written.version(), now);
         } else if (event instanceof DeliveryEvent.TimerFired) {
@@ -115,8 +128,13 @@ final class DeliveryState {
         return new Backlog.Sight(now, keeps, row -> isLate && !self.equals(row.author()));
     }
 
+    private @Nullable Work end(String key, long now, List<DeliveryEffect> effects) {
+        unshared.remove(key);
+        return calls.end(key, now, effects);
+    }
+
     private void called(DeliveryEvent.Called called, long now, List<DeliveryEffect> effects) {
-        Work work = calls.end(called.key(), now, effects);
+        Work work = end(called.key(), now, effects);
         if (work == null) {
             return;
         }
@@ -158,6 +176,7 @@ final class DeliveryState {
 
     private void advance(long now, List<DeliveryEffect> effects) {
         if (instances.isRead(now) && backlog.isRead()) {
+            updateSides(now);
             Assignment next = isStopping ? Assignment.NOTHING : instances.assignment(now);
             if (!next.equals(assignment)) {
                 assignment = next;
@@ -182,6 +201,22 @@ final class DeliveryState {
         } else {
             wake(now, effects);
         }
+    }
+
+    private void updateSides(long now) {
+        Set<Integer> next = instances.sides(now);
+        if (!next.equals(sides)) {
+            if (!sides.containsAll(next)) {
+                unshared.addAll(calls.keys(key -> true));
+            }
+            sides = next;
+            backlog.sides(next);
+        }
+    }
+
+    /** Returns whether instances with other parameters are served beside this one. */
+    boolean hasSides() {
+        return !sides.isEmpty();
     }
 
     /** Adds what the operator should know. */
@@ -217,7 +252,8 @@ final class DeliveryState {
                 backlog.handled(work);
             } else {
                 calls.begin(work, now);
-                effects.add(new DeliveryEffect.Call(work, !outbox.isUnsaved(work.key())));
+                effects.add(
+                        new DeliveryEffect.Call(work, !outbox.isUnsaved(work.key()), sides, backlog.wasDeferred(work)));
             }
         }
     }
@@ -226,7 +262,7 @@ final class DeliveryState {
         if (outbox.isBlocked(now)) {
             return;
         }
-        Set<String> busy = calls.keys(key -> !assignment.isMine(key));
+        Set<String> busy = calls.keys(key -> !assignment.isMine(key) || unshared.contains(key));
         Instance instance = instances.toPublish(busy, isStopping, outbox.versions(now), now);
         if (instance != null) {
             instances.publishing(instance, now);

@@ -78,9 +78,20 @@ public final class DeliveryTables {
     private final String listener;
     private final Receipts receipts;
 
-    DeliveryTables(String listener, int query) {
+    private final int query;
+
+    /** Suffix of the errors that this instance stores; empty unless its query is one of several {@link Sides}. */
+    private volatile String tag = "";
+
+    DeliveryTables(String listener, int query, int shape) {
         this.listener = listener;
-        this.receipts = new Receipts(listener, query);
+        this.query = query;
+        this.receipts = new Receipts(listener, query, shape);
+    }
+
+    /** Lets the rows that are stored from now on name the query, so that no instance with other parameters gets them. */
+    void tagRequests() {
+        tag = Request.tag(query);
     }
 
     Statement marks() {
@@ -131,6 +142,11 @@ public final class DeliveryTables {
         return Statement.of("UPDATE " + FAILED + " SET error = error || ?3" + GIVEN_UP, listener, key, HAS_LEFT);
     }
 
+    /** Returns a query for the time at which the request of this work was stored. */
+    Statement storedAt(Work work) {
+        return aboutRequest("SELECT failed_at FROM " + FAILED, work);
+    }
+
     /** Returns a statement that deletes the request of this work. */
     Statement withdraw(Work work) {
         return aboutRequest("DELETE FROM " + FAILED, work);
@@ -164,16 +180,24 @@ public final class DeliveryTables {
                 listener,
                 number,
                 bound.sql(),
-                KeyText.encode(bound.parameters()),
+                parameters(query),
                 KeyText.encode(columns),
                 KeyText.encode(key));
     }
 
+    /** Returns a query for a stored query. Its column {@code is_side} says whether that is another one of the {@link Sides}. */
     Statement query(int number) {
-        return Statement.of(
-                "SELECT sql, parameters, columns, key_columns FROM corrosion_listener_queries WHERE listener = ? AND query = ?",
-                listener,
-                number);
+        return Statement.of("""
+                SELECT sql, parameters, columns, key_columns,
+                    EXISTS (SELECT 1 FROM corrosion_listener_queries
+                        WHERE listener = ?1 AND query = ?3 AND parameters <> q.parameters)
+                    AND EXISTS (SELECT 1 FROM corrosion_listener_queries WHERE listener = ?1 AND sql = ?4 AND columns = ?5) AS is_side
+                FROM corrosion_listener_queries q WHERE listener = ?1 AND query = ?2""", listener, number, query, Note.SIDE, Integer.toString(number));
+    }
+
+    /** Returns the parameters of a query as they are stored. */
+    static String parameters(Statement query) {
+        return KeyText.encode(ParameterBinder.STANDARD.bindSubscribed(query).parameters());
     }
 
     static Statement storedQuery(Row row) {
@@ -251,12 +275,12 @@ public final class DeliveryTables {
                 listener,
                 row.key(),
                 RowJson.encode(row.row()),
-                Request.AGAIN,
+                Request.AGAIN + tag,
                 row.states().get(0),
                 row.states().get(row.states().size() - 1),
                 row.waits(),
                 row.isOwn(),
-                row.reason(),
+                row.reason().startsWith(Request.STOPPED) ? row.reason() : row.reason() + tag,
                 Instant.ofEpochMilli(millis).toString());
     }
 
@@ -277,7 +301,7 @@ public final class DeliveryTables {
                 work.key(),
                 String.valueOf(work.type()),
                 row == null ? "{}" : RowJson.encode(row.row()),
-                error.length() > MAX_ERROR ? error.substring(0, MAX_ERROR) : error,
+                (error.length() > MAX_ERROR ? error.substring(0, MAX_ERROR) : error) + tag,
                 work.attempt(),
                 Instant.ofEpochMilli(millis).toString());
     }

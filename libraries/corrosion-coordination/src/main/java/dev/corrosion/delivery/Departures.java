@@ -28,12 +28,13 @@ final class Departures {
     private static final long OWNER_NANOS = Duration.ofMillis(200).toNanos();
     private static final long WITNESS_NANOS = Duration.ofSeconds(3).toNanos();
 
-    private record Due(long at, long order, BacklogRow entry, Arrival arrival) {}
+    private record Due(long at, long order, BacklogRow entry, Arrival arrival, boolean isMine) {}
 
     private final PriorityQueue<Due> queue =
             new PriorityQueue<>(Comparator.comparingLong(Due::at).thenComparingLong(Due::order));
     private final Set<BacklogRow> waiting = new HashSet<>();
     private final int query;
+    private final Sides sides;
     private final Consumer<BacklogRow> changed;
     private long order;
 
@@ -41,7 +42,8 @@ final class Departures {
     boolean storesAll;
 
     /** @param changed told of each row whose arrival is removed */
-    Departures(int query, Consumer<BacklogRow> changed) {
+    Departures(int query, Sides sides, Consumer<BacklogRow> changed) {
+        this.sides = sides;
         this.query = query;
         this.changed = changed;
     }
@@ -51,7 +53,7 @@ final class Departures {
         if (arrival != null && !arrival.isQueued && !arrival.isStored) {
             arrival.isQueued = true;
             long delay = arrival.isLate ? Backlog.GRACE_NANOS : isMine ? OWNER_NANOS : WITNESS_NANOS;
-            queue.add(new Due(now + delay, order++, entry, arrival));
+            queue.add(new Due(now + delay, order++, entry, arrival, isMine));
         }
     }
 
@@ -89,6 +91,12 @@ final class Departures {
             if (!arrival.equals(entry.arrival)) {
                 continue;
             }
+            // Another side may be in the middle of its call, and gets the time to say so.
+            boolean isUnclaimed = sides.exist() && !arrival.isOwn && !entry.isRunning();
+            if (isUnclaimed && due.isMine() && !isStopping) {
+                add(entry, false, now);
+                continue;
+            }
             Request request = entry.request;
             boolean isListed = request != null && arrival.row.row().equals(request.row());
             boolean isMine = assignment.isMine(entry.key);
@@ -107,7 +115,7 @@ final class Departures {
                 }
                 arrival.isStored = true;
                 count(entry);
-                if (!isMine || !waits) {
+                if (!isMine || !waits || isUnclaimed) {
                     entry.arrival = null;
                     changed.accept(entry);
                 }

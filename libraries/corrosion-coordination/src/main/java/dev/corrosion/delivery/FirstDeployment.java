@@ -5,20 +5,21 @@ import dev.corrosion.Member;
 import dev.corrosion.NodeStatus;
 import dev.corrosion.Row;
 import dev.corrosion.Statement;
-import dev.corrosion.SubscriptionEvent;
 import java.time.Instant;
 import java.util.List;
-import java.util.Objects;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * Marks the present rows as handled if a listener that begins from now has never run. One instance does so while the others wait,
- * since a second one would skip rows that were written after the first had begun. The query is stored after the last mark, and
- * tells all later instances that this is done.
+ * Deals with the {@link OldRows} of a query that the listener has never run, and stores the query.
+ *
+ * <p>To skip these rows, one instance marks them as handled while the others wait, since a second one would skip rows that were
+ * written after the first had begun. It stores the query before the first mark, because running instances with another query
+ * delete marks that they cannot explain. A note after the last mark tells all later instances that this is done.
  */
 final class FirstDeployment {
 
@@ -26,61 +27,126 @@ final class FirstDeployment {
 
     private final DeliveryNode node;
     private final DeliveryOptions options;
+    private final List<String> columns;
+    private final int query;
+    private final DeliveryTables tables;
     private final DeliveryLog log;
-    private final Function<Row, Statement> mark;
+    private final OldRows old;
+    private final Predicate<String> isFresh;
     private long offeredAt = -1;
-    private volatile boolean isFirst;
 
-    /** @param mark returns the statement that marks a row */
-    FirstDeployment(DeliveryNode node, DeliveryOptions options, DeliveryLog log, Function<Row, Statement> mark) {
+    /** When old rows were first found that refuse the start; -1 until then. */
+    private long foundAt = -1;
+
+    /** @param isFresh whether the row with this key has been written since the listener was started */
+    FirstDeployment(
+            DeliveryNode node,
+            DeliveryOptions options,
+            List<String> columns,
+            DeliveryTables tables,
+            DeliveryLog log,
+            Predicate<String> isFresh) {
         this.node = node;
         this.options = options;
+        this.columns = columns;
+        this.query = RowState.query(options.query(), options.key(), columns);
+        this.tables = tables;
         this.log = log;
-        this.mark = mark;
+        this.old = new OldRows(node, options, tables);
+        this.isFresh = isFresh;
     }
 
-    /** Returns whether no instance had run the listener before. */
-    boolean isFirst() {
-        return isFirst;
-    }
-
-    /** Completes with whether the listener may store its query and begin; otherwise it must ask again. */
+    /**
+     * Completes with whether the listener may begin; otherwise it must ask again. Fails with an {@link OldRowsException} if it never
+     * may.
+     */
     CompletionStage<Boolean> prepare(NodeStatus status) {
         return node.query(Note.select(options.name(), options.name()))
-                .thenComposeAsync(
-                        rows -> prepare(status, rows.stream().map(Note::of).toList()), node::execute);
+                .thenComposeAsync(rows -> prepare(status, rows), node::execute);
     }
 
-    private CompletionStage<Boolean> prepare(NodeStatus status, List<Note> notes) {
-        isFirst = notes.stream().noneMatch(note -> note.kind().equals(Note.QUERY));
-        if (!isFirst || options.kind() != DeliveryOptions.Kind.NEW_ROWS) {
-            return CompletableFuture.completedFuture(true);
+    private CompletionStage<Boolean> prepare(NodeStatus status, List<Row> stored) {
+        List<Note> notes = stored.stream().map(Note::of).toList();
+        if (Note.exists(notes, options.name(), Note.SIDE, query)) {
+            tables.tagRequests();
+        }
+        if (options.kind() == DeliveryOptions.Kind.RUNS || Note.hasRun(notes, options.name(), query)) {
+            return node.write(List.of(addQuery())).thenApply(done -> true);
+        }
+        if (options.kind() == DeliveryOptions.Kind.ALL_ROWS) {
+            return complete();
         }
         if (status.unavailable().isPresent()) {
             return CompletableFuture.completedFuture(false);
         }
-        String self = run(node.id(), status.startedAt());
-        if (notes.stream().noneMatch(note -> note.author().equals(self))) {
-            return node.write(List.of(Note.add(node, options.name(), Note.BEGINS, self, 0)))
-                    .thenApply(done -> false);
+        if (options.kind() == DeliveryOptions.Kind.UNDECIDED) {
+            return refuseOldRows(status, stored);
         }
-        if (!isChosen(self, status.members(), notes)) {
+        String self = run(node.id(), status.startedAt());
+        List<Note> offers = notes.stream()
+                .filter(note -> note.kind().equals(Note.BEGINS) && note.query() == query)
+                .toList();
+        if (offers.stream().noneMatch(note -> note.author().equals(self))) {
+            return offer(self, stored);
+        }
+        if (!isChosen(self, status.members(), offers)) {
             return CompletableFuture.completedFuture(false);
         }
-        return node.subscribe(options.query())
-                .takeUntil(SubscriptionEvent.EndOfQuery.class::isInstance)
-                .ofType(SubscriptionEvent.RowSnapshot.class)
-                .map(SubscriptionEvent.RowSnapshot::row)
-                .collectList()
-                .toFuture()
-                .thenCompose(rows -> skip(Objects.requireNonNull(rows), 0));
+        return node.write(List.of(addQuery()))
+                .thenComposeAsync(done -> old.find(stored), node::execute)
+                .thenComposeAsync(rows -> skip(List.copyOf(rows.values()), 0), node::execute);
+    }
+
+    private Statement addQuery() {
+        return tables.addQuery(query, options.query(), columns, options.key());
+    }
+
+    private CompletionStage<Boolean> complete() {
+        return node.write(List.of(addQuery(), Note.add(node, options.name(), Note.BEGUN, "", query)))
+                .thenApply(done -> true);
+    }
+
+    /** Offers to skip the old rows. Most changes of a query bring none, and need not wait for other offers. */
+    private CompletionStage<Boolean> offer(String self, List<Row> stored) {
+        boolean isChange = stored.stream().anyMatch(row -> row.getLong("query") > 0 && row.getLong("query") != query);
+        CompletionStage<Boolean> isNeedless =
+                isChange ? old.find(stored).thenApply(Map::isEmpty) : CompletableFuture.completedFuture(false);
+        return isNeedless.thenComposeAsync(
+                isDone -> isDone
+                        ? complete()
+                        : node.write(List.of(Note.add(node, options.name(), Note.BEGINS, self, query)))
+                                .thenApply(done -> false),
+                node::execute);
+    }
+
+    /** Another instance may have begun just before the rows were written, so its note gets time to arrive. */
+    private CompletionStage<Boolean> refuseOldRows(NodeStatus status, List<Row> stored) {
+        if (foundAt >= 0 && node.nanos() - foundAt < Instances.SETTLING_NANOS) {
+            return CompletableFuture.completedFuture(false);
+        }
+        return old.find(stored)
+                .thenComposeAsync(
+                        rows -> {
+                            long count = rows.keySet().stream()
+                                    .filter(isFresh.negate())
+                                    .count();
+                            if (count == 0) {
+                                return complete();
+                            }
+                            if (foundAt < 0 && status.members().stream().anyMatch(Member::isPresent)) {
+                                foundAt = node.nanos();
+                                return CompletableFuture.completedFuture(false);
+                            }
+                            return CompletableFuture.<Boolean>failedFuture(new OldRowsException(count));
+                        },
+                        node::execute);
     }
 
     private static String run(ActorId id, Instant started) {
         return id + " " + started.toEpochMilli();
     }
 
-    private boolean isChosen(String self, List<Member> members, List<Note> notes) {
+    private boolean isChosen(String self, List<Member> members, List<Note> offers) {
         offeredAt = offeredAt < 0 ? node.nanos() : offeredAt;
         long waited = node.nanos() - offeredAt;
         Set<String> present = members.stream()
@@ -91,8 +157,7 @@ final class FirstDeployment {
             return true;
         }
         return waited >= Instances.SETTLING_NANOS
-                && notes.stream()
-                        .filter(note -> note.kind().equals(Note.BEGINS))
+                && offers.stream()
                         .filter(note -> waited < Instances.DISCOVERY_NANOS
                                 || note.author().equals(self)
                                 || present.contains(note.author()))
@@ -104,10 +169,15 @@ final class FirstDeployment {
     private CompletionStage<Boolean> skip(List<Row> rows, int from) {
         if (from == rows.size()) {
             log.skipped(rows.size());
-            return CompletableFuture.completedFuture(true);
+            return complete();
         }
         int to = Math.min(rows.size(), from + MARKS_PER_TRANSACTION);
-        return node.write(rows.subList(from, to).stream().map(mark).toList())
+        return node.write(rows.subList(from, to).stream().map(this::mark).toList())
                 .thenComposeAsync(done -> skip(rows, to), node::execute);
+    }
+
+    private Statement mark(Row row) {
+        return tables.mark(
+                SharedDelivery.key(options.key(), row), RowState.of(query, SharedDelivery.only(columns, row)));
     }
 }

@@ -13,7 +13,8 @@ import java.util.stream.Stream;
  *
  * @param run identity of this run of the listener
  * @param started time at which its node was opened, which tells whether the row is of the node's present run
- * @param query number of its query; of several queries, only the one that was started last is served
+ * @param query number of its query; of several queries, only the one that was started last and its other {@link Sides} are served
+ * @param shape number of its query without the values of the parameters; 0 if there are none, or if its release knows no sides
  * @param accepted runs of the instances whose rows it leaves alone from now on
  * @param busy rows that it is still handling although they belong to others
  * @param leaving whether it begins nothing any more
@@ -23,6 +24,7 @@ record Instance(
         String run,
         long started,
         int query,
+        int shape,
         Set<String> accepted,
         Set<String> busy,
         boolean leaving,
@@ -31,11 +33,8 @@ record Instance(
     /** Bit in {@code query} that says that the instance saves undelivered rows and writes {@link Receipts}. Jobs do neither. */
     static final int KEEPS = 1 << 24;
 
-    /**
-     * Word in the column {@code accepted}. An instance of release 3269f15c that cannot write leaves its rows only to instances that
-     * have it.
-     */
-    private static final String TAKES_OVER = "+";
+    /** Begins the word in the column {@code accepted} that holds the shape. Readers ignore words that are no runs. */
+    private static final String SHAPE = "=";
 
     Instance {
         accepted = Set.copyOf(accepted);
@@ -44,11 +43,17 @@ record Instance(
     }
 
     static Instance of(Row row) {
+        Set<String> accepted = words(row, "accepted");
         return new Instance(
                 String.valueOf(row.get("run")),
                 row.getLong("started"),
                 (int) row.getLong("query"),
-                Set.copyOf(words(row, "accepted")),
+                accepted.stream()
+                        .filter(word -> word.startsWith(SHAPE))
+                        .mapToInt(word -> Integer.parseInt(word.substring(SHAPE.length())))
+                        .findFirst()
+                        .orElse(0),
+                accepted,
                 Set.copyOf(KeyText.texts(row, "busy")),
                 row.getBoolean("leaving"),
                 words(row, "versions").stream().map(Long::valueOf).toList());
@@ -61,7 +66,9 @@ record Instance(
     }
 
     String acceptedText() {
-        return Stream.concat(accepted.stream(), Stream.of(TAKES_OVER)).sorted().collect(Collectors.joining(" "));
+        return Stream.concat(accepted.stream(), shape == 0 ? Stream.empty() : Stream.of(SHAPE + shape))
+                .sorted()
+                .collect(Collectors.joining(" "));
     }
 
     String busyText() {

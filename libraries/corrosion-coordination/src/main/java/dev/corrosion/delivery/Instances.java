@@ -58,6 +58,12 @@ final class Instances {
     /** The members when this instance first left its rows to others; null since it can write. */
     private @Nullable Map<ActorId, Member> relievedAmong;
 
+    /** Whether another query was in use when the rows were last assigned. */
+    private boolean isOutdated;
+
+    /** Time until which the other sides may not have noticed that this one is served again. */
+    private long resumesAt;
+
     private boolean membersRead;
     private boolean othersRead;
     private long numbers;
@@ -73,6 +79,9 @@ final class Instances {
     private @Nullable Map<ActorId, Instance> live;
 
     private long liveUntil;
+
+    /** Cache of {@link #sides(long)}, valid as long as {@link #live} is; null if not computed. */
+    private @Nullable Set<Integer> sides;
 
     /** Cache of {@link #assignment}, valid until an event or {@link #assignedUntil}; null if not computed. */
     private @Nullable Assignment assigned;
@@ -212,6 +221,7 @@ final class Instances {
             }
         });
         live = found;
+        sides = null;
         liveUntil = now < startedAt + DISCOVERY_NANOS ? startedAt + DISCOVERY_NANOS : Backlog.NEVER;
         return found;
     }
@@ -261,7 +271,7 @@ final class Instances {
         Set<ActorId> silent = new HashSet<>();
         List<Long> rivals = new ArrayList<>();
         ActorId latest = latest(live);
-        int query = live.getOrDefault(latest, own).query();
+        boolean isServed = isServed(live);
         for (Map.Entry<ActorId, Instance> other : live.entrySet()) {
             Instance instance = other.getValue();
             busy.addAll(instance.busy());
@@ -269,26 +279,65 @@ final class Instances {
                 if (!instance.accepted().contains(own.run())) {
                     silent.add(other.getKey());
                 }
-                if (instance.query() == query) {
+                if (instance.query() == own.query()) {
                     rivals.add(seed(other.getKey()));
                 }
             }
         }
-        waiting.update(silent, query == own.query() ? null : latest, now);
-        return query == own.query() && !waiting.isNeeded(now)
+        if (isOutdated && isServed && !sides(now).isEmpty()) {
+            resumesAt = now + SETTLING_NANOS;
+        }
+        isOutdated = !isServed;
+        waiting.update(silent, isServed ? null : latest, now);
+        return isServed && now >= resumesAt && !waiting.isNeeded(now)
                 ? new Assignment(true, seed(self), rivals, busy)
                 : Assignment.NOTHING;
     }
 
     /** Returns whether this instance must save rows that leave the result before their call: if its query is the one in use. */
     boolean keeps(long now) {
-        Map<ActorId, Instance> live = live(now);
-        return own.keeps() && live.getOrDefault(latest(live), own).query() == own.query();
+        return own.keeps() && isServed(live(now));
     }
 
-    /** Returns whether no other instance stays. */
+    private boolean isServed(Map<ActorId, Instance> live) {
+        return live.getOrDefault(latest(live), own).query() == own.query() || servesSides(live);
+    }
+
+    /**
+     * Returns whether all queries of this shape are served. An instance without a shape may be of a release that serves only the
+     * latest query, and would not leave rows to another side.
+     */
+    private boolean servesSides(Map<ActorId, Instance> live) {
+        return own.shape() != 0
+                && live.getOrDefault(latest(live), own).shape() == own.shape()
+                && live.values().stream().allMatch(other -> other.leaving() || other.shape() != 0);
+    }
+
+    /** Returns the numbers of the queries with other parameters that are served beside that of this instance. */
+    Set<Integer> sides(long now) {
+        if (own.shape() == 0) {
+            return Set.of();
+        }
+        Map<ActorId, Instance> live = live(now);
+        Set<Integer> known = sides;
+        if (known == null) {
+            known = servesSides(live)
+                    ? live.values().stream()
+                            .filter(other ->
+                                    !other.leaving() && other.shape() == own.shape() && other.query() != own.query())
+                            .map(other -> RowState.query(other.query()))
+                            .collect(Collectors.toCollection(TreeSet::new))
+                    : Set.of();
+            sides = known;
+        }
+        return known;
+    }
+
+    /** Returns whether no other instance stays, except on other sides. */
     boolean isLast(long now) {
-        return live(now).values().stream().allMatch(Instance::leaving);
+        Set<Integer> beside = sides(now);
+        return live(now).values().stream()
+                .allMatch(other -> other.leaving() || beside.contains(RowState.query(other.query())));
     }
 
     /** Returns whether one of these members has been running while unreachable, so that old changes may arrive now. */
@@ -307,7 +356,7 @@ final class Instances {
         return waiting.report(now);
     }
 
-    /** Returns the instance that was started last. Only instances with its query handle rows. */
+    /** Returns the instance that was started last. Only instances with its query, or its shape, handle rows. */
     private ActorId latest(Map<ActorId, Instance> live) {
         ActorId node = self;
         Instance latest = own;
@@ -340,7 +389,7 @@ final class Instances {
         long settled = publishedAt < 0 ? Backlog.NEVER : settledAt();
         long discovered = startedAt < 0 ? Backlog.NEVER : startedAt + DISCOVERY_NANOS;
         long released = leftAt == Backlog.NEVER ? Backlog.NEVER : leftAt + LEAVING_NANOS;
-        return LongStream.of(settled, discovered, released, waiting.nextTime(now))
+        return LongStream.of(settled, discovered, released, resumesAt, waiting.nextTime(now))
                 .filter(time -> time > now)
                 .min()
                 .orElse(Backlog.NEVER);
@@ -361,7 +410,7 @@ final class Instances {
         if (!mustRepeat && (told == null ? leaving : isKnown(told, accepted, gone, busy, leaving))) {
             return null;
         }
-        return new Instance(own.run(), own.started(), own.query(), accepted, busy, leaving, versions);
+        return new Instance(own.run(), own.started(), own.query(), own.shape(), accepted, busy, leaving, versions);
     }
 
     private static boolean isKnown(

@@ -126,7 +126,8 @@ record Names(DeliveryOptions options, int query, List<Note> notes) {
                 options.lastRetry(),
                 Duration.ZERO,
                 options.group(),
-                options.kind());
+                options.kind(),
+                options.template());
     }
 
     /**

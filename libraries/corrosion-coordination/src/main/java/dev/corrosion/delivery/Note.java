@@ -3,15 +3,16 @@ package dev.corrosion.delivery;
 import dev.corrosion.Row;
 import dev.corrosion.Statement;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Objects;
 
 /**
  * Row of {@code corrosion_listener_queries}. With a positive number it is a query that the listener has used. With a
- * negative number it records a fact for {@link Names} or {@link FirstDeployment}. Such
+ * negative number it records a fact for {@link Names}, {@link FirstDeployment} or {@link Sides}. Except for {@link #STOPS}, such
  * notes have random numbers and never change, so concurrent ones do not overwrite each other.
  *
  * @param kind one of the constants
- * @param author application, or for {@link #BEGINS} the run of a node
+ * @param author application; for {@link #BEGINS} the run of a node, and for {@link #SIDE} the shape of the query
  * @param rank sorts after all notes of its kind that its author knew, whatever the clocks say
  */
 record Note(String listener, String kind, String author, long query, String rank) {
@@ -28,8 +29,17 @@ record Note(String listener, String kind, String author, long query, String rank
     /** The application runs under this name. If the note names a query, this application introduced that query. */
     static final String USES = "uses";
 
-    /** The node offers to mark the rows that the first deployment skips. */
+    /** The node offers to mark the rows that the first deployment of this query skips. */
     static final String BEGINS = "begins";
+
+    /** The first deployment of this query is complete. */
+    static final String BEGUN = "begun";
+
+    /** An instance with this query has stopped. Each query has one such note, which gets a higher rank each time. */
+    static final String STOPS = "stops";
+
+    /** This query has run beside one with other parameters. */
+    static final String SIDE = "side";
 
     static final Comparator<Note> ORDER = Comparator.comparing(Note::rank).thenComparing(Note::author);
 
@@ -68,6 +78,26 @@ record Note(String listener, String kind, String author, long query, String rank
                 author,
                 Integer.toString(query),
                 node.millis());
+    }
+
+    /** Returns a statement that notes that an instance with this query is the last one that has stopped. */
+    static Statement stops(String listener, int query) {
+        return Statement.of("""
+                INSERT INTO corrosion_listener_queries
+                SELECT ?1, ?2, ?3, '', ?4, printf('%015d', coalesce(max(key_columns), 0) + 1)
+                FROM corrosion_listener_queries WHERE listener = ?1 AND sql = ?3
+                ON CONFLICT DO UPDATE SET key_columns = excluded.key_columns""", listener, -query, STOPS, Integer.toString(query));
+    }
+
+    /** Returns whether these notes have one of this kind about a query of a listener. */
+    static boolean exists(List<Note> notes, String listener, String kind, long query) {
+        return notes.stream().anyMatch(note -> note.is(listener, kind) && note.query() == query);
+    }
+
+    /** Returns whether a listener has made calls with this query, or was ready to. */
+    static boolean hasRun(List<Note> notes, String listener, long query) {
+        return exists(notes, listener, QUERY, query)
+                && (exists(notes, listener, BEGUN, query) || !exists(notes, listener, BEGINS, query));
     }
 
     boolean is(String name, String what) {

@@ -25,7 +25,10 @@ final class Receipts {
     private final String prefix;
     private final int query;
 
-    Receipts(String listener, int query) {
+    private final int shape;
+
+    Receipts(String listener, int query, int shape) {
+        this.shape = shape;
         this.prefix = listener + " left ";
         this.query = query;
     }
@@ -63,16 +66,22 @@ final class Receipts {
 
     /**
      * Returns the condition that the row {@code ?2} of the listener {@code ?1} has a mark or a receipt for the state {@code ?5} or {@code ?6}, or
-     * one for another query, whose states cannot be compared.
+     * one for another query, whose states cannot be compared. Those of other {@link Sides} can.
      */
     String exist(long millis) {
         long day = millis / DAY_MILLIS;
+        String matches = shape == 0
+                ? "state IN (?5, ?6) OR state & 0xffffff <> " + query
+                : String.format(Locale.ROOT, """
+                        state >> 24 IN (?5 >> 24, ?6 >> 24) OR (state & 0xffffff <> %d AND state & 0xffffff NOT IN (
+                            SELECT CAST(columns AS INTEGER) FROM corrosion_listener_queries
+                            WHERE listener = ?1 AND sql = '%s' AND parameters = '%d'))""", query, Note.SIDE, shape);
         return String.format(Locale.ROOT, """
                 EXISTS (SELECT 1 FROM (
                     SELECT state FROM corrosion_deliveries WHERE listener = ?1 AND row_key = ?2
                     UNION ALL SELECT state FROM corrosion_deliveries
                     WHERE listener IN (?1 || ' left %d', ?1 || ' left %d', ?1 || ' left %d')
                         AND row_key > ?2 || ', ' AND row_key < ?2 || ',!')
-                WHERE state IN (?5, ?6) OR state & 0xffffff <> %d)""", day - 1, day, day + 1, query);
+                WHERE %s)""", day - 1, day, day + 1, matches);
     }
 }

@@ -2,6 +2,8 @@ package dev.corrosion.delivery;
 
 import dev.corrosion.Row;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,6 +34,13 @@ record Request(
     /** The row has returned to the result. It needs a call even if its earlier stay is recorded as handled. */
     static final String AGAIN = WAITING + ": it has entered the result again";
 
+    private static final Pattern QUERY = Pattern.compile("(?:^" + STOPPED + "|\\[query )(\\d{1,8})");
+
+    /** Returns the suffix of an error that tells to which of several {@link Sides} the row belongs. */
+    static String tag(int query) {
+        return " [query " + query + "]";
+    }
+
     static Request of(Row stored, List<String> columns) {
         String content = stored.getString("content");
         return new Request(
@@ -48,7 +57,13 @@ record Request(
 
     /** Returns whether its call may have happened without the knowledge of the instance that stored it. */
     boolean isUnsure() {
-        return isArrival() && !AGAIN.equals(error);
+        return error != null && isArrival() && !error.startsWith(AGAIN);
+    }
+
+    /** Returns the number of the query under which the row was stored; 0 if that is unknown. */
+    int query() {
+        Matcher found = QUERY.matcher(error == null ? "" : error);
+        return found.find() ? Integer.parseInt(found.group(1)) : 0;
     }
 
     /** Returns why it cannot be delivered while its row is not in the result, or null if it can. */

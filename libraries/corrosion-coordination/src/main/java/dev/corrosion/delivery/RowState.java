@@ -53,6 +53,16 @@ final class RowState {
         return Math.max(1, (int) ByteBuffer.wrap(digest.digest()).getLong() & QUERY_MASK);
     }
 
+    /** Returns the number that queries share which differ only in the values of their parameters; 0 if there are none. */
+    static int shape(DeliveryOptions options, List<String> columns) {
+        return options.hasSides() ? query(Statement.of(options.template()), options.key(), columns) : 0;
+    }
+
+    /** Returns whether two states stand for the same values, whichever queries they were computed for. */
+    static boolean hasSameValues(long one, long other) {
+        return one >> QUERY_BITS == other >> QUERY_BITS;
+    }
+
     /** Returns the number of the query for which a state was computed; 0 for none. */
     static int query(long state) {
         return (int) state & QUERY_MASK;

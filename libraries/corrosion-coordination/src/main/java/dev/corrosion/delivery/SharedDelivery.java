@@ -2,13 +2,12 @@ package dev.corrosion.delivery;
 
 import dev.corrosion.ActorId;
 import dev.corrosion.Member;
-import dev.corrosion.NodeStatus;
 import dev.corrosion.Row;
 import dev.corrosion.Statement;
 import dev.corrosion.SubscriptionEvent;
 import dev.corrosion.WriteResult;
 import java.time.Duration;
-import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -24,6 +23,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import reactor.core.Disposable;
 
@@ -37,7 +37,7 @@ import reactor.core.Disposable;
 public final class SharedDelivery {
 
     /** Attempts to execute an earlier query, which may fail because the node is busy. */
-    private static final int COMPARISONS = 5;
+    static final int COMPARISONS = 5;
 
     private static final Duration COMPARISON_PAUSE = Duration.ofSeconds(1);
 
@@ -48,9 +48,11 @@ public final class SharedDelivery {
     private final DeliveryHandler handler;
     private final DeliveryTables tables;
     private final int query;
+    private final int shape;
     private final DeliveryLog log;
     private final SyncWait sync;
     private final FirstDeployment first;
+    private final SideCheck sides;
     private final CompletableFuture<Void> begun = new CompletableFuture<>();
     private final CompletableFuture<Void> stopped = new CompletableFuture<>();
     private final List<Disposable> subscriptions = new CopyOnWriteArrayList<>();
@@ -64,6 +66,8 @@ public final class SharedDelivery {
 
     private @Nullable DeliveryState state;
     private Consumer<Set<String>> found = keys -> {};
+    private Predicate<String> isFresh = key -> false;
+    private boolean isNotedAsSide;
     private boolean isStopping;
     private volatile boolean isClosed;
     private volatile int waiting;
@@ -74,10 +78,12 @@ public final class SharedDelivery {
         this.columns = List.copyOf(columns);
         this.handler = handler;
         this.query = RowState.query(options.query(), options.key(), columns);
-        this.tables = new DeliveryTables(options.name(), query);
+        this.shape = RowState.shape(options, columns);
+        this.tables = new DeliveryTables(options.name(), query, shape);
         this.log = new DeliveryLog(options.name());
         this.sync = new SyncWait(node, options.joinTimeout(), log);
-        this.first = new FirstDeployment(node, options, log, this::skip);
+        this.first = new FirstDeployment(node, options, this.columns, tables, log, key -> isFresh.test(key));
+        this.sides = new SideCheck(node, options, query, tables, log);
     }
 
     /**
@@ -97,8 +103,14 @@ public final class SharedDelivery {
             return;
         }
         node.status()
-                .thenCompose(status -> first.prepare(status).thenCompose(isReady -> register(isReady, status)))
+                .thenCompose(status -> first.prepare(status)
+                        .thenApply(isReady -> Optional.of(status.startedAt()).filter(time -> isReady)))
                 .whenComplete((started, failure) -> node.execute(() -> {
+                    if (failure != null && cause(failure) instanceof OldRowsException refusal) {
+                        log.refused(refusal);
+                        begun.completeExceptionally(refusal);
+                        return;
+                    }
                     log.started(failure);
                     if (failure == null && started.isPresent()) {
                         open(started.get().toEpochMilli());
@@ -108,20 +120,17 @@ public final class SharedDelivery {
                 }));
     }
 
-    /** Stores the query if the listener is ready, and completes with the time at which the node was opened. */
-    private CompletionStage<Optional<Instant>> register(boolean isReady, NodeStatus status) {
-        return isReady
-                ? node.write(List.of(tables.addQuery(query, options.query(), columns, options.key())))
-                        .thenApply(written -> Optional.of(status.startedAt()))
-                : CompletableFuture.completedFuture(Optional.empty());
+    private static Throwable cause(Throwable failure) {
+        return failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
     }
 
-    /** Sets the observer of the keys that are in the result or are recorded as handled. */
-    void onFound(Consumer<Set<String>> observer) {
-        found = observer;
+    /** Tells the witness which rows this listener knows itself, and asks it which rows have been written since the start. */
+    void witnessedBy(Witness witness) {
+        found = witness::leaveOut;
+        isFresh = witness::hasSeen;
     }
 
-    /** Completes when the listener has subscribed to its query. */
+    /** Completes when the listener has subscribed to its query. Fails only with an {@link OldRowsException}. */
     CompletionStage<Void> begun() {
         return begun;
     }
@@ -133,7 +142,7 @@ public final class SharedDelivery {
         String run = Long.toString(node.random() & Long.MAX_VALUE, Character.MAX_RADIX) + Names.tag(options.group());
         int served = options.kind() == DeliveryOptions.Kind.RUNS ? query : query | Instance.KEEPS;
         state = new DeliveryState(
-                options, node.id(), new Instance(run, started, served, Set.of(), Set.of(), false, List.of()));
+                options, node.id(), new Instance(run, started, served, shape, Set.of(), Set.of(), false, List.of()));
         subscriptions.add(
                 node.unwritable().subscribe(nodes -> node.execute(() -> handle(new DeliveryEvent.Unwritable(nodes)))));
         subscriptions.add(node.members().subscribe(this::changed));
@@ -163,10 +172,6 @@ public final class SharedDelivery {
         return String.valueOf(row.get(column));
     }
 
-    private Statement skip(Row row) {
-        return tables.mark(key(row), RowState.of(query, only(columns, row)));
-    }
-
     private String key(Row row) {
         return key(options.key(), row);
     }
@@ -178,9 +183,7 @@ public final class SharedDelivery {
     private void rows(boolean all, Map<String, ChangedRow> rows) {
         found.accept(rows.keySet());
         rows.replaceAll((key, row) -> row.row().columns().equals(columns) ? row : row.with(known(row.row())));
-        if (begun.complete(null) && first.isFirst() && options.kind() == DeliveryOptions.Kind.ALL_ROWS) {
-            log.first(rows.size());
-        }
+        begun.complete(null);
         handle(new DeliveryEvent.Rows(all, rows));
     }
 
@@ -248,9 +251,32 @@ public final class SharedDelivery {
         Work work = call.work();
         isNeedless(call)
                 .thenCompose(isMarked -> isMarked
-                        ? CompletableFuture.completedFuture(true)
-                        : deliver(work).thenApply(done -> false))
-                .whenComplete((isMarked, failure) -> node.execute(() -> called(work, isMarked, failure)));
+                        ? CompletableFuture.completedFuture(
+                                Optional.<DeliveryEvent>of(new DeliveryEvent.Called(work.key(), null, true)))
+                        : deliverIfOwn(call))
+                .whenComplete((instead, failure) -> node.execute(() -> {
+                    if (failure == null && instead.isPresent()) {
+                        handle(instead.get());
+                    } else {
+                        called(work, failure);
+                    }
+                }));
+    }
+
+    /** Completes with what happened instead of a call, if the row belongs to another side. */
+    private CompletionStage<Optional<DeliveryEvent>> deliverIfOwn(DeliveryEffect.Call call) {
+        Work work = call.work();
+        return sides.check(call).thenCompose(instead -> {
+            if (instead.isPresent()) {
+                return CompletableFuture.completedFuture(instead);
+            }
+            String obstacle = work.cause().obstacle();
+            return obstacle == null
+                    ? deliver(work).thenApply(done -> Optional.<DeliveryEvent>empty())
+                    : node.write(List.of(tables.refuse(work, obstacle)))
+                            .thenApply(done ->
+                                    Optional.<DeliveryEvent>of(new DeliveryEvent.Called(work.key(), null, true)));
+        });
     }
 
     /** Calls the listener, but not with the deletion of a row whose INSERT was given up: that follows the retry. */
@@ -286,31 +312,26 @@ public final class SharedDelivery {
             if (cause.request() == null || !isAsked) {
                 return CompletableFuture.completedFuture(isHandled || cause.request() != null);
             }
-            if (isHandled) {
-                return node.write(List.of(tables.withdraw(work))).thenApply(done -> true);
-            }
-            String obstacle = cause.obstacle();
-            return obstacle == null
-                    ? CompletableFuture.completedFuture(false)
-                    : node.write(List.of(tables.refuse(work, obstacle))).thenApply(done -> true);
+            return isHandled
+                    ? node.write(List.of(tables.withdraw(work))).thenApply(done -> true)
+                    : CompletableFuture.completedFuture(false);
         });
     }
 
-    private static long state(List<Row> marks) {
+    static long state(List<Row> marks) {
         return marks.isEmpty() ? RowState.NONE : marks.get(0).getLong("state");
     }
 
-    private void called(Work work, @Nullable Boolean isMarked, @Nullable Throwable failure) {
+    private void called(Work work, @Nullable Throwable failure) {
         String error = null;
         if (failure != null) {
-            Throwable cause =
-                    failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
+            Throwable cause = cause(failure);
             error = cause.toString();
             log.failed(work, work.attempt() >= options.maxAttempts(), cause);
         } else {
             log.succeeded();
         }
-        handle(new DeliveryEvent.Called(work.key(), error, isMarked != null && isMarked));
+        handle(new DeliveryEvent.Called(work.key(), error, false));
     }
 
     private RowDelivery delivery(Work work) {
@@ -348,8 +369,18 @@ public final class SharedDelivery {
                 unmarked.remove(unmarked.iterator().next());
             }
         });
-        List<Statement> statements = tables.statements(batch, node.id(), node.millis());
-        node.write(statements).whenComplete((result, failure) -> node.execute(() -> written(result, failure)));
+        boolean notesSide = !isNotedAsSide && state != null && state.hasSides();
+        List<Statement> statements = new ArrayList<>();
+        if (notesSide) {
+            tables.tagRequests();
+            statements.add(Note.add(node, options.name(), Note.SIDE, Integer.toString(shape), query));
+        }
+        statements.addAll(tables.statements(batch, node.id(), node.millis()));
+        node.write(statements)
+                .whenComplete((result, failure) -> node.execute(() -> {
+                    isNotedAsSide |= notesSide && failure == null;
+                    written(result, failure);
+                }));
     }
 
     private void written(@Nullable WriteResult result, @Nullable Throwable failure) {
@@ -386,7 +417,7 @@ public final class SharedDelivery {
                     if (failure != null) {
                         log.notCompared(failure);
                     }
-                    handle(compared == null ? new DeliveryEvent.Compared(other, null, null) : compared);
+                    handle(compared == null ? new DeliveryEvent.Compared(other, null, null, false) : compared);
                 }));
     }
 
@@ -402,7 +433,11 @@ public final class SharedDelivery {
                     keys.put(key(key, row), key(row));
                 }
             }
-            return new DeliveryEvent.Compared(other, states, key.equals(options.key()) ? null : keys);
+            return new DeliveryEvent.Compared(
+                    other,
+                    states,
+                    key.equals(options.key()) ? null : keys,
+                    options.hasSides() && stored.getBoolean("is_side"));
         });
     }
 
@@ -418,7 +453,7 @@ public final class SharedDelivery {
     }
 
     /** Returns a row with these columns, since a query that selects all gets those that are added to a table. */
-    private static Row only(List<String> columns, Row row) {
+    static Row only(List<String> columns, Row row) {
         return row.columns().equals(columns)
                 ? row
                 : Row.of(columns, columns.stream().map(row::get).toArray());
@@ -441,7 +476,10 @@ public final class SharedDelivery {
     }
 
     private void left() {
-        node.write(List.of(tables.leave(node.id()))).whenComplete((done, failure) -> node.execute(this::end));
+        Statement leave = tables.leave(node.id());
+        boolean isJob = options.kind() == DeliveryOptions.Kind.RUNS;
+        node.write(isJob ? List.of(leave) : List.of(leave, Note.stops(options.name(), query)))
+                .whenComplete((done, failure) -> node.execute(this::end));
     }
 
     private void end() {

@@ -89,6 +89,17 @@ final class Witness implements Disposable {
         return watching;
     }
 
+    /** Returns whether a row has been written since the listener was started. */
+    boolean hasSeen(String key) {
+        return changed.containsKey(key);
+    }
+
+    /** Ends, and forgets the rows. */
+    void discard() {
+        dispose();
+        changed.clear();
+    }
+
     /** Ignores these rows from now on, since the running listener knows them itself. */
     void leaveOut(Set<String> keys) {
         if (!feeds.isDisposed()) {
@@ -101,9 +112,12 @@ final class Witness implements Disposable {
      *
      * @param isSettled false if another application may get the name, which must not be called with rows of this query
      */
-    List<Statement> end(String name, boolean isSettled, int query) {
+    List<Statement> end(String name, boolean isSettled, int query, int shape) {
         dispose();
-        DeliveryTables tables = new DeliveryTables(name, query);
+        DeliveryTables tables = new DeliveryTables(name, query, shape);
+        if (options.hasSides()) {
+            tables.tagRequests();
+        }
         String reason = isSettled ? Request.LEFT : Request.STOPPED + query;
         List<Statement> statements = new ArrayList<>();
         changed.forEach((key, row) -> {

@@ -15,6 +15,7 @@
  *       leaves again has neither a state nor a mark, so without it the row would be lost.
  *   <li>A <em>request</em> is a row of {@code corrosion_failed_deliveries} that asks for a call: an operator's retry,
  *       or an arrival that was <em>stored</em> there to survive a crash.
+ *   <li>A <em>side</em> is the instances that pass the same parameters to the query ({@code Sides}).
  *   <li>A <em>receipt</em> replaces a deleted mark for a day or two, so that the arrival on another instance causes no
  *       second call.
  * </ul>
