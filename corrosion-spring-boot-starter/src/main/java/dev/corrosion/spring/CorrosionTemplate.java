@@ -333,6 +333,13 @@ public final class CorrosionTemplate implements AutoCloseable {
         mappers.require(type, columns);
     }
 
+    /** Returns the mapper for deleted rows that have only their key. Fields that cannot be null get zero. */
+    @Internal
+    public <T> RowMapper<T> keyMapper(Class<T> type) {
+        RowMapper<T> mapper = mappers.of(type);
+        return mapper instanceof ObjectRowMapper<T> object ? row -> object.map(row, true) : mapper;
+    }
+
     /** Returns the query of a listener with its parameters converted, as for {@link #subscribe}. */
     @Internal
     public Statement convertParameters(Statement query) {

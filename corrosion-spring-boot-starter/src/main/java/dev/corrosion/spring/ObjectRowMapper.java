@@ -40,17 +40,29 @@ final class ObjectRowMapper<T> implements RowMapper<T> {
 
     @Override
     public T map(Row row) {
+        return map(row, false);
+    }
+
+    /** @param isKeyOnly whether NULL means that the value is unknown, so that a field that cannot be null gets zero */
+    T map(Row row, boolean isKeyOnly) {
         Plan current = planFor(row.columns());
         @Nullable Object[] arguments = new Object[parameters.size()];
         for (int i = 0; i < arguments.length; i++) {
-            arguments[i] = value(row, current.parameterColumns()[i], parameters.get(i));
+            arguments[i] = value(row, current.parameterColumns()[i], parameters.get(i), isKeyOnly);
         }
         T object = type.cast(factory.create(arguments));
         for (int index : current.settable()) {
             Property property = properties.get(index);
-            property.setter().accept(object, value(row, current.propertyColumns()[index], property.target()));
+            property.setter()
+                    .accept(object, value(row, current.propertyColumns()[index], property.target(), isKeyOnly));
         }
         return object;
+    }
+
+    private @Nullable Object value(Row row, int column, Target target, boolean isKeyOnly) {
+        boolean isMissing = isKeyOnly && column >= 0 && row.get(column) == null;
+        Object zero = isMissing && !target.nullable() && !target.hasDefault() ? ZeroValues.of(target.type()) : null;
+        return zero == null ? value(row, column, target) : zero;
     }
 
     private @Nullable Object value(Row row, int column, Target target) {

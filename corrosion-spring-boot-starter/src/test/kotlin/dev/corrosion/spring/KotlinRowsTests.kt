@@ -1,6 +1,7 @@
 package dev.corrosion.spring
 
 import dev.corrosion.Corrosion
+import dev.corrosion.Row
 import dev.corrosion.Statement
 import dev.corrosion.spring.autoconfigure.CorrosionAutoConfiguration
 import dev.corrosion.spring.autoconfigure.CorrosionListenerAutoConfiguration
@@ -229,6 +230,23 @@ class KotlinRowsTests {
 
     private inline fun <reified T : Any> one(sql: String, vararg parameters: Any?): T =
         template.queryOne(T::class.java, sql, *parameters).block()!!
+
+    data class Deleted(
+        val sku: Sku,
+        val count: Long,
+        val text: String,
+        val price: Price,
+        val stock: Stock,
+        val note: String?,
+    )
+
+    @Test
+    fun `row with only its key has zero where null is not allowed`() {
+        val row = Row.of(listOf("sku", "count", "text", "price", "stock", "note"), "a", null, null, null, null, null)
+
+        assertThat(template.keyMapper(Deleted::class.java).map(row))
+            .isEqualTo(Deleted(Sku("a"), 0, "", Price(Cents(0)), Stock(0u), null))
+    }
 
     fun values() =
         listOf(

@@ -1,6 +1,7 @@
 package dev.corrosion.spring.actuate;
 
 import dev.corrosion.Corrosion;
+import dev.corrosion.Internal;
 import dev.corrosion.Member;
 import dev.corrosion.NodeActivity;
 import dev.corrosion.NodeActivity.Part;
@@ -14,6 +15,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.springframework.boot.health.contributor.AbstractHealthIndicator;
 import org.springframework.boot.health.contributor.Health;
 import org.springframework.context.Lifecycle;
@@ -28,10 +31,18 @@ public final class CorrosionHealthIndicator extends AbstractHealthIndicator {
 
     private final Corrosion corrosion;
     private final Diagnosis diagnosis;
+    private final Supplier<List<String>> otherProblems;
 
     public CorrosionHealthIndicator(Corrosion corrosion) {
+        this(corrosion, List::of);
+    }
+
+    /** @param otherProblems problems of what runs on the node, such as its listeners */
+    @Internal
+    public CorrosionHealthIndicator(Corrosion corrosion, Supplier<List<String>> otherProblems) {
         super("Failed to read the state of the Corrosion node");
         this.corrosion = corrosion;
+        this.otherProblems = otherProblems;
         this.diagnosis = Diagnosis.forHealth(corrosion);
     }
 
@@ -52,7 +63,9 @@ public final class CorrosionHealthIndicator extends AbstractHealthIndicator {
             return;
         }
         NodeStatus status = corrosion.status();
-        builder.status(status.problems().isEmpty() && failure.isEmpty() ? "UP" : "DOWN");
+        List<String> problems = Stream.concat(status.problems().stream(), otherProblems.get().stream())
+                .toList();
+        builder.status(problems.isEmpty() && failure.isEmpty() ? "UP" : "DOWN");
         builder.withDetail("node", status.actorId().toString());
         builder.withDetail("database", database(status));
         builder.withDetail("membership", membership(status));
@@ -60,7 +73,7 @@ public final class CorrosionHealthIndicator extends AbstractHealthIndicator {
         builder.withDetail("subscriptions", subscriptions(status));
         builder.withDetail("transport", transport(status));
         builder.withDetail("stalls", status.activity().stalls());
-        builder.withDetail("problems", status.problems());
+        builder.withDetail("problems", problems);
         builder.withDetail("warnings", status.warnings());
         builder.withDetail(
                 "diagnosis",

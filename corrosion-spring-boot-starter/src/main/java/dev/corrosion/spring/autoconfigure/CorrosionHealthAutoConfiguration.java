@@ -7,6 +7,7 @@ import dev.corrosion.spring.CorrosionDatabases;
 import dev.corrosion.spring.actuate.AgentHealthIndicator;
 import dev.corrosion.spring.actuate.CorrosionHealthIndicator;
 import dev.corrosion.spring.internal.Databases;
+import dev.corrosion.spring.listener.CorrosionListeners;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
@@ -30,8 +31,12 @@ public final class CorrosionHealthAutoConfiguration {
     @ConditionalOnLocalNode
     @ConditionalOnMissingBean(name = {"corrosionHealthIndicator", "corrosionHealthContributor"})
     CorrosionHealthIndicator corrosionHealthIndicator(
-            Corrosion corrosion, ObjectProvider<CorrosionDatabases> databases) {
-        return new CorrosionHealthIndicator(Databases.global(corrosion, databases));
+            Corrosion corrosion,
+            ObjectProvider<CorrosionDatabases> databases,
+            ObjectProvider<CorrosionListeners> listeners) {
+        return new CorrosionHealthIndicator(Databases.global(corrosion, databases), () -> listeners.stream()
+                .flatMap(all -> all.sharedCalls().refusals().stream())
+                .toList());
     }
 
     @Bean

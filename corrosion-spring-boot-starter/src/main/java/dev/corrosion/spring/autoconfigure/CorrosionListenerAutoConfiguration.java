@@ -5,10 +5,12 @@ import dev.corrosion.delivery.DeliveryTables;
 import dev.corrosion.internal.BuiltInSchemas;
 import dev.corrosion.spring.CorrosionSchema;
 import dev.corrosion.spring.CorrosionTemplate;
+import dev.corrosion.spring.autoconfigure.opening.DefaultOpener;
 import dev.corrosion.spring.autoconfigure.settings.CorrosionProperties;
 import dev.corrosion.spring.listener.CorrosionListenerPostProcessor;
 import dev.corrosion.spring.listener.CorrosionListeners;
 import dev.corrosion.spring.listener.ScheduledJobPostProcessor;
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -18,6 +20,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean
 import org.springframework.boot.autoconfigure.condition.SearchStrategy;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Conditional;
+import org.springframework.core.env.Environment;
 
 /**
  * Auto-configuration of {@code @CorrosionListener} methods. Disabled by {@code corrosion.listener.enabled=false}. Each
@@ -31,14 +34,19 @@ public final class CorrosionListenerAutoConfiguration {
 
     @Bean(destroyMethod = "close")
     @ConditionalOnMissingBean(search = SearchStrategy.CURRENT)
-    CorrosionListeners corrosionListeners(CorrosionTemplate template, CorrosionProperties properties) {
+    CorrosionListeners corrosionListeners(
+            CorrosionTemplate template,
+            CorrosionProperties properties,
+            Environment environment,
+            ObjectProvider<DefaultOpener> opener) {
         CorrosionProperties.Listener listener = properties.listener();
         return new CorrosionListeners(
                 template,
                 listener.firstRetry(),
                 listener.lastRetry(),
                 listener.maxAttempts(),
-                properties.readiness().timeout());
+                properties.readiness().timeout(),
+                () -> UnregisteredInstance.isUndecided(environment, opener.getIfAvailable()));
     }
 
     /** Declares the tables of shared listeners only in applications that have some. */

@@ -45,7 +45,8 @@ public @interface CorrosionListener {
     /**
      * Values of the query parameters, in order. Placeholders (<code>${...}</code>) and expressions
      * (<code>#{...}</code>) are resolved. All values except the results of expressions are text, which SQLite compares
-     * with a numeric column as a number.
+     * with a numeric column as a number. With {@link Delivery#ONE_INSTANCE}, instances may pass different values: each gets the rows
+     * that its values select, and a row that several select is delivered once.
      */
     String[] parameters() default {};
 
@@ -74,6 +75,10 @@ public @interface CorrosionListener {
      */
     String group() default "";
 
-    /** Where the first deployment begins, with {@link Delivery#ONE_INSTANCE}. Has no effect once the cluster has run the listener. */
-    StartFrom startFrom() default StartFrom.EXISTING_ROWS;
+    /**
+     * Whether to deliver or to skip the rows that exist when the name or the query is new, with {@link Delivery#ONE_INSTANCE}. If
+     * there are such rows, the application does not start without this attribute. Has no effect once the cluster has run the query
+     * under this name.
+     */
+    StartFrom startFrom() default StartFrom.UNSPECIFIED;
 }

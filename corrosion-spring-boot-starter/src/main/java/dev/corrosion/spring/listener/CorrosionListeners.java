@@ -5,9 +5,11 @@ import dev.corrosion.CorrosionException;
 import dev.corrosion.Internal;
 import dev.corrosion.Statement;
 import dev.corrosion.SubscriptionPlan;
+import dev.corrosion.SyncState;
 import dev.corrosion.delivery.CorrosionDeliveryNode;
 import dev.corrosion.delivery.DeliveryOptions;
 import dev.corrosion.delivery.DeliveryTables;
+import dev.corrosion.delivery.OldRowsException;
 import dev.corrosion.delivery.QueryKey;
 import dev.corrosion.internal.BackOff;
 import dev.corrosion.internal.DiskWait;
@@ -20,7 +22,10 @@ import dev.corrosion.spring.internal.NodeFollower;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletionException;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
+import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Scheduler;
 import reactor.core.scheduler.Schedulers;
@@ -44,12 +49,17 @@ public final class CorrosionListeners implements NodeFollower, AutoCloseable {
     private static final QueuedLog log = new QueuedLog(CorrosionListeners.class);
     private static final Duration FIRST_RESULT = Duration.ofSeconds(10);
     private static final Duration FIRST_DEPLOYMENT = Duration.ofMinutes(3);
+
+    /** Time that a node without data gets before the start goes on without knowing whether a listener has old rows. */
+    private static final Duration WITHOUT_DATA = Duration.ofSeconds(2);
+
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(10);
 
     private final CorrosionTemplate template;
     private final BackOff backOff;
     private final int maxAttempts;
     private final Duration joinTimeout;
+    private final BooleanSupplier isUndecided;
 
     private final Scheduler workers = Schedulers.newBoundedElastic(
             MAX_THREADS, MAX_QUEUED_TASKS_PER_THREAD, Threads.lasting("corrosion-listener"), IDLE_SECONDS);
@@ -71,24 +81,33 @@ public final class CorrosionListeners implements NodeFollower, AutoCloseable {
      * @param lastRetry maximum delay
      * @param maxAttempts number of failures after which a change of a shared listener is given up
      * @param joinTimeout how long shared listeners wait for the data of other nodes at the start; zero if there are none
+     * @param isUndecided whether this instance is not registered, and nobody has said whether it is to take shared work
      */
     public CorrosionListeners(
             CorrosionTemplate template,
             Duration firstRetry,
             Duration lastRetry,
             int maxAttempts,
-            Duration joinTimeout) {
+            Duration joinTimeout,
+            BooleanSupplier isUndecided) {
         this.template = template;
         this.backOff = new BackOff(firstRetry, lastRetry);
         this.maxAttempts = maxAttempts;
         this.joinTimeout = joinTimeout;
+        this.isUndecided = isUndecided;
     }
 
     /**
      * @param columns columns of the result
      * @param key columns that identify a row; empty unless the listener is shared
+     * @param template see {@link DeliveryOptions#template}
      */
-    private record Listener(ListenerMethod method, ListenerSettings settings, List<String> columns, List<String> key) {}
+    private record Listener(
+            ListenerMethod method,
+            ListenerSettings settings,
+            List<String> columns,
+            List<String> key,
+            String template) {}
 
     /**
      * Adds a listener and starts it if this instance is running.
@@ -104,10 +123,16 @@ public final class CorrosionListeners implements NodeFollower, AutoCloseable {
             Statement query = template.convertParameters(settings.query());
             SubscriptionPlan plan = corrosion().explain(query);
             template.requireMappable(method.rowType(), plan.columns());
-            listener = new Listener(method, settings.withQuery(query), plan.columns(), key(settings, plan));
+            listener = new Listener(
+                    method,
+                    settings.withQuery(query),
+                    plan.columns(),
+                    key(settings, plan),
+                    DeliveryOptions.template(settings.query()));
         } catch (CorrosionException | IllegalArgumentException e) {
             throw new InvalidListenerException(method.name(), String.valueOf(e.getMessage()), e);
         }
+        requireConsent(method, settings);
         listeners.add(listener);
         if (started) {
             run(listener);
@@ -122,6 +147,17 @@ public final class CorrosionListeners implements NodeFollower, AutoCloseable {
                     throw new InvalidListenerException(
                             method.name(), "its name '" + name + "' is also that of " + other.method(), null);
                 });
+    }
+
+    private void requireConsent(ListenerMethod method, ListenerSettings settings) {
+        if (settings.delivery() == Delivery.ONE_INSTANCE && isUndecided.getAsBoolean()) {
+            throw new InvalidListenerException(
+                    method.name(),
+                    "it would take a share of the cluster's work, although corrosion.discovery.register is false, as on a laptop: set"
+                            + " corrosion.listener.enabled=false to leave listeners and jobs to the other instances, or"
+                            + " corrosion.listener.enabled=true to take part",
+                    null);
+        }
     }
 
     private void requireNode(ListenerSettings settings) {
@@ -183,11 +219,13 @@ public final class CorrosionListeners implements NodeFollower, AutoCloseable {
                         backOff.last(),
                         joinTimeout,
                         settings.group(),
-                        settings.kind(listener.method())),
+                        settings.kind(listener.method()),
+                        listener.template()),
                 listener.columns(),
                 // Not on the threads of the methods, which may all be busy for long.
                 new CorrosionDeliveryNode(corrosion(), Pool.elastic(), thread),
-                template.mapper(listener.method().rowType()),
+                template,
+                listener.method().rowType(),
                 workers,
                 calls);
     }
@@ -225,10 +263,20 @@ public final class CorrosionListeners implements NodeFollower, AutoCloseable {
         return template.corrosion();
     }
 
-    /** Waits for the first deployment of listeners that begin from now, so that they get all that a started application writes. */
+    /**
+     * Waits for the first deployment of queries whose old rows are not delivered, so that they get all that a started application
+     * writes.
+     *
+     * @throws InvalidListenerException if a listener has old rows, and does not say what to do with them
+     */
     @Override
     public void start() {
-        startAll().toFuture().join();
+        try {
+            startAll().toFuture().join();
+        } catch (CompletionException e) {
+            stop(); // Spring does not stop a bean that has failed to start, and other listeners may have begun calls
+            throw e.getCause() instanceof InvalidListenerException refusal ? refusal : e;
+        }
     }
 
     private synchronized Mono<Void> startAll() {
@@ -238,11 +286,34 @@ public final class CorrosionListeners implements NodeFollower, AutoCloseable {
             listeners.forEach(this::run);
         }
         return Mono.when(listeners.stream()
-                .map(Listener::settings)
-                .filter(settings -> settings.delivery() == Delivery.ONE_INSTANCE)
-                .map(settings -> watching(settings.name())
-                        .and(settings.startFrom() == StartFrom.NOW ? begun(settings.name()) : Mono.empty()))
+                .filter(listener -> listener.settings().delivery() == Delivery.ONE_INSTANCE)
+                .map(listener -> watching(listener.settings().name()).and(deployed(listener)))
                 .toList());
+    }
+
+    private Mono<Void> deployed(Listener listener) {
+        String name = listener.settings().name();
+        return switch (listener.settings().kind(listener.method())) {
+            case ALL_ROWS, RUNS -> Mono.empty();
+            case NEW_ROWS -> begun(name);
+            case UNDECIDED ->
+                checked(name)
+                        .onErrorMap(
+                                OldRowsException.class,
+                                e -> new InvalidListenerException(
+                                        listener.method().name(), String.valueOf(e.getMessage()), e));
+        };
+    }
+
+    /** Does not hold up an application that is meant to start without data. A later refusal shows in its health. */
+    private Mono<Void> checked(String name) {
+        Mono<Void> withoutData = Mono.delay(WITHOUT_DATA)
+                .thenMany(Flux.defer(() -> corrosion().syncStates()))
+                .filter(state -> state.phase() == SyncState.Phase.UNCONNECTED || !state.isReady())
+                .next()
+                .onErrorComplete()
+                .then();
+        return calls.begun(name).or(withoutData).timeout(joinTimeout.plus(FIRST_DEPLOYMENT), Mono.empty());
     }
 
     private Mono<Void> watching(String name) {

@@ -30,7 +30,11 @@ record ListenerSettings(
         if (method.isScheduled()) {
             return DeliveryOptions.Kind.RUNS;
         }
-        return startFrom == StartFrom.NOW ? DeliveryOptions.Kind.NEW_ROWS : DeliveryOptions.Kind.ALL_ROWS;
+        return switch (startFrom) {
+            case EXISTING_ROWS -> DeliveryOptions.Kind.ALL_ROWS;
+            case NOW -> DeliveryOptions.Kind.NEW_ROWS;
+            case UNSPECIFIED -> DeliveryOptions.Kind.UNDECIDED;
+        };
     }
 
     /** @throws InvalidListenerException if they do not fit the method */
@@ -50,7 +54,7 @@ record ListenerSettings(
         if (!isShared && (method.takesContext() || !key.isEmpty() || concurrency != 1)) {
             throw invalid(method, "DeliveryContext, key and concurrency need delivery = ONE_INSTANCE");
         }
-        if (!isShared && (!group.isEmpty() || startFrom != StartFrom.EXISTING_ROWS)) {
+        if (!isShared && (!group.isEmpty() || startFrom == StartFrom.NOW)) {
             throw invalid(method, "group and startFrom need delivery = ONE_INSTANCE");
         }
         if (concurrency < 1) {

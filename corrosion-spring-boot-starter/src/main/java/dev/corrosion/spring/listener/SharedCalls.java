@@ -2,6 +2,7 @@ package dev.corrosion.spring.listener;
 
 import dev.corrosion.Internal;
 import dev.corrosion.delivery.ApplicationDelivery;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -50,7 +51,20 @@ public final class SharedCalls {
         return delivery == null ? null : delivery.storedName();
     }
 
-    /** Completes when the first deployment of a listener lies in the past. */
+    /** Returns a sentence for each listener that does not run because its query has old rows. */
+    public synchronized List<String> refusals() {
+        List<String> refusals = new ArrayList<>();
+        listeners.forEach((listener, delivery) -> {
+            if (delivery != null) {
+                delivery.refusal()
+                        .ifPresent(cause ->
+                                refusals.add("Listener " + listener + " does not run, since " + cause.getMessage()));
+            }
+        });
+        return refusals;
+    }
+
+    /** Completes when the first deployment of a listener's query lies in the past; see {@link ApplicationDelivery#begun}. */
     synchronized Mono<Void> begun(String listener) {
         ApplicationDelivery delivery = listeners.get(listener);
         return delivery == null

@@ -8,22 +8,19 @@ import dev.corrosion.delivery.DeliveryOptions;
 import dev.corrosion.delivery.DeliveryTables;
 import dev.corrosion.delivery.RowDelivery;
 import dev.corrosion.spring.Change;
+import dev.corrosion.spring.CorrosionTemplate;
 import dev.corrosion.spring.RowMapper;
-import dev.corrosion.spring.RowMappingException;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Scheduler;
 
 /** Listener method whose changes are shared among the instances of the application. */
 final class SharedListener<T> implements Running {
 
-    private static final Logger log = LoggerFactory.getLogger(SharedListener.class);
-
     private final ListenerMethod method;
     private final RowMapper<T> mapper;
+    private final RowMapper<T> keyMapper;
     private final Scheduler workers;
     private final SharedCalls calls;
     private final DeliveryNode node;
@@ -35,11 +32,13 @@ final class SharedListener<T> implements Running {
             DeliveryOptions options,
             List<String> columns,
             DeliveryNode node,
-            RowMapper<T> mapper,
+            CorrosionTemplate template,
+            Class<T> rowType,
             Scheduler workers,
             SharedCalls calls) {
         this.method = method;
-        this.mapper = mapper;
+        this.mapper = template.mapper(rowType);
+        this.keyMapper = template.keyMapper(rowType);
         this.workers = workers;
         this.calls = calls;
         this.node = node;
@@ -74,22 +73,9 @@ final class SharedListener<T> implements Running {
                             .then(Mono.defer(() -> forgetFailures(
                                     String.valueOf(delivered.row().get("task")))));
         }
-        Change<T> change;
-        try {
-            Row old = delivered.old();
-            change = new Change<>(delivered.type(), mapper.map(delivered.row()), old == null ? null : mapper.map(old));
-        } catch (RowMappingException e) {
-            if (delivered.complete()) {
-                throw e;
-            }
-            log.info(
-                    "Listener {} is not told that row {} was deleted while no instance was running, since only its key is"
-                            + " known: {}",
-                    method,
-                    delivered.key(),
-                    e.getMessage());
-            return Mono.empty();
-        }
+        Row old = delivered.old();
+        T value = (delivered.complete() ? mapper : keyMapper).map(delivered.row());
+        Change<T> change = new Change<>(delivered.type(), value, old == null ? null : mapper.map(old));
         return method.takesContext()
                 ? method.call(
                         change,

@@ -1,11 +1,14 @@
 package dev.corrosion.spring.listener;
 
-/** Where a {@link CorrosionListener} with {@link Delivery#ONE_INSTANCE} begins when the cluster has never run it. */
+/**
+ * What a {@link CorrosionListener} with {@link Delivery#ONE_INSTANCE} does with old rows. These are the rows that its query already
+ * returns when the cluster first runs it under this name, except those that the listener's previous query returns too.
+ */
 public enum StartFrom {
-
-    /** Each row that the result already has is delivered as an INSERT. */
+    /** Each old row is delivered as an INSERT. */
     EXISTING_ROWS,
-
-    /** The rows that the result already has count as handled. Their later changes are delivered. */
-    NOW
+    /** The old rows count as handled. Their later changes are delivered. */
+    NOW,
+    /** The application fails to start if there are old rows. */
+    UNSPECIFIED
 }

@@ -23,8 +23,8 @@ class AgentListenerTests {
     @EnumSource
     void aNameNeedsANodeInTheApplication(Delivery delivery) throws Exception {
         CorrosionTemplate template = new CorrosionTemplate(CorrosionClient.unconnected(), new LiveStreams());
-        try (CorrosionListeners listeners =
-                new CorrosionListeners(template, Duration.ofSeconds(1), Duration.ofSeconds(1), 10, Duration.ZERO)) {
+        try (CorrosionListeners listeners = new CorrosionListeners(
+                template, Duration.ofSeconds(1), Duration.ofSeconds(1), 10, Duration.ZERO, () -> false)) {
             ListenerMethod method =
                     ListenerMethod.of(new Mailer(), Mailer.class, Mailer.class.getDeclaredMethod("mail", Change.class));
             ListenerSettings settings = new ListenerSettings(

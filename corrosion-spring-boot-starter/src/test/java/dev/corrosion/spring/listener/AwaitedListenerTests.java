@@ -185,7 +185,12 @@ class AwaitedListenerTests {
         }
 
         @Async("mail")
-        @CorrosionListener(value = ONE_ROW, name = "mailer", key = "id", delivery = Delivery.ONE_INSTANCE)
+        @CorrosionListener(
+                value = ONE_ROW,
+                name = "mailer",
+                key = "id",
+                delivery = Delivery.ONE_INSTANCE,
+                startFrom = StartFrom.EXISTING_ROWS)
         void shared(Change<String> change) {
             failOnce("shared");
         }

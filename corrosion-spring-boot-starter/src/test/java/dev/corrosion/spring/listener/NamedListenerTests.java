@@ -10,10 +10,16 @@ import dev.corrosion.SubscriptionEvent;
 import dev.corrosion.spring.Change;
 import dev.corrosion.spring.CorrosionSchema;
 import dev.corrosion.spring.CorrosionTemplate;
+import dev.corrosion.spring.actuate.CorrosionHealthIndicator;
 import dev.corrosion.spring.actuate.ListenerMetrics;
 import dev.corrosion.spring.autoconfigure.CorrosionAutoConfiguration;
+import dev.corrosion.spring.autoconfigure.CorrosionHealthAutoConfiguration;
 import dev.corrosion.spring.autoconfigure.CorrosionListenerAutoConfiguration;
+import dev.corrosion.spring.autoconfigure.TestIsolation;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.io.IOException;
+import java.net.DatagramSocket;
+import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -25,13 +31,12 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.context.PropertyPlaceholderAutoConfiguration;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
-import org.springframework.boot.test.system.CapturedOutput;
-import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.scheduling.annotation.EnableScheduling;
+import org.springframework.scheduling.annotation.Scheduled;
 
 /** Tests listeners that go on after a restart, and share their changes, with real nodes. */
 @Tag("medium")
@@ -160,6 +165,48 @@ class NamedListenerTests {
         });
     }
 
+    static class SomeTotals {
+        final BlockingQueue<Long> mailed = new LinkedBlockingQueue<>();
+
+        @CorrosionListener(
+                value = ORDERS + " WHERE total IN (?)",
+                parameters = "#{'${totals}'.split(',')}",
+                name = "mailer",
+                delivery = Delivery.ONE_INSTANCE)
+        void mail(Change<Order> change) {
+            mailed.add(change.value().total());
+        }
+    }
+
+    /** Lists of different lengths give the bound queries different texts. */
+    @Tag("long")
+    @Test
+    void instancesWithDifferentParametersEachGetTheirRows() {
+        runner("a").withBean(SomeTotals.class).withPropertyValues("totals=1,0").run(one -> {
+            String seed = "corrosion.cluster.bootstrap=127.0.0.1:"
+                    + one.getBean(Corrosion.class).status().address().getPort();
+            runner("b")
+                    .withBean(SomeTotals.class)
+                    .withPropertyValues(seed, "totals=2,3,0")
+                    .run(two -> {
+                        Statement accepted = Statement.of(
+                                "SELECT 1 FROM corrosion_listeners a JOIN corrosion_listeners b ON instr(a.accepted, b.run)");
+                        await().until(() ->
+                                two.getBean(Corrosion.class).query(accepted).size() == 2);
+                        for (int i = 0; i < 40; i++) {
+                            write(two.getBean(CorrosionTemplate.class), "order " + i, i % 4);
+                        }
+                        BlockingQueue<Long> first = one.getBean(SomeTotals.class).mailed;
+                        BlockingQueue<Long> second = two.getBean(SomeTotals.class).mailed;
+
+                        await().until(() -> first.size() + second.size() >= 40);
+                        assertThat(first).containsOnly(0L, 1L);
+                        assertThat(second).containsOnly(0L, 2L, 3L);
+                        assertThat(first.size() + second.size()).isEqualTo(40);
+                    });
+        });
+    }
+
     @Test
     void givenUpChangesAreStoredAndDeliveredAgainBySql() {
         runner("a").withBean(Mailer.class).run(context -> {
@@ -245,18 +292,163 @@ class NamedListenerTests {
         }
     }
 
+    static class CatchingUpMailer extends Mailer {
+        @Override
+        @CorrosionListener(
+                value = ORDERS,
+                name = "mailer",
+                delivery = Delivery.ONE_INSTANCE,
+                startFrom = StartFrom.EXISTING_ROWS)
+        void mail(Change<Order> change, DeliveryContext context) {
+            super.mail(change, context);
+        }
+    }
+
     @Test
-    @ExtendWith(OutputCaptureExtension.class)
-    void firstDeploymentAnnouncesOldRowsOrSkipsThem(CapturedOutput output) {
+    void firstDeploymentDeliversOldRowsOrSkipsThemAsItIsTold() {
         runner("a").run(context -> write(context.getBean(CorrosionTemplate.class), "old", 1));
-        runner("a").withBean(Mailer.class).withBean(NewMailer.class).run(context -> {
+
+        runner("a").withBean(CatchingUpMailer.class).withBean(NewMailer.class).run(context -> {
             write(context.getBean(CorrosionTemplate.class), "new", 2);
             assertThat(next(context.getBean(NewMailer.class).mailed)).isEqualTo(inserted("new", 2));
             await().until(() -> context.getBean(Mailer.class).mailed.size() == 2);
         });
-        assertThat(output)
-                .contains("Listener mailer runs for the first time in this cluster, and delivers the")
-                .contains("Listener new runs for the first time in this cluster, and skips the 1 rows");
+    }
+
+    static class LargeOrders {
+        final BlockingQueue<Change<Order>> mailed = new LinkedBlockingQueue<>();
+
+        @CorrosionListener(
+                value = ORDERS + " WHERE total >= ${least}",
+                name = "${listener:large}",
+                delivery = Delivery.ONE_INSTANCE)
+        void mail(Change<Order> change) {
+            mailed.add(change);
+        }
+    }
+
+    private ApplicationContextRunner largeOrders(String... properties) {
+        return runner("a")
+                .withBean(LargeOrders.class)
+                .withPropertyValues("spring.application.name=shop", "least=10")
+                .withPropertyValues(properties);
+    }
+
+    private static void assertRefused(ApplicationContextRunner runner, String rows) {
+        runner.run(context -> assertThat(context)
+                .getFailure()
+                .hasStackTraceContaining("InvalidListenerException")
+                .hasStackTraceContaining(rows)
+                .hasStackTraceContaining("startFrom = StartFrom.NOW"));
+    }
+
+    @Test
+    void newRenamedOrWidenedListenerWithOldRowsFailsTheStart() {
+        largeOrders().run(context -> {
+            for (int total : List.of(1, 2, 3, 20)) {
+                write(context.getBean(CorrosionTemplate.class), "order " + total, total);
+            }
+            assertThat(next(context.getBean(LargeOrders.class).mailed)).isEqualTo(inserted("order 20", 20));
+        });
+        runner("a").run(context -> write(context.getBean(CorrosionTemplate.class), "waiting", 30));
+
+        assertRefused(largeOrders("listener=renamed"), "2 existing rows");
+        assertRefused(largeOrders("spring.application.name=renamed"), "2 existing rows");
+        assertRefused(largeOrders("least=0"), "3 existing rows");
+        assertRefused(largeOrders("least=0"), "3 existing rows");
+
+        // Neither a query without further rows is refused, nor one that has run before.
+        largeOrders("least=25").run(context -> {
+            assertThat(next(context.getBean(LargeOrders.class).mailed)).isEqualTo(inserted("waiting", 30));
+            write(context.getBean(CorrosionTemplate.class), "left out", 15);
+        });
+        largeOrders().run(context -> assertThat(next(context.getBean(LargeOrders.class).mailed))
+                .isEqualTo(inserted("left out", 15)));
+    }
+
+    @Tag("long")
+    @Test
+    void oldRowsThatArriveAfterTheStartShowInHealth() throws IOException {
+        runner("a").run(context -> write(context.getBean(CorrosionTemplate.class), "old", 1));
+
+        try (DatagramSocket silentSeed = new DatagramSocket(0, InetAddress.getLoopbackAddress())) {
+            runner("b")
+                    .withConfiguration(AutoConfigurations.of(CorrosionHealthAutoConfiguration.class))
+                    .withBean(Mailer.class)
+                    .withPropertyValues(
+                            "corrosion.cluster.bootstrap=127.0.0.1:" + silentSeed.getLocalPort(),
+                            "corrosion.readiness.wait-for=nothing",
+                            "corrosion.readiness.timeout=1h")
+                    .run(late -> {
+                        CorrosionHealthIndicator health = late.getBean(CorrosionHealthIndicator.class);
+                        String seed = "corrosion.cluster.bootstrap=127.0.0.1:"
+                                + late.getBean(Corrosion.class)
+                                        .status()
+                                        .address()
+                                        .getPort();
+                        runner("a").withPropertyValues(seed).run(withData -> await().untilAsserted(
+                                        () -> assertThat(health.health().toString())
+                                                .startsWith("DOWN")
+                                                .contains("1 existing row:")));
+                        assertThat(late.getBean(Mailer.class).mailed).isEmpty();
+                    });
+        }
+    }
+
+    @Test
+    void deletionWhileNoInstanceRunsHasZeroInPrimitiveFields() {
+        runner("a").withBean(Mailer.class).run(context -> {
+            write(context.getBean(CorrosionTemplate.class), "tea", 5);
+            next(context.getBean(Mailer.class).mailed);
+        });
+        runner("a").run(context -> context.getBean(CorrosionTemplate.class)
+                .execute("DELETE FROM orders")
+                .block());
+
+        runner("a").withBean(Mailer.class).run(context -> assertThat(next(context.getBean(Mailer.class).mailed))
+                .isEqualTo(new Change<>(SubscriptionEvent.Type.DELETE, new Order("tea", 0), null)));
+    }
+
+    @EnableScheduling
+    static class Reports {
+        @Scheduled(cron = "0 0 4 * * *")
+        @OncePerCluster("report")
+        void create() {}
+    }
+
+    @Test
+    void unregisteredInstanceMustSayWhetherItTakesSharedWork() {
+        ApplicationContextRunner laptop = runner("a").withPropertyValues("corrosion.discovery.register=false");
+        for (Class<?> work : List.of(Mailer.class, Reports.class)) {
+            laptop.withBean(work).run(context -> assertThat(context)
+                    .getFailure()
+                    .hasStackTraceContaining("corrosion.discovery.register is false")
+                    .hasStackTraceContaining("corrosion.listener.enabled=true"));
+        }
+        for (String enabled : List.of("true", "false")) {
+            laptop.withBean(Mailer.class)
+                    .withBean(Reports.class)
+                    .withPropertyValues("corrosion.listener.enabled=" + enabled)
+                    .run(context -> assertThat(context).hasNotFailed());
+        }
+        laptop.withBean(Cache.class).run(context -> assertThat(context).hasNotFailed());
+    }
+
+    @Test
+    void unregisteredInstanceTakesSharedWorkInATestAndInDevelopmentMode() {
+        ApplicationContextRunner laptop = new ApplicationContextRunner()
+                .withConfiguration(AutoConfigurations.of(
+                        CorrosionAutoConfiguration.class, CorrosionListenerAutoConfiguration.class))
+                .withBean(Reports.class)
+                .withPropertyValues("corrosion.discovery.register=false", "corrosion.node.data-directory=" + directory);
+
+        laptop.withPropertyValues("corrosion.development-mode=true", "corrosion.cluster.port=0")
+                .run(context -> assertThat(context).hasNotFailed());
+        runner("a")
+                .withBean(Reports.class)
+                .withPropertyValues("corrosion.discovery.register=false")
+                .withInitializer(context -> new TestIsolation(context.getEnvironment(), getClass()))
+                .run(context -> assertThat(context).hasNotFailed());
     }
 
     @Test
@@ -268,10 +460,10 @@ class NamedListenerTests {
                     write(context.getBean(CorrosionTemplate.class), "tea", 1);
                     next(context.getBean(Mailer.class).mailed);
                 });
-        Mailer failing = new Mailer();
+        CatchingUpMailer failing = new CatchingUpMailer();
         failing.failing = true;
         runner("a")
-                .withBean(Mailer.class, () -> failing)
+                .withBean(CatchingUpMailer.class, () -> failing)
                 .withPropertyValues("spring.application.name=billing")
                 .run(context -> {
                     Corrosion node = context.getBean(Corrosion.class);

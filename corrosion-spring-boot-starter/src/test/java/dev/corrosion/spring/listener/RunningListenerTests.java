@@ -48,8 +48,8 @@ class RunningListenerTests {
 
     private final StubCorrosion node = new StubCorrosion();
     private final CorrosionTemplate template = new CorrosionTemplate(node, new LiveStreams());
-    private final CorrosionListeners listeners =
-            new CorrosionListeners(template, Duration.ofMillis(5), Duration.ofMillis(20), 10, Duration.ZERO);
+    private final CorrosionListeners listeners = new CorrosionListeners(
+            template, Duration.ofMillis(5), Duration.ofMillis(20), 10, Duration.ZERO, () -> false);
     private final Target target = new Target();
 
     static class Target {

@@ -40,7 +40,13 @@ class KotlinListenerTests {
             calls.failOnce("suspend-${change.value()}")
         }
 
-        @CorrosionListener(ONE_ROW, name = "shared", key = ["id"], delivery = Delivery.ONE_INSTANCE)
+        @CorrosionListener(
+            ONE_ROW,
+            name = "shared",
+            key = ["id"],
+            delivery = Delivery.ONE_INSTANCE,
+            startFrom = StartFrom.EXISTING_ROWS,
+        )
         suspend fun shared(change: Change<String>, context: DeliveryContext, label: Label = Label("shared")) {
             calls.all += label.text
             check(context.attempt() > 1)

@@ -11,6 +11,7 @@ import dev.corrosion.spring.autoconfigure.CorrosionListenerAutoConfiguration;
 import dev.corrosion.spring.listener.CorrosionListener;
 import dev.corrosion.spring.listener.Delivery;
 import dev.corrosion.spring.listener.OncePerCluster;
+import dev.corrosion.spring.listener.StartFrom;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -54,7 +55,8 @@ class RefreshedJobTests {
                 value = "SELECT id FROM corrosion_members",
                 name = "members",
                 key = "id",
-                delivery = Delivery.ONE_INSTANCE)
+                delivery = Delivery.ONE_INSTANCE,
+                startFrom = StartFrom.EXISTING_ROWS)
         void listen(Change<String> member) {
             create();
         }

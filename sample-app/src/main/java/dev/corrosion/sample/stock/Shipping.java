@@ -5,6 +5,7 @@ import dev.corrosion.spring.Change;
 import dev.corrosion.spring.CorrosionTemplate;
 import dev.corrosion.spring.listener.CorrosionListener;
 import dev.corrosion.spring.listener.Delivery;
+import dev.corrosion.spring.listener.StartFrom;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.annotation.Value;
@@ -15,6 +16,7 @@ import reactor.core.publisher.Mono;
 /**
  * Ships orders. All instances of stock receive them, and one instance ships each. The order is the key of its shipment, so
  * a repeated call changes nothing. Orders never leave the result of the query, so none is missed while no instance runs.
+ * Orders that were placed before the first instance of stock started must be shipped too, as {@code startFrom} says.
  */
 @Component
 @Profile("stock")
@@ -47,7 +49,8 @@ class Shipping {
     @CorrosionListener(
             value = "SELECT id, item, quantity FROM orders",
             name = "shipping",
-            delivery = Delivery.ONE_INSTANCE)
+            delivery = Delivery.ONE_INSTANCE,
+            startFrom = StartFrom.EXISTING_ROWS)
     Mono<Shipment> ship(Change<Order> change) {
         if (change.type() == SubscriptionEvent.Type.DELETE) {
             return Mono.empty();

@@ -87,6 +87,8 @@ class AgentExamplesTests {
         startStock();
         var orders = start(node("orders").sources(SharedWork.class));
 
+        assertThatThrownBy(() -> start(laptop(node("orders"), laptopProfile("").subList(2, 3))))
+                .hasStackTraceContaining("corrosion.listener.enabled=false");
         var laptop = start(laptop(node("orders"), laptopProfile("").subList(2, 4)));
 
         assertCallsWithoutTakingWork(laptop, orders);

@@ -83,6 +83,11 @@ public final class DevelopmentMode {
                 .toList();
     }
 
+    /** Returns whether {@link #complete} has chosen this mode. */
+    public boolean isActive() {
+        return database != null;
+    }
+
     /** Returns whether {@link #complete} has chosen this mode for the options. */
     public boolean hasCompleted(CorrosionOptions options) {
         return options.database().equals(database);

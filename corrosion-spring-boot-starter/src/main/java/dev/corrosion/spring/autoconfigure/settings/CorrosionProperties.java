@@ -378,7 +378,8 @@ public record CorrosionProperties(
     /**
      * Invocation of {@code @CorrosionListener} methods.
      *
-     * @param enabled Whether to call methods with a CorrosionListener annotation.
+     * @param enabled Whether to call methods with a CorrosionListener or OncePerCluster annotation. Must be set if
+     *     corrosion.discovery.register is false and the application has shared listeners or jobs.
      * @param firstRetry Delay before a listener method that has failed is called again. The delay doubles with each
      *     further failure, up to last-retry.
      * @param lastRetry Maximum delay before a listener method that has failed is called again.
