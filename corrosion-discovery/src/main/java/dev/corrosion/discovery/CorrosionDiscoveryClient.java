@@ -2,6 +2,7 @@ package dev.corrosion.discovery;
 
 import dev.corrosion.CorrosionException;
 import dev.corrosion.Internal;
+import java.util.ArrayList;
 import java.util.List;
 import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
@@ -33,17 +34,17 @@ public final class CorrosionDiscoveryClient implements DiscoveryClient {
     @Override
     public List<ServiceInstance> getInstances(String serviceId) {
         if (!discovery.isLoaded() && others.answer(client -> client.getInstances(serviceId))) {
-            return List.of();
+            return new ArrayList<>();
         }
-        return discovery.instances(serviceId);
+        return InstanceCopies.of(discovery.instances(serviceId));
     }
 
     @Override
     public List<String> getServices() {
         if (!discovery.isLoaded() && others.answer(DiscoveryClient::getServices)) {
-            return List.of();
+            return new ArrayList<>();
         }
-        return discovery.services();
+        return new ArrayList<>(discovery.services());
     }
 
     /** @throws CorrosionException if the snapshot is not being updated */

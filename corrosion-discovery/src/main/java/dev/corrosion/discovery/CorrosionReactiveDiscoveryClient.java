@@ -39,7 +39,9 @@ public final class CorrosionReactiveDiscoveryClient implements ReactiveDiscovery
 
     @Override
     public Flux<ServiceInstance> getInstances(String serviceId) {
-        return discovery.whenLoaded().thenMany(Flux.defer(() -> Flux.fromIterable(discovery.instances(serviceId))));
+        return discovery
+                .whenLoaded()
+                .thenMany(Flux.defer(() -> Flux.fromIterable(InstanceCopies.of(discovery.instances(serviceId)))));
     }
 
     @Override

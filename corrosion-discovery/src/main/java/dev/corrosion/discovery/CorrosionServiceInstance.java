@@ -4,6 +4,7 @@ import dev.corrosion.discovery.catalog.Shares;
 import dev.corrosion.internal.AddressText;
 import java.net.URI;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -12,7 +13,8 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.cloud.client.DefaultServiceInstance;
 
 /**
- * Service instance from the catalogue. Instances are shared, so the inherited setters must not be called.
+ * Service instance from the catalogue. Spring Cloud's discovery clients return copies, which the caller may change. The instances of
+ * {@link CorrosionDiscovery} are shared: their metadata is immutable, and their setters must not be called.
  *
  * <p>The metadata contains what was registered and, from their own columns, {@code zone}, {@code group}, {@code
  * version}, {@code weight}, {@code secure} and {@code tags}, where Spring Cloud and applications look for them. It also
@@ -22,11 +24,15 @@ import org.springframework.cloud.client.DefaultServiceInstance;
 public final class CorrosionServiceInstance extends DefaultServiceInstance {
 
     private final String nodeId;
-    private final String scheme;
     private final List<String> tags;
     private final String status;
     private final Standing standing;
     private final Shares.@Nullable Share share;
+    private final boolean isCopy;
+    private String scheme;
+
+    /** The metadata of a copy, from the first time that it is asked for. Most callers never ask. */
+    private volatile @Nullable Map<String, String> ownMetadata;
 
     /** Null until it is asked for: most instances are never called from here, and it would double their size. */
     private volatile @Nullable URI uri;
@@ -70,7 +76,20 @@ public final class CorrosionServiceInstance extends DefaultServiceInstance {
         this.status = status;
         this.standing = standing;
         this.share = share;
+        this.isCopy = false;
         createUri(); // throws if there is none
+    }
+
+    /** Creates a copy that may be changed. */
+    CorrosionServiceInstance(CorrosionServiceInstance of) {
+        super(of.getInstanceId(), of.getServiceId(), of.getHost(), of.getPort(), of.isSecure(), of.metadata());
+        this.nodeId = of.nodeId;
+        this.scheme = of.scheme;
+        this.tags = of.tags;
+        this.status = of.status;
+        this.standing = of.standing;
+        this.share = of.share;
+        this.isCopy = true;
     }
 
     /** Returns the instances with the weights that traffic rules give them, without those that get no calls. */
@@ -82,7 +101,7 @@ public final class CorrosionServiceInstance extends DefaultServiceInstance {
     }
 
     private long weight() {
-        return Shares.weight(getMetadata().getOrDefault("weight", ""));
+        return Shares.weight(metadata().getOrDefault("weight", ""));
     }
 
     private Stream<CorrosionServiceInstance> with(Shares.@Nullable Weight weight) {
@@ -101,7 +120,8 @@ public final class CorrosionServiceInstance extends DefaultServiceInstance {
     }
 
     private URI createUri() {
-        return URI.create(scheme + "://" + getHost() + ":" + getPort());
+        int port = getPort() >= 0 ? getPort() : isSecure() ? 443 : 80; // after setUri without a port
+        return URI.create(scheme + "://" + getHost() + ":" + port);
     }
 
     /**
@@ -129,12 +149,57 @@ public final class CorrosionServiceInstance extends DefaultServiceInstance {
 
     /** Returns the zone, or an empty string. */
     public String getZone() {
-        return getMetadata().getOrDefault("zone", "");
+        return metadata().getOrDefault("zone", "");
     }
 
     /** Returns the version of the application, or an empty string. */
     public String getVersion() {
-        return getMetadata().getOrDefault("version", "");
+        return metadata().getOrDefault("version", "");
+    }
+
+    @Override
+    public Map<String, String> getMetadata() {
+        if (isCopy && ownMetadata == null) {
+            synchronized (this) {
+                if (ownMetadata == null) {
+                    ownMetadata = new LinkedHashMap<>(super.getMetadata());
+                }
+            }
+        }
+        return metadata();
+    }
+
+    private Map<String, String> metadata() {
+        Map<String, String> own = ownMetadata;
+        return own != null ? own : super.getMetadata();
+    }
+
+    @Override
+    public void setHost(String host) {
+        super.setHost(host);
+        uri = null;
+    }
+
+    @Override
+    public void setPort(int port) {
+        super.setPort(port);
+        uri = null;
+    }
+
+    @Override
+    public void setSecure(boolean secure) {
+        super.setSecure(secure);
+        if (scheme.equals(secure ? "http" : "https")) {
+            scheme = secure ? "https" : "http";
+        }
+        uri = null;
+    }
+
+    @Override
+    public void setUri(URI changed) {
+        super.setUri(changed);
+        scheme = Objects.requireNonNullElse(changed.getScheme(), scheme);
+        uri = null;
     }
 
     @Override
@@ -156,7 +221,12 @@ public final class CorrosionServiceInstance extends DefaultServiceInstance {
     public boolean equals(@Nullable Object other) {
         return this == other
                 || (other instanceof CorrosionServiceInstance that
-                        && super.equals(that)
+                        && Objects.equals(getInstanceId(), that.getInstanceId())
+                        && Objects.equals(getServiceId(), that.getServiceId())
+                        && Objects.equals(getHost(), that.getHost())
+                        && getPort() == that.getPort()
+                        && isSecure() == that.isSecure()
+                        && metadata().equals(that.metadata())
                         && nodeId.equals(that.nodeId)
                         && scheme.equals(that.scheme)
                         && tags.equals(that.tags)
@@ -167,6 +237,12 @@ public final class CorrosionServiceInstance extends DefaultServiceInstance {
 
     @Override
     public int hashCode() {
-        return Objects.hash(super.hashCode(), nodeId, scheme);
+        return Objects.hash(getInstanceId(), getServiceId(), getHost(), getPort(), nodeId, scheme);
+    }
+
+    @Override
+    public String toString() {
+        return new DefaultServiceInstance(getInstanceId(), getServiceId(), getHost(), getPort(), isSecure(), metadata())
+                .toString();
     }
 }

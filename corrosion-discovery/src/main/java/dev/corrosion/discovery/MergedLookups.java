@@ -68,7 +68,7 @@ final class MergedLookups {
                 key -> sources.stream().map(source -> lookup(source, service)).toList());
         return answers(lookups, discovery.catalog().instances(service).isEmpty() && registriesWork())
                 .filter(listed -> listed.stream().noneMatch(CorrosionServiceInstance.class::isInstance))
-                .map(listed -> merger.merge(service, listed));
+                .map(listed -> InstanceCopies.of(merger.merge(service, listed)));
     }
 
     private RegistryLookup<ServiceInstance> lookup(Source source, String service) {

@@ -3,9 +3,13 @@ package dev.corrosion.discovery;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
+import java.net.URI;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.NullUnmarked;
 import org.junit.jupiter.api.Test;
+import org.springframework.cloud.client.DefaultServiceInstance;
 import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
 
@@ -66,5 +70,50 @@ abstract class DiscoveryClientContract {
     @Test
     void probeSucceeds() {
         assertThatCode(() -> client().probe()).doesNotThrowAnyException();
+    }
+
+    @Test
+    void listsBelongToTheCaller() {
+        List<ServiceInstance> orders = client().getInstances("orders");
+        Collections.reverse(orders);
+        orders.sort(Comparator.comparing(ServiceInstance::getPort));
+        orders.removeIf(instance -> instance.getPort() == 80);
+        client().getInstances("unknown").addAll(orders);
+        client().getServices().remove("mail");
+
+        assertThat(orders).extracting(ServiceInstance::getPort).containsExactly(443);
+        assertThat(client().getInstances("orders")).hasSize(2);
+        assertThat(client().getInstances("unknown")).isEmpty();
+        assertThat(client().getServices()).contains("mail");
+    }
+
+    @Test
+    void metadataCanBeChanged() {
+        ServiceInstance mail = client().getInstances("mail").get(0);
+        assertThat(mail.getMetadata().get(null)).isNull();
+
+        mail.getMetadata().put("seen", "yes");
+        mail.getMetadata().put("nothing", null);
+
+        assertThat(mail.getMetadata()).containsEntry("seen", "yes").containsKey("nothing");
+        assertThat(mail.toString()).contains("seen=yes");
+    }
+
+    @Test
+    void settersChangeOnlyTheInstanceOfTheCaller() {
+        var mail = (DefaultServiceInstance) client().getInstances("mail").get(0);
+        assertThat(mail.getUri()).hasPort(25);
+
+        mail.setHost("127.0.0.1");
+        assertThat(mail.getUri()).hasToString("http://127.0.0.1:25");
+        mail.setPort(26);
+        assertThat(mail.getUri()).hasToString("http://127.0.0.1:26");
+        mail.setSecure(true);
+        assertThat(mail.getUri()).hasToString("https://127.0.0.1:26");
+        mail.setSecure(false);
+        mail.setUri(URI.create("https://localhost"));
+        assertThat(mail.getUri()).hasToString("https://localhost:443");
+
+        assertThat(client().getInstances("mail").get(0).getUri()).hasToString("http://[fd00::1]:25");
     }
 }

@@ -1,16 +1,21 @@
 package dev.corrosion.discovery;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.corrosion.Corrosion;
 import dev.corrosion.spring.LiveStreams;
 import java.net.URI;
 import java.sql.SQLException;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.NullUnmarked;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Test;
+import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
 import org.springframework.cloud.client.discovery.ReactiveDiscoveryClient;
 import org.springframework.cloud.client.discovery.simple.InstanceProperties;
@@ -66,8 +71,26 @@ class DiscoveryClientTests {
         properties.setInstanceId(id);
         properties.setServiceId(service);
         properties.setUri(URI.create(uri));
-        properties.setMetadata(Map.of("zone", "north"));
+        properties.setMetadata(new HashMap<>(Map.of("zone", "north")));
         return properties;
+    }
+
+    @Test
+    void changedMetadataStaysOutOfTheCatalogue() {
+        DiscoveryClient client = new CorrosionDiscoveryClient(discovery, ORDER, OtherDiscoveryClients.NONE);
+        ServiceInstance shared = discovery.instances("orders").get(0);
+        ServiceInstance own = client.getInstances("orders").get(0);
+        assertThat(own).isEqualTo(shared).hasSameHashCodeAs(shared);
+
+        own.getMetadata().clear();
+        new CorrosionReactiveDiscoveryClient(discovery, ORDER)
+                .getInstances("orders")
+                .doOnNext(instance -> instance.getMetadata().remove("zone"))
+                .blockLast();
+
+        assertThat(own).isNotEqualTo(shared);
+        assertThat(List.of(shared, client.getInstances("orders").get(0)))
+                .allSatisfy(instance -> assertThat(instance.getMetadata()).containsEntry("zone", "north"));
     }
 
     @Nested

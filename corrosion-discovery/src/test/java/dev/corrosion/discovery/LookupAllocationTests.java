@@ -10,7 +10,6 @@ import java.lang.management.ManagementFactory;
 import java.sql.SQLException;
 import java.time.Instant;
 import org.junit.jupiter.api.Test;
-import org.springframework.cloud.client.discovery.DiscoveryClient;
 
 class LookupAllocationTests {
 
@@ -29,14 +28,13 @@ class LookupAllocationTests {
                     INSTANCES, SERVICES, node.actorId().toString()));
             try (CorrosionDiscovery discovery =
                     new CorrosionDiscovery(node, new LiveStreams(), DiscoveryOptions.DEFAULT)) {
-                DiscoveryClient client = new CorrosionDiscoveryClient(discovery, 0, OtherDiscoveryClients.NONE);
-                String[] names = client.getServices().toArray(String[]::new);
+                String[] names = discovery.services().toArray(String[]::new);
                 assertThat(names).hasSize(SERVICES);
-                assertThat(lookUp(client, names)).isEqualTo((long) LOOKUPS * INSTANCES / SERVICES);
+                assertThat(lookUp(discovery, names)).isEqualTo((long) LOOKUPS * INSTANCES / SERVICES);
                 ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
 
                 long before = threads.getCurrentThreadAllocatedBytes();
-                long found = lookUp(client, names);
+                long found = lookUp(discovery, names);
                 long allocated = threads.getCurrentThreadAllocatedBytes() - before;
 
                 assertThat(found).isPositive();
@@ -46,10 +44,10 @@ class LookupAllocationTests {
         }
     }
 
-    private static long lookUp(DiscoveryClient client, String[] names) {
+    private static long lookUp(CorrosionDiscovery discovery, String[] names) {
         long found = 0;
         for (int i = 0; i < LOOKUPS; i++) {
-            found += client.getInstances(names[i % names.length]).size();
+            found += discovery.instances(names[i % names.length]).size();
         }
         return found;
     }

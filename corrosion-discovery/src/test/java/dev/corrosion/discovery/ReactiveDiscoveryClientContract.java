@@ -65,4 +65,13 @@ abstract class ReactiveDiscoveryClientContract {
     void probeSucceeds() {
         StepVerifier.create(client().reactiveProbe()).expectComplete().verify(TIMEOUT);
     }
+
+    @Test
+    void metadataCanBeChanged() {
+        ServiceInstance mail = client().getInstances("mail").blockFirst();
+
+        mail.getMetadata().put("seen", "yes");
+
+        assertThat(mail.getMetadata()).containsEntry("seen", "yes");
+    }
 }

@@ -1,6 +1,7 @@
 package dev.corrosion.discovery.loadbalancer;
 
 import dev.corrosion.discovery.CorrosionDiscovery;
+import dev.corrosion.discovery.InstanceCopies;
 import java.util.List;
 import java.util.Map;
 import java.util.function.UnaryOperator;
@@ -45,8 +46,8 @@ public class DirectLoadBalancerConfiguration {
             ConfigurableApplicationContext context, CorrosionDiscovery discovery) {
         Environment environment = context.getEnvironment();
         String serviceId = String.valueOf(LoadBalancerClientFactory.getName(environment));
-        ServiceInstanceListSupplierBuilder builder =
-                ServiceInstanceListSupplier.builder().withBase(new Snapshots(discovery, serviceId));
+        ServiceInstanceListSupplierBuilder builder = ServiceInstanceListSupplier.builder()
+                .withBase(new Snapshots(discovery, serviceId, new InstanceCopies()));
         UnaryOperator<ServiceInstanceListSupplierBuilder> configuration = configuration(environment);
         return (configuration == null ? builder : configuration.apply(builder)).build(context);
     }
@@ -62,7 +63,8 @@ public class DirectLoadBalancerConfiguration {
     }
 
     /** Supplies the instances that are in the catalogue at the time of each call. */
-    private record Snapshots(CorrosionDiscovery discovery, String service) implements ServiceInstanceListSupplier {
+    private record Snapshots(CorrosionDiscovery discovery, String service, InstanceCopies copies)
+            implements ServiceInstanceListSupplier {
 
         @Override
         public String getServiceId() {
@@ -71,7 +73,9 @@ public class DirectLoadBalancerConfiguration {
 
         @Override
         public Flux<List<ServiceInstance>> get() {
-            return discovery.whenLoaded().thenMany(Flux.defer(() -> Flux.just(discovery.instances(service))));
+            return discovery
+                    .whenLoaded()
+                    .thenMany(Flux.defer(() -> Flux.just(copies.reused(discovery.instances(service)))));
         }
     }
 

@@ -3,6 +3,7 @@ package dev.corrosion.discovery.loadbalancer;
 import static org.springframework.cloud.loadbalancer.core.CachingServiceInstanceListSupplier.SERVICE_INSTANCE_CACHE_NAME;
 
 import dev.corrosion.discovery.CorrosionDiscovery;
+import dev.corrosion.discovery.InstanceCopies;
 import dev.corrosion.discovery.catalog.ServiceName;
 import java.time.Duration;
 import java.util.Collection;
@@ -147,7 +148,7 @@ public final class LoadBalancerCacheRefresher implements SmartLifecycle {
         if (instances.isEmpty() || !isOnlyProvider.test(spelling)) {
             cache.evict(spelling);
         } else {
-            cache.put(spelling, instances);
+            cache.put(spelling, InstanceCopies.of(instances));
         }
     }
 }

@@ -1,6 +1,7 @@
 package dev.corrosion.discovery.loadbalancer;
 
 import dev.corrosion.discovery.CorrosionDiscovery;
+import dev.corrosion.discovery.InstanceCopies;
 import dev.corrosion.spring.internal.SpringBean;
 import java.util.List;
 import java.util.Set;
@@ -69,6 +70,7 @@ public final class SnapshotSuppliers {
     private final class Snapshot implements ServiceInstanceListSupplier {
 
         private final CachingServiceInstanceListSupplier cache;
+        private final InstanceCopies copies = new InstanceCopies();
 
         Snapshot(CachingServiceInstanceListSupplier cache) {
             this.cache = cache;
@@ -87,7 +89,7 @@ public final class SnapshotSuppliers {
                 }
                 // Spring Cloud's supplier waits for the first snapshot, with the timeout that the application has set.
                 return discovery.isLoaded()
-                        ? Flux.just(discovery.instances(getServiceId()))
+                        ? Flux.just(copies.reused(discovery.instances(getServiceId())))
                         : cache.getDelegate().get();
             });
         }

@@ -3,6 +3,7 @@ package dev.corrosion.discovery.autoconfigure;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.corrosion.Corrosion;
+import dev.corrosion.discovery.CorrosionDiscovery;
 import dev.corrosion.discovery.FakeCluster;
 import dev.corrosion.discovery.ServiceRows;
 import dev.corrosion.discovery.loadbalancer.DirectLoadBalancerConfiguration;
@@ -10,6 +11,7 @@ import dev.corrosion.discovery.loadbalancer.InstanceCacheManager;
 import java.sql.SQLException;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.NullUnmarked;
@@ -109,6 +111,28 @@ class LoadBalancerTests {
         run();
         assertThat(context.getBean(LoadBalancerCacheManager.class)).isInstanceOf(InstanceCacheManager.class);
         assertThat(context.containsBean("caffeineWarnLogger")).isFalse();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"a=b", DIRECT, OWN_SUPPLIER})
+    void aLoadBalancerOfTheApplicationMayChangeWhatItIsSupplied(String property) {
+        run(property);
+        assertThat(suppliedIds()).containsExactly("n1");
+        registerInstanceInZoneSouth();
+        List<ServiceInstance> supplied = supplier().get().blockFirst();
+        // The adaptive load balancer plans again for each new list.
+        assertThat(supplier().get().blockFirst()).isSameAs(supplied);
+
+        supplied.sort(Comparator.comparing(ServiceInstance::getInstanceId).reversed());
+        supplied.remove(1).getMetadata().put("zone", "west");
+
+        assertThat(ids(supplied)).containsExactly("s1");
+        assertThat(context.getBean(CorrosionDiscovery.class).instances("orders"))
+                .extracting(instance -> instance.getMetadata().get("zone"))
+                .containsExactly("north", "south");
+        if (!property.equals(OWN_SUPPLIER)) { // Spring Cloud's cache keeps a changed list until it expires
+            assertThat(suppliedIds()).containsExactly("n1", "s1");
+        }
     }
 
     @Test

@@ -140,6 +140,20 @@ class MergedLookupTests {
     }
 
     @Test
+    void metadataOfMergedInstancesCanBeChanged() {
+        add(node, 3);
+        var reactive = context.getBean(ReactiveDiscoveryClient.class).getInstances(service);
+
+        for (List<ServiceInstance> list :
+                List.of(found(), reactive.collectList().block())) {
+            list.removeIf(one -> one.getPort() == 1); // the other registry's own object
+            assertThat(list).hasSize(2).allSatisfy(one -> assertThat(
+                            one.getMetadata().put("seen", "yes"))
+                    .isNull());
+        }
+    }
+
+    @Test
     void listsEachServiceOnce() {
         assertThat(context.getBean(DiscoveryClient.class).getServices())
                 .filteredOn(service::equalsIgnoreCase)
