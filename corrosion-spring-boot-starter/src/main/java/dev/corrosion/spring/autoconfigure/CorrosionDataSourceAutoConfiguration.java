@@ -1,18 +1,25 @@
 package dev.corrosion.spring.autoconfigure;
 
 import dev.corrosion.Corrosion;
+import dev.corrosion.CorrosionException;
 import dev.corrosion.Internal;
 import dev.corrosion.spring.CorrosionJdbc;
 import dev.corrosion.spring.autoconfigure.settings.CorrosionProperties;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import javax.sql.DataSource;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.annotation.Qualifier;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.core.env.Environment;
@@ -20,6 +27,7 @@ import org.springframework.jdbc.core.JdbcOperations;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.jdbc.support.JdbcTransactionManager;
+import org.springframework.util.StringUtils;
 
 /**
  * Auto-configuration of JDBC access to the node's database, depending on {@code corrosion.datasource.mode}: either as
@@ -33,9 +41,8 @@ import org.springframework.jdbc.support.JdbcTransactionManager;
 @Internal
 public final class CorrosionDataSourceAutoConfiguration {
 
-    private static final Logger log = LoggerFactory.getLogger(CorrosionDataSourceAutoConfiguration.class);
-
     private static final String MODE = "corrosion.datasource.mode";
+    private static final Pattern SQLITE_URL = Pattern.compile("jdbc:sqlite:(?:file:)?([^?]+).*");
 
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnProperty(name = MODE, havingValue = "primary")
@@ -44,12 +51,36 @@ public final class CorrosionDataSourceAutoConfiguration {
         @Bean
         @ConditionalOnMissingBean(DataSource.class)
         DataSource dataSource(Corrosion corrosion, CorrosionProperties properties, Environment environment) {
-            if (environment.containsProperty("spring.datasource.url")) {
-                log.warn(
-                        "Ignoring spring.datasource.url because {}=primary; set it to secondary to use both databases",
-                        MODE);
+            DataSource source = corrosion.dataSource(properties.datasource().options());
+            Binder binder = Binder.get(environment);
+            // A slice takes the place of the application's database on purpose.
+            if (TestIsolation.find(binder).filter(TestIsolation::isSlice).isEmpty()) {
+                refuseOtherDatabase(binder, corrosion);
             }
-            return corrosion.dataSource(properties.datasource().options());
+            return source;
+        }
+
+        private static void refuseOtherDatabase(Binder binder, Corrosion corrosion) {
+            for (String property : List.of("spring.datasource.url", "spring.datasource.jndi-name")) {
+                String value = binder.bind(property, String.class).orElse("");
+                if (StringUtils.hasText(value) && !isUrlOf(corrosion, value)) {
+                    // Not the value, which may contain a password.
+                    throw new CorrosionException(property + " names another database, but with " + MODE
+                            + "=primary all JDBC and JPA would use the database of the node. To use both, set " + MODE
+                            + "=secondary. To use only that of the node, remove " + property);
+                }
+            }
+        }
+
+        private static boolean isUrlOf(Corrosion corrosion, String url) {
+            Matcher sqlite = SQLITE_URL.matcher(url);
+            try {
+                return sqlite.matches()
+                        && Files.isSameFile(
+                                Path.of(sqlite.group(1)), corrosion.status().database());
+            } catch (IOException | InvalidPathException e) {
+                return false;
+            }
         }
     }
 

@@ -118,6 +118,10 @@ public final class TestIsolation {
         return found.filter(TestIsolation::isEnabled);
     }
 
+    boolean isSlice() {
+        return slice;
+    }
+
     public static Optional<TestIsolation> find(Binder binder) {
         return binder.bind(SELF, Object.class).orElse(null) instanceof TestIsolation test
                 ? Optional.of(test)

@@ -8,6 +8,7 @@ import dev.corrosion.Statement;
 import dev.corrosion.spring.CorrosionJdbc;
 import dev.corrosion.spring.CorrosionSchema;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
@@ -15,10 +16,10 @@ import org.h2.jdbcx.JdbcDataSource;
 import org.jspecify.annotations.NullUnmarked;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.beans.factory.NoSuchBeanDefinitionException;
 import org.springframework.beans.factory.annotation.Qualifier;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
@@ -34,8 +35,6 @@ import org.springframework.boot.test.context.runner.AbstractApplicationContextRu
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.context.runner.ReactiveWebApplicationContextRunner;
 import org.springframework.boot.test.context.runner.WebApplicationContextRunner;
-import org.springframework.boot.test.system.CapturedOutput;
-import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.boot.transaction.autoconfigure.TransactionAutoConfiguration;
 import org.springframework.boot.webflux.autoconfigure.WebFluxAutoConfiguration;
 import org.springframework.boot.webmvc.autoconfigure.DispatcherServletAutoConfiguration;
@@ -52,7 +51,6 @@ import org.springframework.transaction.annotation.Transactional;
 /** Tests {@code corrosion.datasource.mode} together with the DataSource auto-configuration of Spring Boot. */
 @Tag("medium")
 @NullUnmarked
-@ExtendWith(OutputCaptureExtension.class)
 class DataSourceModeTests {
 
     private static final String H2 = "spring.datasource.url=jdbc:h2:mem:mode;DB_CLOSE_DELAY=-1";
@@ -181,12 +179,28 @@ class DataSourceModeTests {
                 .run(context -> assertThat(context.getBean(DataSource.class)).isSameAs(context.getBean("own")));
     }
 
-    @Test
-    void warnsAboutIgnoredUrl(CapturedOutput output) {
-        plain().withPropertyValues(H2, "corrosion.datasource.mode=primary")
-                .run(context -> assertThat(context).hasSingleBean(DataSource.class));
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "spring.datasource.url=jdbc:h2:mem:mode;PASSWORD=hidden",
+                "spring.datasource.url=jdbc:sqlite:hidden.db",
+                "spring.datasource.jndi-name=java:comp/env/hidden"
+            })
+    void primaryModeRefusesAnotherDatabase(String property) {
+        plain().withPropertyValues(property, "corrosion.datasource.mode=primary")
+                .run(context -> assertThat(context)
+                        .getFailure()
+                        .rootCause()
+                        .hasMessageContainingAll(property.replaceAll("=.*", ""), "secondary")
+                        .hasMessageNotContaining("hidden"));
+    }
 
-        assertThat(output.getOut()).contains("Ignoring spring.datasource.url");
+    @Test
+    void primaryModeAcceptsAnEmptyUrlAndThatOfItsOwnFile() {
+        for (String url : List.of("", "jdbc:sqlite:" + directory.resolve("corrosion.db"))) {
+            plain().withPropertyValues("spring.datasource.url=" + url, "corrosion.datasource.mode=primary")
+                    .run(context -> assertThat(context).hasSingleBean(DataSource.class));
+        }
     }
 
     @Test

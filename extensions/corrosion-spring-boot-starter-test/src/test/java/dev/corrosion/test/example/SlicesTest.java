@@ -7,13 +7,17 @@ import dev.corrosion.spring.CorrosionTemplate;
 import dev.corrosion.test.TestCluster;
 import dev.corrosion.test.autoconfigure.AutoConfigureCorrosion;
 import dev.corrosion.test.autoconfigure.CorrosionTest;
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.util.List;
+import javax.sql.DataSource;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.webflux.test.autoconfigure.WebFluxTest;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Import;
+import org.springframework.test.context.TestPropertySource;
 import org.springframework.test.context.bean.override.mockito.MockitoBean;
 import org.springframework.test.web.reactive.server.WebTestClient;
 import org.springframework.web.reactive.DispatcherHandler;
@@ -56,6 +60,7 @@ class SlicesTest {
 
     @Nested
     @CorrosionTest(nodes = 2)
+    @TestPropertySource(properties = {"corrosion.datasource.mode=primary", "spring.datasource.url=jdbc:h2:mem:other"})
     class OfTheTables {
 
         @Test
@@ -65,6 +70,13 @@ class SlicesTest {
             assertThat(context.getBeanNamesForType(StockController.class)).isEmpty();
             assertThat(context.getBeanNamesForType(DispatcherHandler.class)).isEmpty();
             assertThat(cluster.nodes()).hasSize(2);
+        }
+
+        @Test
+        void sliceIgnoresTheUrlOfAnotherDatabase(@Autowired DataSource source) throws SQLException {
+            try (Connection connection = source.getConnection()) {
+                assertThat(connection.getMetaData().getDatabaseProductName()).isEqualTo("SQLite");
+            }
         }
     }
 }
