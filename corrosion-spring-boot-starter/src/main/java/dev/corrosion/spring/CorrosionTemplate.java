@@ -6,7 +6,6 @@ import dev.corrosion.ActorId;
 import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.Internal;
-import dev.corrosion.Row;
 import dev.corrosion.Statement;
 import dev.corrosion.SubscriptionEvent;
 import dev.corrosion.SubscriptionOptions;
@@ -14,21 +13,20 @@ import dev.corrosion.TableUpdate;
 import dev.corrosion.WriteResult;
 import dev.corrosion.internal.Caller;
 import dev.corrosion.internal.Errors;
+import dev.corrosion.internal.NodeInternals;
 import dev.corrosion.internal.Pool;
 import dev.corrosion.internal.Resumption;
 import dev.corrosion.internal.Threads;
-import dev.corrosion.spring.internal.ConcurrencyFailures;
 import dev.corrosion.spring.internal.SubscriberErrors;
 import dev.corrosion.spring.observation.CorrosionObservation;
 import dev.corrosion.spring.observation.StatementObservations;
 import dev.corrosion.spring.transaction.BlockedChain;
-import dev.corrosion.spring.transaction.BoundTransaction;
+import dev.corrosion.spring.transaction.JoiningCalls;
 import dev.corrosion.spring.transaction.TimedBlock;
 import dev.corrosion.spring.transaction.TransactionParticipation;
 import dev.corrosion.spring.transaction.TransactionParticipation.Joined;
 import dev.corrosion.sql.ParameterBinder;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -37,7 +35,6 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiFunction;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -63,8 +60,8 @@ import reactor.util.context.ContextView;
  * by themselves; they complete when the application begins to stop.
  *
  * <p>A call joins the transaction of the node's DataSource if it is subscribed on the thread of that transaction, or belongs
- * to a chain on which that thread blocks, unless it is a write in a read-only transaction. Two writes are refused, since they
- * would outlive a rollback: one with an {@link Acknowledgement} in a transaction that may write, and one that is created in a
+ * to a chain on which that thread blocks. A write in a read-only transaction is refused. So are two that would outlive a
+ * rollback: one with an {@link Acknowledgement} in a transaction, and one that is created in a
  * transaction and subscribed outside of it. Any other write is a transaction of its own. If a
  * transaction conflicts with such a write, it fails with Spring's {@code ConcurrencyFailureException}. Live streams show
  * only what is committed.
@@ -87,6 +84,7 @@ public final class CorrosionTemplate implements AutoCloseable {
     private final RowMappers mappers;
     private final StatementObservations observations;
     private final TransactionParticipation transactions;
+    private final JoiningCalls joining;
     private final Pool threads = new Pool("corrosion-calls", TimedBlock.MAX_THREADS, MAX_QUEUED_CALLS);
     private final Map<Corrosion, CorrosionTemplate> otherDatabases = new ConcurrentHashMap<>();
 
@@ -119,15 +117,12 @@ public final class CorrosionTemplate implements AutoCloseable {
         this.mappers = new RowMappers(conversions);
         this.observations = observations;
         this.transactions = new TransactionParticipation(corrosion);
+        this.joining = new JoiningCalls(NodeInternals.of(corrosion));
     }
 
     /** Executes statements as one atomic transaction; see {@link Corrosion#write}. */
     public Mono<WriteResult> execute(Statement... statements) {
-        return write(
-                statements,
-                joined -> joined == null || joined.transaction().isReadOnly() || statements.length == 0
-                        ? separately(joined, () -> corrosion.write(converted(statements)))
-                        : joined.write(converted(statements)));
+        return write(statements, joined -> joining.write(joined, converted(statements)));
     }
 
     /** Executes statements as one atomic transaction; see {@link Corrosion#write}. */
@@ -142,15 +137,10 @@ public final class CorrosionTemplate implements AutoCloseable {
 
     /**
      * Executes statements as one atomic transaction and completes when other nodes have stored it on disk or the
-     * timeout expires; see {@link Corrosion#write(Acknowledgement, Statement...)}. Fails in a transaction that may write.
+     * timeout expires; see {@link Corrosion#write(Acknowledgement, Statement...)}. Fails in a transaction.
      */
     public Mono<AcknowledgedWrite> execute(Acknowledgement wanted, Statement... statements) {
-        return write(statements, joined -> {
-            if (joined != null) {
-                BoundTransaction.requireAcknowledgeable(joined.transaction());
-            }
-            return separately(joined, () -> corrosion.write(wanted, converted(statements)));
-        });
+        return write(statements, joined -> joining.write(joined, wanted, converted(statements)));
     }
 
     /**
@@ -173,7 +163,7 @@ public final class CorrosionTemplate implements AutoCloseable {
 
     /** Completes when a version has been applied on this node; see {@link Corrosion#await}. */
     public Mono<Void> await(ActorId actorId, long version, Duration timeout) {
-        return run((subscriber, joined) -> () -> separately(joined, () -> {
+        return run((subscriber, joined) -> () -> JoiningCalls.separately(joined, () -> {
                     corrosion.await(actorId, version, timeout);
                     return true;
                 }))
@@ -203,14 +193,8 @@ public final class CorrosionTemplate implements AutoCloseable {
     /** Returns the current rows of a query. */
     public <T> Flux<T> query(RowMapper<T> mapper, Statement statement) {
         return QueryResults.of(
-                        rows -> read(
-                                statement,
-                                (joined, bound) -> {
-                                    joined.query(bound, rows::add);
-                                    return rows;
-                                },
-                                bound -> QueryResults.fill(rows, corrosion, bound)),
-                        () -> transactions.current() != null)
+                        rows -> read(statement, (joined, bound) -> joining.spool(joined, bound, rows)),
+                        () -> joining.current() != null)
                 .transform(SubscriberErrors::signalled)
                 .map(mapper::map);
     }
@@ -230,7 +214,7 @@ public final class CorrosionTemplate implements AutoCloseable {
 
     /** Returns the current row of a query; see {@link #queryOne(Class, String, Object...)}. */
     public <T> Mono<T> queryOne(RowMapper<T> mapper, Statement statement) {
-        return rows(statement).handle((rows, sink) -> {
+        return read(statement, joining::query).handle((rows, sink) -> {
             if (rows.size() > 1) {
                 sink.error(new RowCountException(rows.size(), statement.sql()));
             } else if (!rows.isEmpty()) {
@@ -383,30 +367,16 @@ public final class CorrosionTemplate implements AutoCloseable {
         otherDatabases.values().forEach(CorrosionTemplate::close);
     }
 
-    private Mono<List<Row>> rows(Statement statement) {
-        return read(
-                statement,
-                (joined, bound) -> {
-                    List<Row> rows = new ArrayList<>();
-                    joined.query(bound, rows::add);
-                    return rows;
-                },
-                corrosion::query);
-    }
-
-    private <T> Mono<T> read(
-            Statement statement, BiFunction<Joined, Statement, T> inTransaction, Function<Statement, T> committed) {
-        return run((subscriber, joined) ->
-                observations.observed(CorrosionObservation.QUERY, List.of(statement), subscriber, () -> {
-                    Statement bound = conversions.write(statement);
-                    return joined == null || joined.transaction().isOutdated()
-                            ? committed.apply(bound)
-                            : inTransaction.apply(joined, bound);
-                }));
+    private <T> Mono<T> read(Statement statement, BiFunction<@Nullable Joined, Statement, T> query) {
+        return run((subscriber, joined) -> observations.observed(
+                CorrosionObservation.QUERY,
+                List.of(statement),
+                subscriber,
+                () -> query.apply(joined, conversions.write(statement))));
     }
 
     private <T> Mono<T> write(Statement[] statements, Function<@Nullable Joined, T> work) {
-        boolean createdInTransaction = transactions.current() != null;
+        boolean createdInTransaction = joining.current() != null;
         return this.<T>run((subscriber, joined) -> {
                     Thread origin = Caller.current();
                     return observations.observed(CorrosionObservation.WRITE, List.of(statements), subscriber, () -> {
@@ -417,15 +387,6 @@ public final class CorrosionTemplate implements AutoCloseable {
                     });
                 })
                 .onErrorMap(ConstraintViolationException::translate);
-    }
-
-    /** Runs a call that does not join the transaction, whose later queries must see the effect. */
-    private static <T> T separately(@Nullable Joined joined, Supplier<T> call) {
-        if (joined != null) {
-            joined.requireTime();
-            joined.transaction().markOutdated();
-        }
-        return ConcurrencyFailures.translated(call);
     }
 
     /** Runs a call on a thread of the template, unless the subscribing or a blocked thread has a transaction. */
@@ -443,7 +404,7 @@ public final class CorrosionTemplate implements AutoCloseable {
     }
 
     private <T> Mono<T> withoutChain(Function<@Nullable Joined, Callable<T>> work) {
-        Joined joined = transactions.current();
+        Joined joined = joining.current();
         return transactions.concernsSubscriber(joined)
                 ? transactions.onSubscriber(joined, null, work.apply(joined))
                 : onOwnThread(work.apply(null));
@@ -460,7 +421,7 @@ public final class CorrosionTemplate implements AutoCloseable {
             BlockedChain ofContext, Object subscriber, Function<@Nullable Joined, Callable<T>> work) {
         Object last = BlockedChain.lastStage(subscriber);
         BlockedChain chain = last instanceof BlockedChain nested ? nested : ofContext;
-        Joined joined = transactions.current();
+        Joined joined = joining.current();
         if (!chain.queues(last) && transactions.concernsSubscriber(joined)) {
             return transactions.onSubscriber(joined, chain, work.apply(joined));
         }

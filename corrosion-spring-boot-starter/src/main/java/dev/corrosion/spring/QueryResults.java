@@ -1,11 +1,9 @@
 package dev.corrosion.spring;
 
-import dev.corrosion.Corrosion;
 import dev.corrosion.Row;
-import dev.corrosion.Statement;
-import dev.corrosion.internal.NodeInternals;
 import dev.corrosion.internal.Pool;
 import dev.corrosion.internal.SpooledRows;
+import dev.corrosion.spring.transaction.JoiningCalls;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
@@ -15,11 +13,6 @@ import reactor.core.publisher.Mono;
 
 /** Reads the result of a query at once, which frees its snapshot, and emits it on demand. */
 final class QueryResults {
-
-    private static final long HEAP = Runtime.getRuntime().maxMemory();
-
-    /** Shared by all templates, like the heap. Without a disk, a result may be as large as one of {@link Corrosion#query}. */
-    private static final SpooledRows.Room ROOM = new SpooledRows.Room(HEAP / 8, HEAP / 2, Long.MAX_VALUE);
 
     private QueryResults() {}
 
@@ -31,18 +24,13 @@ final class QueryResults {
         return Flux.defer(() -> {
             AtomicBoolean cancelled = new AtomicBoolean();
             return Flux.using(
-                            () -> new SpooledRows(ROOM),
+                            () -> new SpooledRows(JoiningCalls.ROOM),
                             rows -> call.apply(rows).flatMapMany(filled -> parts(filled, inTransaction)),
                             SpooledRows::close)
                     .onErrorComplete(e -> cancelled.get()) // a cancellation fails the query, which Reactor would log
                     .doOnCancel(() -> cancelled.set(true))
                     .concatMapIterable(part -> part, 1);
         });
-    }
-
-    static SpooledRows fill(SpooledRows rows, Corrosion from, Statement statement) {
-        NodeInternals.of(from).spool(statement, rows);
-        return rows;
     }
 
     private static Flux<List<Row>> parts(SpooledRows rows, BooleanSupplier inTransaction) {

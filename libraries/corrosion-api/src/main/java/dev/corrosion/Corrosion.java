@@ -79,6 +79,9 @@ public interface Corrosion extends AutoCloseable {
      * Executes the statements as one atomic transaction, which becomes one version of this actor. Returns when it is
      * on the local disk, or with {@link Synchronous#NORMAL} after the commit; the version is then replicated in the background.
      *
+     * <p>With Spring's bean, this method, {@link #query} and {@link #forEachRow} join the transaction that the calling thread has on the
+     * node's DataSource. The statements are then committed or rolled back with it, and refused if it is read-only.
+     *
      * @throws WriteException if a statement fails; the transaction is rolled back
      * @throws CorrosionException if the write exceeds {@link CorrosionOptions#writeTimeout}, too many writes are
      *     queued, or the database cannot be written. If the disk fails or hangs after the commit, the message says that the
@@ -91,7 +94,7 @@ public interface Corrosion extends AutoCloseable {
      *
      * @return the acknowledgements received in time; the transaction is committed whether or not they are sufficient
      * @throws WriteException if a statement fails; the transaction is rolled back. Spring's bean also refuses the call in a
-     *     transaction that may write
+     *     transaction
      * @throws CorrosionException see {@link #write(Statement...)}
      */
     AcknowledgedWrite write(Acknowledgement wanted, Statement... statements);

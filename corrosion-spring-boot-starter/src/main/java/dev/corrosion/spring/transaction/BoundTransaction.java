@@ -33,12 +33,29 @@ public record BoundTransaction(
     }
 
     /**
+     * Returns whether a write joins the transaction. In a callback after a read-only one, it is a transaction of its own.
+     *
+     * @throws WriteException if the application's transaction is read-only
+     */
+    public static boolean takesWrite(OpenTransaction transaction) {
+        if (transaction.isReadOnly() && !transaction.belongsToCallback()) {
+            throw new WriteException(
+                    "cannot write in a read-only transaction; nothing was written. Remove readOnly = true from"
+                            + " @Transactional, or move the write into a method of another bean with the propagation"
+                            + " REQUIRES_NEW",
+                    -1,
+                    null);
+        }
+        return !transaction.isReadOnly();
+    }
+
+    /**
      * Checks a write with an acknowledgement. Other nodes can only confirm what is committed, so it would outlive a rollback.
      *
-     * @throws WriteException if the transaction may write
+     * @throws WriteException unless a callback has begun the transaction
      */
     public static void requireAcknowledgeable(OpenTransaction transaction) {
-        if (!transaction.isReadOnly() && !transaction.belongsToCallback()) {
+        if (takesWrite(transaction) && !transaction.belongsToCallback()) {
             throw new WriteException(
                     "a write with an Acknowledgement cannot be part of the open transaction, and would stay after its"
                             + " rollback; nothing was written. Call execute(statements...).block() without the"

@@ -87,11 +87,6 @@ public final class TransactionParticipation {
         }
     }
 
-    /** Returns the open transaction of this thread. */
-    public @Nullable Joined current() {
-        return Joined.of(BoundTransaction.current(node));
-    }
-
     /**
      * Returns whether a call must run for the subscribing thread: to join its transaction, or to pass one that holds the
      * writer.

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import reactor.core.publisher.Flux;
@@ -212,10 +213,9 @@ class ChainOperatorTests extends TransactionFixture {
     void anAcknowledgementDoesNotHoldUpOtherCalls() {
         Mono<?> unanswered = template.execute(Acknowledgement.byNodes(1).within(FOR_EVER), row("b", 0));
 
-        transaction.setReadOnly(true);
+        Mono<?> chain = REMOTE.then(insert("a")).then(Mono.firstWithSignal(unanswered.then(Mono.never()), insert("c")));
 
-        committed(
-                REMOTE.then(insert("a")).then(Mono.firstWithSignal(unanswered.then(Mono.never()), insert("c")))::block);
+        committed(() -> within(TransactionDefinition.PROPAGATION_NOT_SUPPORTED, chain::block));
 
         assertThat(ids()).contains("a", "c");
     }

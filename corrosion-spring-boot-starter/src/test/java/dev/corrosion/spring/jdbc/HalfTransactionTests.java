@@ -3,11 +3,13 @@ package dev.corrosion.spring.jdbc;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.springframework.transaction.TransactionDefinition.PROPAGATION_NOT_SUPPORTED;
+import static org.springframework.transaction.TransactionDefinition.PROPAGATION_REQUIRES_NEW;
 
 import dev.corrosion.Acknowledgement;
 import dev.corrosion.Corrosion;
 import dev.corrosion.Statement;
 import dev.corrosion.WriteException;
+import dev.corrosion.WriteResult;
 import dev.corrosion.internal.ModuleSql;
 import dev.corrosion.spring.CorrosionTemplate;
 import java.time.Duration;
@@ -41,6 +43,12 @@ class HalfTransactionTests extends TransactionFixture {
         assertThatThrownBy(write)
                 .isInstanceOf(WriteException.class)
                 .hasMessageContainingAll("created in a transaction", "nothing was written", "block()", "INSERT INTO t");
+    }
+
+    private static void assertReadOnlyRefused(ThrowingCallable write) {
+        assertThatThrownBy(write)
+                .isInstanceOf(WriteException.class)
+                .hasMessageContainingAll("read-only transaction", "nothing was written", "readOnly = true");
     }
 
     @Test
@@ -92,10 +100,85 @@ class HalfTransactionTests extends TransactionFixture {
                 }
             });
         });
+
+        assertThat(committedIds()).isEqualTo("abc");
+    }
+
+    @Test
+    void refusesEachWriteInAReadOnlyTransaction() {
         transaction.setReadOnly(true);
-        committed(() -> template.execute(BRIEFLY, row("d", 0)).block());
+        committed(() -> {
+            assertReadOnlyRefused(insert("a")::block);
+            assertReadOnlyRefused(() -> insert("b").block(FOR_EVER));
+            assertReadOnlyRefused(Mono.delay(Duration.ofMillis(1)).flatMap(tick -> insert("c"))::block);
+            assertReadOnlyRefused(template.execute(BRIEFLY, row("d", 0))::block);
+            assertReadOnlyRefused(template.returning(
+                    String.class, Statement.of("INSERT INTO t VALUES ('e', 0) RETURNING id"))::blockLast);
+            assertThat(ids()).isEmpty();
+        });
+
+        assertThat(committedIds()).isEmpty();
+    }
+
+    @Test
+    void acceptsWritesBesideAndAfterAReadOnlyTransaction() {
+        transaction.setReadOnly(true);
+        committed(() -> {
+            within(PROPAGATION_NOT_SUPPORTED, () -> insert("a").block());
+            within(PROPAGATION_REQUIRES_NEW, () -> insert("b").block());
+            TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+                @Override
+                public void afterCommit() {
+                    insert("c").block();
+                    jdbc.sql("SELECT count(*) FROM t").query(Long.class).single();
+                    insert("d").block();
+                    assertThat(ids()).isEqualTo("abcd");
+                }
+            });
+        });
 
         assertThat(committedIds()).isEqualTo("abcd");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    @Tag("medium")
+    void theBeanFollowsTheRulesOfTheTemplate(boolean inNamedDatabase) {
+        NodeContext.in(directory)
+                .withPropertyValues(inNamedDatabase ? new String[] {"corrosion.database.name=shop"} : new String[0])
+                .run(context -> {
+                    Corrosion bean = context.getBean(Corrosion.class);
+                    transaction = context.getBean(TransactionTemplate.class);
+                    Statement all = Statement.of("SELECT id FROM todos");
+                    rolledBack(() -> {
+                        bean.write(todo("undone"));
+                        bean.forEachRow(all, row -> bean.write(todo(row.getString("id") + " too")));
+                        assertThat(bean.query(all)).hasSize(2);
+                        assertThat(NodeContext.titles(context)).isEmpty();
+                        within(PROPAGATION_NOT_SUPPORTED, () -> bean.write(todo("separate")));
+                    });
+                    committed(() -> {
+                        bean.write(todo("kept"));
+                        assertThatThrownBy(() -> bean.write(todo("half"), todo("kept")))
+                                .isInstanceOf(WriteException.class);
+                    });
+                    transaction.setReadOnly(true);
+                    committed(() -> {
+                        assertReadOnlyRefused(() -> bean.write(todo("refused")));
+                        assertReadOnlyRefused(() -> bean.write(BRIEFLY, todo("refused")));
+                        assertThat(bean.query(all)).hasSize(2);
+                        WriteResult other = ModuleSql.write(bean, todo("awaited"));
+                        assertThat(bean.query(all)).hasSize(2);
+                        bean.await(other.actorId(), other.version(), FOR_EVER);
+                        assertThat(bean.query(all)).hasSize(3);
+                    });
+
+                    assertThat(NodeContext.titles(context)).containsExactly("awaited", "kept", "separate");
+                });
+    }
+
+    private static Statement todo(String title) {
+        return Statement.of("INSERT INTO todos (id, title) VALUES (?, ?)", title, title);
     }
 
     @ParameterizedTest

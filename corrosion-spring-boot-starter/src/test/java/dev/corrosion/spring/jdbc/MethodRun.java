@@ -226,7 +226,7 @@ final class MethodRun {
                 }
             }
             case ACKNOWLEDGED -> insert(null, this::acknowledged);
-            case BEAN -> insert(null, node.corrosion::write);
+            case BEAN -> insert(usingTemplate(current), node.corrosion::write);
             case BACKGROUND -> {
                 Statement row = OracleNode.row("background " + rows++);
                 background.add(Mono.defer(() -> execute(row))
@@ -235,7 +235,7 @@ final class MethodRun {
             }
             case COUNT -> count(current, current, write -> execute(write).block());
             case COUNT_ACKNOWLEDGED -> count(current, null, this::acknowledged);
-            case COUNT_BY_BEAN -> count(current, null, node.corrosion::write);
+            case COUNT_BY_BEAN -> count(current, current, node.corrosion::write);
             case ROLLBACK_ONLY -> {
                 if (current != null) {
                     scope.status().setRollbackOnly();

@@ -6,6 +6,7 @@ import dev.corrosion.Corrosion;
 import dev.corrosion.DataSourceOptions;
 import dev.corrosion.Statement;
 import dev.corrosion.build.BusyWriter;
+import dev.corrosion.internal.ModuleSql;
 import dev.corrosion.spring.CorrosionSchema;
 import dev.corrosion.spring.autoconfigure.CorrosionAutoConfiguration;
 import java.nio.file.Path;
@@ -69,7 +70,8 @@ final class NodeContext {
 
     /** Returns the committed titles, read without the tested framework. */
     static List<String> titles(ApplicationContext context) {
-        return context.getBean(Corrosion.class).query(Statement.of("SELECT title FROM todos ORDER BY title")).stream()
+        return ModuleSql.query(context.getBean(Corrosion.class), Statement.of("SELECT title FROM todos ORDER BY title"))
+                .stream()
                 .map(row -> row.getString("title"))
                 .toList();
     }

@@ -3,6 +3,7 @@ package dev.corrosion.spring.jdbc;
 import dev.corrosion.Corrosion;
 import dev.corrosion.DataSourceOptions;
 import dev.corrosion.Statement;
+import dev.corrosion.internal.ModuleSql;
 import dev.corrosion.spring.CorrosionTemplate;
 import dev.corrosion.spring.entity.Item;
 import jakarta.persistence.EntityManager;
@@ -63,7 +64,7 @@ final class OracleNode {
     }
 
     List<String> committed(String query) {
-        return corrosion.query(Statement.of(query)).stream()
+        return ModuleSql.query(corrosion, Statement.of(query)).stream()
                 .map(row -> String.valueOf(row.get(0)))
                 .toList();
     }

@@ -117,14 +117,14 @@ class TemplateTransactionTests extends TransactionFixture {
     }
 
     @Test
-    void aReadOnlyTransactionKeepsItsSnapshotUntilItWrites() {
+    void aReadOnlyTransactionKeepsItsSnapshotUntilItAwaitsAWrite() {
         transaction.setReadOnly(true);
         rolledBack(() -> {
             assertThat(ids()).isEmpty();
-            node.write(row("a", 0));
+            var written = node.write(row("a", 0));
             assertThat(ids()).isEmpty();
-            insert("b").block();
-            assertThat(ids()).isEqualTo("ab");
+            template.await(written, FOR_EVER).block();
+            assertThat(ids()).isEqualTo("a");
         });
     }
 

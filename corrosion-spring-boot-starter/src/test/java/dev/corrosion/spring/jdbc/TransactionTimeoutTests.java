@@ -60,13 +60,18 @@ class TransactionTimeoutTests extends TransactionFixture {
                 assertThatThrownBy(template.queryOne(Long.class, ENDLESS)::block)
                         .hasMessageContaining("did not finish within 300 ms");
                 node.write(row("a" + readOnly, 0));
-                insert("b" + readOnly).block();
+                if (readOnly) {
+                    assertThat(template.queryOne(Long.class, "SELECT 1").block())
+                            .isOne();
+                } else {
+                    insert("b").block();
+                }
             });
         }
 
         stop();
         start();
-        assertThat(ids()).isEqualTo("afalseatruebfalsebtrue");
+        assertThat(ids()).isEqualTo("afalseatrueb");
     }
 
     @Test

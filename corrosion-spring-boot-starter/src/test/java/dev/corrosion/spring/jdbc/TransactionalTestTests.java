@@ -80,12 +80,12 @@ class TransactionalTestTests {
     void writesInAllWays() {
         template.execute(OracleNode.row("timed")).block(Duration.ofHours(1));
         audit.note("kept 1");
-        corrosion.write(OracleNode.row("kept 2"));
+        corrosion.write(OracleNode.row("of the bean"));
         TransactionFixture.onOtherThread(
-                () -> template.execute(OracleNode.row("kept 3")).block());
+                () -> template.execute(OracleNode.row("kept 2")).block());
 
         StepVerifier.create(template.query(String.class, "SELECT id FROM t ORDER BY id"))
-                .expectNext("fixture", "kept 1", "kept 2", "kept 3", "timed")
+                .expectNext("fixture", "kept 1", "kept 2", "of the bean", "timed")
                 .verifyComplete();
     }
 
@@ -93,6 +93,6 @@ class TransactionalTestTests {
     void keepsOnlySeparateWrites() {
         assertThat(corrosion.query(Statement.of("SELECT id FROM t ORDER BY id")))
                 .extracting(row -> row.getString("id"))
-                .containsExactly("kept 1", "kept 2", "kept 3");
+                .containsExactly("kept 1", "kept 2");
     }
 }

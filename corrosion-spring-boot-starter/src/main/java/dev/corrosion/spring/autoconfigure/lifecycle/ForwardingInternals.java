@@ -1,7 +1,6 @@
 package dev.corrosion.spring.autoconfigure.lifecycle;
 
 import dev.corrosion.Statement;
-import dev.corrosion.internal.LocalCorrosion;
 import dev.corrosion.internal.NodeFacts;
 import dev.corrosion.internal.NodeInternals;
 import dev.corrosion.internal.OpenTransaction;
@@ -18,7 +17,7 @@ import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
 /** The internals of a {@link RestartableCorrosion} that are simply those of its present node. */
-abstract class ForwardingInternals implements LocalCorrosion {
+abstract class ForwardingInternals extends JoiningCorrosion {
 
     /** Returns the internals of the open node, or those without a node while it is closed. */
     abstract NodeInternals ofOpenNode();

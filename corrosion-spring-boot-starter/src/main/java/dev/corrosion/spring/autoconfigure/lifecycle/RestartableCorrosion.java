@@ -34,7 +34,7 @@ import dev.corrosion.internal.WithoutLocalNode;
 import dev.corrosion.spring.LiveStreams;
 import dev.corrosion.spring.internal.ConcurrencyFailures;
 import dev.corrosion.spring.internal.SubscriberErrors;
-import dev.corrosion.spring.transaction.BoundTransaction;
+import dev.corrosion.spring.transaction.JoiningCalls;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collection;
@@ -363,18 +363,16 @@ public final class RestartableCorrosion extends ForwardingInternals
 
     @Override
     public AcknowledgedWrite write(CallOrigin origin, Acknowledgement wanted, Statement... statements) {
-        // A deregistration waits for other nodes too, and may be called in a transaction.
-        BoundTransaction bound = origin == CallOrigin.APPLICATION ? BoundTransaction.current(this) : null;
-        if (bound != null) {
-            BoundTransaction.requireAcknowledgeable(bound.transaction());
-        }
         return ConcurrencyFailures.translated(
                 () -> NodeInternals.of(forSql(origin)).write(origin, wanted, statements));
     }
 
     @Override
     public void await(ActorId actorId, long version, Duration timeout) {
-        current().await(actorId, version, timeout);
+        JoiningCalls.separately(joining.current(), () -> {
+            current().await(actorId, version, timeout);
+            return true;
+        });
     }
 
     @Override
