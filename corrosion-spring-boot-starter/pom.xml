@@ -69,6 +69,18 @@
       <optional>true</optional>
     </dependency>
     <dependency>
+      <!-- Live streams in responses of Web MVC -->
+      <groupId>org.springframework</groupId>
+      <artifactId>spring-webmvc</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <!-- Streams that end with their session -->
+      <groupId>org.springframework.session</groupId>
+      <artifactId>spring-session-core</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
       <!-- The filter for positions -->
       <groupId>jakarta.servlet</groupId>
       <artifactId>jakarta.servlet-api</artifactId>

@@ -1,11 +1,9 @@
 package dev.corrosion.spring;
 
-import dev.corrosion.Internal;
 import dev.corrosion.spring.internal.LatestValue;
 import dev.corrosion.spring.internal.LiveStreamUse;
 import dev.corrosion.spring.internal.StreamEnd;
 import dev.corrosion.spring.internal.SubscriberErrors;
-import dev.corrosion.spring.internal.WebMvcExecutorCheck;
 import java.lang.ref.WeakReference;
 import org.jspecify.annotations.Nullable;
 import org.springframework.context.ApplicationListener;
@@ -32,27 +30,18 @@ public final class LiveStreams implements SmartLifecycle, ApplicationListener<Co
      */
     private static final String DRAIN = "webServerGracefulShutdown";
 
-    private final @Nullable WebMvcExecutorCheck executorCheck;
     private LatestValue<Void> stop = new LatestValue<>();
     private volatile boolean running;
     private boolean stopped;
     private @Nullable WeakReference<ConfigurableApplicationContext> closing;
 
     /** Creates an instance that must be a bean to notice the stop. */
-    public LiveStreams() {
-        this.executorCheck = null;
-    }
-
-    @Internal
-    public LiveStreams(WebMvcExecutorCheck executorCheck) {
-        this.executorCheck = executorCheck;
-    }
+    public LiveStreams() {}
 
     /** Returns the stream, completed at the latest when the application begins to stop. */
     public <T> Flux<T> untilStop(Flux<T> stream) {
-        Flux<T> watched = executorCheck == null ? stream : executorCheck.watch(stream);
         // The entry tells subscriptions that they may outlast their node, since they are ended here.
-        return watched.contextWrite(context -> {
+        return stream.contextWrite(context -> {
                     LiveStreamUse.report(context);
                     return context.put(StreamEnd.class, StreamEnd.AT_STOP);
                 })

@@ -1,11 +1,16 @@
 package dev.corrosion.spring;
 
+import dev.corrosion.spring.internal.StreamSession;
 import java.time.Duration;
 import java.util.Objects;
 import org.reactivestreams.Publisher;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.http.codec.ServerSentEvent;
 import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+import reactor.core.publisher.Sinks;
 
 /**
  * Turns live streams into server-sent events, for controllers of Web MVC and WebFlux. The bean exists if the application has
@@ -17,6 +22,8 @@ import reactor.core.publisher.Flux;
  */
 // Not a method of the template: reflection on a bean fails if one of its signatures names a missing class.
 public final class ServerSentEvents {
+
+    private static final Logger log = LoggerFactory.getLogger(ServerSentEvents.class);
 
     private static final Duration HEARTBEAT = Duration.ofSeconds(15);
 
@@ -45,15 +52,44 @@ public final class ServerSentEvents {
      * element for a client that does not read. Its first event tells the browser to reconnect after one second, unless that
      * event has its own {@code retry}.
      *
+     * <p>If a controller returns the result to a request with an HTTP session, it also completes in place of the first comment after
+     * the session has ended or changed its ID, as by a logout. The stream does not keep the session alive.
+     *
      * @param stream the data of the events. To give events a name or an ID, emit {@link ServerSentEvent}s, which are not wrapped
      *     again, and declare the result as {@code Flux<ServerSentEvent<Object>>}.
      */
     public <T> Flux<ServerSentEvent<T>> of(Publisher<? extends T> stream) {
         Flux<ServerSentEvent<T>> events = Flux.from(stream).map(ServerSentEvents::event);
         ServerSentEvent<T> comment = ServerSentEvent.<T>builder().comment("").build();
+        Flux<ServerSentEvent<T>> beating = Flux.deferContextual(context -> context.hasKey(StreamSession.class)
+                ? whileValid(context.get(StreamSession.class), events, comment)
+                : Heartbeats.add(events, ticks, comment));
         // An opening event for the retry would commit the status 200 before the stream can refuse the request.
-        return liveStreams.untilStop(
-                Heartbeats.add(events, ticks, comment).index((index, event) -> index == 0 ? withRetry(event) : event));
+        return liveStreams.untilStop(beating.index((index, event) -> index == 0 ? withRetry(event) : event));
+    }
+
+    /** The check comes before the heartbeat, since a response saves its session when it sends its first bytes. */
+    private <T> Flux<T> whileValid(StreamSession session, Flux<T> events, T heartbeat) {
+        Sinks.Empty<Void> ended = Sinks.empty();
+        Flux<Boolean> beats = session.find()
+                .timeout(HEARTBEAT)
+                .onErrorComplete() // only a session that the request has not used needs a lookup
+                .defaultIfEmpty(Mono.just(true))
+                .flatMapMany(check -> ticks.onBackpressureDrop().concatMap(tick -> orInvalid(check), 1))
+                .doOnNext(valid -> {
+                    if (!valid) {
+                        ended.emitEmpty(Sinks.EmitFailureHandler.FAIL_FAST);
+                    }
+                })
+                .takeWhile(valid -> valid);
+        return Heartbeats.add(events, beats, heartbeat).takeUntilOther(ended.asMono());
+    }
+
+    /** Without an answer, the stream ends too. The browser reconnects, and the application then checks its login. */
+    private static Mono<Boolean> orInvalid(Mono<Boolean> check) {
+        return check.timeout(HEARTBEAT)
+                .doOnError(e -> log.debug("Ending a stream, because its session cannot be read", e))
+                .onErrorReturn(false);
     }
 
     @SuppressWarnings("unchecked") // T is Object for a stream of events

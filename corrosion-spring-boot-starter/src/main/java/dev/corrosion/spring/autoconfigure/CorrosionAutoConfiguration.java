@@ -37,7 +37,6 @@ import dev.corrosion.spring.backup.BackupProperties;
 import dev.corrosion.spring.backup.BackupSchedule;
 import dev.corrosion.spring.internal.ConditionalOnSetting;
 import dev.corrosion.spring.internal.Databases;
-import dev.corrosion.spring.internal.WebMvcExecutorCheck;
 import dev.corrosion.spring.observation.StatementObservations;
 import io.micrometer.observation.ObservationRegistry;
 import java.time.Clock;
@@ -46,7 +45,6 @@ import java.util.Objects;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.springframework.beans.factory.ObjectProvider;
-import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.LazyInitializationExcludeFilter;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.availability.ApplicationAvailabilityAutoConfiguration;
@@ -294,8 +292,8 @@ public final class CorrosionAutoConfiguration {
 
     @Bean
     @ConditionalOnMissingBean
-    LiveStreams corrosionLiveStreams(ConfigurableListableBeanFactory beans) {
-        return new LiveStreams(new WebMvcExecutorCheck(beans));
+    LiveStreams corrosionLiveStreams() {
+        return new LiveStreams();
     }
 
     @Bean

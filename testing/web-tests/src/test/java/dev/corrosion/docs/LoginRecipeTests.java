@@ -1,5 +1,6 @@
 package dev.corrosion.docs;
 
+import dev.corrosion.spring.ManualHeartbeats;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.net.http.HttpRequest;
@@ -31,7 +32,6 @@ import org.springframework.security.core.userdetails.UserDetailsService;
 @ExtendWith(OutputCaptureExtension.class)
 class LoginRecipeTests {
 
-    private static final String LIFE = "Duration.ofMinutes(1)";
     private static final Pattern TOKEN = Pattern.compile("name=\"_csrf\"[^>]*value=\"([^\"]+)\"");
 
     private final ExampleApplication application;
@@ -59,10 +59,8 @@ class LoginRecipeTests {
         application
                 .with(guide, "Inbox")
                 .with(guide, "Login")
-                .with(Users.class)
+                .with(Users.class, ManualHeartbeats.class)
                 .withSchema(ExampleApplication.block("README.md", "sql").text())
-                .withProperties(ExampleApplication.block(ExampleApplication.GUIDE, "properties")
-                        .code())
                 .start(WebApplicationType.SERVLET);
         application.write("INSERT INTO messages VALUES ('ann', '1', 'hello'), ('bob', '2', 'private')");
     }
@@ -100,7 +98,7 @@ class LoginRecipeTests {
 
     @Test
     void eachOf2000StreamsHasTheHeadersOfSpringSecurityAndItsEvent(CapturedOutput output) throws Exception {
-        start(text -> text.replace(".take(" + LIFE + ")", ".take(1)")); // frees each connection at once
+        start(text -> text.replace("events.of(messages)", "events.of(messages.take(1))")); // frees each connection at once
         String session = logIn("ann");
         List<String> faulty = new ArrayList<>();
 
@@ -120,7 +118,7 @@ class LoginRecipeTests {
 
     @Test
     void aStreamEndsAfterTheLogoutAndItsReconnectIsRefused(CapturedOutput output) throws Exception {
-        start(text -> text.replace(LIFE, LIFE + ", " + ExampleClock.class.getName() + ".TIME"));
+        start(text -> text);
         String ann = logIn("ann");
         String bob = logIn("bob");
         Iterator<String> ofAnn = ExampleApplication.data(inbox(ann));
@@ -128,13 +126,12 @@ class LoginRecipeTests {
         assertThat(List.of(ofAnn.next(), ofBob.next())).containsExactly("[\"hello\"]", "[\"private\"]");
 
         submit("/logout", ann, "");
-        ExampleClock.TIME.advanceTimeBy(Duration.ofMinutes(1));
+        application.context().getBean(ManualHeartbeats.class).beat();
+        assertThat(ofAnn).isExhausted();
         application.write("UPDATE messages SET text = 'later'");
 
-        assertThat(ofAnn).isExhausted();
-        assertThat(ofBob).isExhausted();
         assertThat(inbox(ann).headers().firstValue("Location").orElseThrow()).endsWith("/login");
-        assertThat(ExampleApplication.data(inbox(bob)).next()).isEqualTo("[\"later\"]");
+        assertThat(ofBob.next()).isEqualTo("[\"later\"]");
         assertThat(output).doesNotContain(" WARN ", " ERROR ");
     }
 }

@@ -1,5 +1,7 @@
 package dev.corrosion.docs;
 
+import org.springframework.core.task.TaskDecorator;
+import java.util.concurrent.Callable;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
@@ -43,37 +45,41 @@ import reactor.core.publisher.Mono;
 @ExtendWith(OutputCaptureExtension.class)
 class WebMvcThreadsTests {
 
-    private static final String SETTING = "spring.task.execution.pool.core-size";
+    private static final ThreadLocal<Boolean> DECORATED = new ThreadLocal<>();
     private static final String STREAM = "/inbox/ann";
 
     private final ExampleApplication application;
     private final List<Socket> stalled = new ArrayList<>();
 
     @RestController
-    record Others(CorrosionTemplate corrosion) {
+    record Others() {
 
-        Flux<List<String>> live() {
-            return corrosion.live(String.class, "SELECT text FROM messages");
+        /** Web MVC asks for the next element on the thread that has written the last. */
+        @GetMapping(path = "/thread", produces = "text/event-stream")
+        Flux<String> thread() {
+            return Flux.<String>generate(sink -> sink.next(Thread.currentThread().getName() + " " + DECORATED.get()))
+                    .take(2);
         }
 
-        @GetMapping(path = "/lines", produces = "application/x-ndjson")
-        Flux<List<String>> lines() {
-            return live();
+        @GetMapping("/callable")
+        Callable<String> callable() {
+            return () -> Thread.currentThread().getName();
         }
+    }
 
-        @GetMapping(path = "/after-query", produces = "text/event-stream")
-        Flux<List<String>> afterQuery() {
-            return corrosion.queryOne(Long.class, "SELECT 1").flatMapMany(one -> live());
-        }
+    @Configuration(proxyBeanMethods = false)
+    static class Decorated {
 
-        @GetMapping("/first")
-        Mono<List<String>> first() {
-            return live().next();
-        }
-
-        @GetMapping(path = "/foreign", produces = "text/event-stream")
-        Flux<String> foreign() {
-            return Flux.just("not live");
+        @Bean
+        TaskDecorator decorator() {
+            return task -> () -> {
+                DECORATED.set(true);
+                try {
+                    task.run();
+                } finally {
+                    DECORATED.remove();
+                }
+            };
         }
     }
 
@@ -85,6 +91,7 @@ class WebMvcThreadsTests {
         ThreadPoolTaskExecutor applicationTaskExecutor() {
             ThreadPoolTaskExecutor own = new ThreadPoolTaskExecutor();
             own.setCorePoolSize(8);
+            own.setThreadNamePrefix("own-");
             return own;
         }
     }
@@ -95,7 +102,7 @@ class WebMvcThreadsTests {
 
         @Override
         public void configureAsyncSupport(AsyncSupportConfigurer configurer) {
-            configurer.setTaskExecutor(new SimpleAsyncTaskExecutor());
+            configurer.setTaskExecutor(new SimpleAsyncTaskExecutor("own-"));
         }
     }
 
@@ -131,76 +138,52 @@ class WebMvcThreadsTests {
         }
     }
 
-    private static List<String> warnings(CapturedOutput output) {
-        return output.getAll()
-                .lines()
-                .filter(line -> line.contains(" WARN ") && line.contains(SETTING))
-                .toList();
-    }
-
-    @ParameterizedTest
-    @CsvSource({
-        STREAM + ", none",
-        "/lines, none",
-        "/after-query, none",
-        STREAM + ", spring.task.execution.pool.max-size=200", // a pool with an unbounded queue does not grow
-    })
-    void theFirstStreamOnTheDefaultExecutorLogsOneWarning(String path, String property, CapturedOutput output)
-            throws Exception {
-        application.withProperties(List.of(property)).start(WebApplicationType.SERVLET);
-        assertThat(application.send(application.request("/first")).body()).containsExactly("[]");
-        assertThat(application.send(application.request("/foreign")).body()).contains("data:not live");
-        assertThat(warnings(output)).isEmpty();
-
-        follow(path);
-        assertThat(warnings(output)).hasSize(1);
-
-        follow(path);
-        follow(STREAM);
-        assertThat(warnings(output)).hasSize(1);
+    private String writingThread() throws Exception {
+        Iterator<String> threads = ExampleApplication.data(application.send(application.request("/thread")));
+        threads.next();
+        return threads.next();
     }
 
     @Test
-    void webFluxLogsNoWarning(CapturedOutput output) throws Exception {
-        application.start(WebApplicationType.REACTIVE);
-        follow(STREAM);
-        assertThat(warnings(output)).isEmpty();
+    void onlyStreamsLeaveTheDefaultExecutorAndKeepItsDecorator() throws Exception {
+        application.with(Decorated.class).start(WebApplicationType.SERVLET);
+
+        assertThat(writingThread()).isEqualTo("corrosion-streams true");
+        assertThat(application.send(application.request("/callable")).body())
+                .singleElement()
+                .asString()
+                .startsWith("task-");
     }
 
     @ParameterizedTest
     @ValueSource(classes = {OwnBean.class, OwnConfigurer.class})
-    void anExecutorOfTheApplicationLogsNoWarning(Class<?> own, CapturedOutput output) throws Exception {
+    void anExecutorOfTheApplicationStays(Class<?> own) throws Exception {
         application.with(own).start(WebApplicationType.SERVLET);
-        follow(STREAM);
-        assertThat(warnings(output)).isEmpty();
+
+        assertThat(writingThread()).startsWith("own-");
     }
 
-    @Test
-    void aPoolThatGrowsLogsNoWarning(CapturedOutput output) throws Exception {
+    @ParameterizedTest
+    @ValueSource(strings = {"core-size=8", "queue-capacity=0"})
+    void aPoolThatTheApplicationHasSizedStays(String setting) throws Exception {
         application
-                .withProperties(List.of("spring.task.execution.pool.queue-capacity=0"))
+                .withProperties(List.of("spring.task.execution.pool." + setting))
                 .start(WebApplicationType.SERVLET);
-        follow(STREAM);
-        assertThat(warnings(output)).isEmpty();
+
+        assertThat(writingThread()).startsWith("task-");
     }
 
     @Test
-    void withTheSettingOfTheGuideStalledClientsDelayNobody(CapturedOutput output) throws Exception {
-        List<String> setting =
-                ExampleApplication.block(ExampleApplication.GUIDE, "properties").code();
-        assertThat(ExampleApplication.page("README.md", text -> text).text()).contains(setting);
+    void stalledClientsDelayNobody(CapturedOutput output) throws Exception {
+        passStalledClients(List.of(), 200);
 
-        passStalledClients(setting, 8);
-
-        assertThat(warnings(output)).isEmpty();
+        assertThat(output).doesNotContain(" WARN ");
     }
 
     @Test
     @EnabledForJreRange(minVersion = 24)
-    void withVirtualThreadsMoreStalledClientsDelayNobody(CapturedOutput output) throws Exception {
-        passStalledClients(List.of("spring.threads.virtual.enabled=true"), 250);
-
-        assertThat(warnings(output)).isEmpty();
+    void withVirtualThreadsMoreStalledClientsDelayNobody() throws Exception {
+        passStalledClients(List.of("spring.threads.virtual.enabled=true"), 400);
     }
 
     private void passStalledClients(List<String> setting, int clients) throws Exception {
@@ -213,6 +196,7 @@ class WebMvcThreadsTests {
             Socket socket = new Socket();
             stalled.add(socket);
             socket.setReceiveBufferSize(1024);
+            socket.setSoTimeout(120_000);
             socket.connect(
                     new InetSocketAddress(InetAddress.getByAddress(new byte[] {127, 0, 0, 1}), application.port()));
             socket.getOutputStream()
