@@ -52,8 +52,7 @@ class CartController {
 
     /**
      * Sends the cart, and again after each change. Each customer has their own query, and a write reaches only that of its
-     * customer. The sample has no login; with one, take the customer from the {@code Principal}, and end the stream after a minute
-     * with {@code take}, so that the reconnect checks the login. On Web MVC, set {@code spring.task.execution.pool.core-size=200}.
+     * customer. The sample has no login; with one, take the customer from the {@code Principal}.
      */
     @GetMapping(path = "/live", produces = MediaType.TEXT_EVENT_STREAM_VALUE)
     Flux<ServerSentEvent<List<Item>>> live(@PathVariable String customer) {

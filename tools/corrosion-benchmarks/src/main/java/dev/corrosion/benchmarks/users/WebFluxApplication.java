@@ -92,7 +92,6 @@ public final class WebFluxApplication implements Answers.Answerer {
                         "--spring.application.name=chat",
                         // Tomcat is on the class path for other benchmarks, and Spring Boot might prefer it to Netty.
                         "--spring.autoconfigure.exclude=" + TomcatReactiveWebServerAutoConfiguration.class.getName(),
-                        "--spring.task.execution.pool.core-size=200",
                         "--spring.cloud.gateway.server.webflux.enabled=false",
                         "--server.address=127.0.0.1",
                         "--server.port=0",
