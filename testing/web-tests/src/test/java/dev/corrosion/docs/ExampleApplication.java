@@ -1,5 +1,6 @@
 package dev.corrosion.docs;
 
+import org.springframework.security.web.server.util.matcher.ServerWebExchangeMatcher.MatchResult;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.corrosion.build.Project;
@@ -71,7 +72,7 @@ final class ExampleApplication implements AutoCloseable {
         @Bean
         @ConditionalOnWebApplication(type = ConditionalOnWebApplication.Type.REACTIVE)
         SecurityWebFilterChain openReactive(ServerHttpSecurity http) {
-            return http.build();
+            return http.securityMatcher(exchange -> MatchResult.notMatch()).build();
         }
     }
 
@@ -140,6 +141,7 @@ final class ExampleApplication implements AutoCloseable {
                 .properties(
                         "server.address=127.0.0.1",
                         "server.port=0",
+"spring.security.user.password=secret", // or a warning shows a generated one
                         "server.shutdown=immediate",
                         "corrosion.cluster.port=0",
                         "corrosion.node.data-directory=" + directory.resolve("data"))

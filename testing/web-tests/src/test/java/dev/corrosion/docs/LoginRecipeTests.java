@@ -1,12 +1,11 @@
 package dev.corrosion.docs;
 
-import dev.corrosion.spring.ManualHeartbeats;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.corrosion.spring.ManualHeartbeats;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -98,7 +97,8 @@ class LoginRecipeTests {
 
     @Test
     void eachOf2000StreamsHasTheHeadersOfSpringSecurityAndItsEvent(CapturedOutput output) throws Exception {
-        start(text -> text.replace("events.of(messages)", "events.of(messages.take(1))")); // frees each connection at once
+        start(text ->
+                text.replace("events.of(messages)", "events.of(messages.take(1))")); // frees each connection at once
         String session = logIn("ann");
         List<String> faulty = new ArrayList<>();
 

@@ -130,14 +130,17 @@ class StreamSessionTests {
         Mono<String> change(@PathVariable String action, WebSession session) {
             Mono<?> change =
                     switch (action) {
-                        case "login" -> Mono.fromRunnable(() -> session.getAttributes().put(LOGIN, "ann"));
+                        case "login" ->
+                            Mono.fromRunnable(() -> session.getAttributes().put(LOGIN, "ann"));
                         case "invalidate" -> session.invalidate();
                         case "rename" -> session.changeSessionId();
-                        case "forget" -> Mono.fromRunnable(() -> session.getAttributes().remove(LOGIN));
+                        case "forget" ->
+                            Mono.fromRunnable(() -> session.getAttributes().remove(LOGIN));
                         case "shorten" -> Mono.fromRunnable(() -> session.setMaxIdleTime(Duration.ofSeconds(1)));
                         default -> Mono.empty();
                     };
-            return change.then(Mono.fromSupplier(() -> String.valueOf(session.getAttributes().get(LOGIN))));
+            return change.then(Mono.fromSupplier(
+                    () -> String.valueOf(session.getAttributes().get(LOGIN))));
         }
     }
 
@@ -235,7 +238,9 @@ class StreamSessionTests {
                 change(logout, session);
 
                 assertEnds(stream, path + " after " + logout);
-                assertThat(change("show", session)).as("the login after the stream").containsExactly("null");
+                assertThat(change("show", session))
+                        .as("the login after the stream")
+                        .containsExactly("null");
             }
         }
 
@@ -246,8 +251,8 @@ class StreamSessionTests {
 
         HttpResponse<Stream<String>> anonymous = get("/plain", "SESSION=unknown; JSESSIONID=unknown");
         assertThat(anonymous.headers().allValues("Set-Cookie")).isEmpty();
-        List<Iterator<String>> others = List.of(
-                beats(anonymous), beats(get("/plain", logIn())), beats(get("/with-session", NO_SESSION)));
+        List<Iterator<String>> others =
+                List.of(beats(anonymous), beats(get("/plain", logIn())), beats(get("/with-session", NO_SESSION)));
         String idle = logIn();
         Iterator<String> ofIdleSession = beats(get("/with-session", idle));
         change("shorten", idle);

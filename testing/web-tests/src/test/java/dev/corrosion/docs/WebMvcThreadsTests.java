@@ -1,11 +1,8 @@
 package dev.corrosion.docs;
 
-import org.springframework.core.task.TaskDecorator;
-import java.util.concurrent.Callable;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
-import dev.corrosion.spring.CorrosionTemplate;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -15,6 +12,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -23,7 +21,6 @@ import org.junit.jupiter.api.condition.EnabledForJreRange;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.test.system.CapturedOutput;
@@ -32,13 +29,13 @@ import org.springframework.boot.tomcat.TomcatConnectorCustomizer;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.core.task.SimpleAsyncTaskExecutor;
+import org.springframework.core.task.TaskDecorator;
 import org.springframework.scheduling.concurrent.ThreadPoolTaskExecutor;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.RestController;
 import org.springframework.web.servlet.config.annotation.AsyncSupportConfigurer;
 import org.springframework.web.servlet.config.annotation.WebMvcConfigurer;
 import reactor.core.publisher.Flux;
-import reactor.core.publisher.Mono;
 
 /** Web MVC writes streams on the threads of an executor, and a client that does not read keeps its thread. */
 @Tag("long")
@@ -57,7 +54,8 @@ class WebMvcThreadsTests {
         /** Web MVC asks for the next element on the thread that has written the last. */
         @GetMapping(path = "/thread", produces = "text/event-stream")
         Flux<String> thread() {
-            return Flux.<String>generate(sink -> sink.next(Thread.currentThread().getName() + " " + DECORATED.get()))
+            return Flux.<String>generate(
+                            sink -> sink.next(Thread.currentThread().getName() + " " + DECORATED.get()))
                     .take(2);
         }
 
