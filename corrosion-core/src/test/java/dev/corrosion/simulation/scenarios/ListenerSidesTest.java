@@ -229,6 +229,33 @@ class ListenerSidesTest {
         assertThat(app.mailed("eu")).noneMatch(id -> owners.get(id - 1).equals("us"));
         assertThat(app.mailed("us")).noneMatch(id -> owners.get(id - 1).equals("eu"));
         assertThat(app.listed()).isEmpty();
+        if (!app.deletes) {
+            assertThatMovedRowsArrive(random);
+        }
+    }
+
+    /** Rows change their owners at any pace. The last call for each must have its last values, and reach a side that selects them. */
+    private void assertThatMovedRowsArrive(Random random) {
+        List<String> ids = app.select("SELECT id FROM account WHERE balance IS NULL LIMIT 8");
+        for (int i = 0; i < 40; i++) {
+            app.write("UPDATE account SET owner = '" + OWNERS.get(random.nextInt(OWNERS.size())) + "' WHERE id = "
+                    + ids.get(random.nextInt(ids.size())));
+            app.world.run(Duration.ofMillis(1L << random.nextInt(11)));
+        }
+        app.run(90);
+
+        for (String id : ids) {
+            String owner =
+                    app.select("SELECT owner FROM account WHERE id = " + id).get(0);
+            String side = owner.equals("both") ? "(eu|us)" : owner;
+            assertThat(app.calls)
+                    .filteredOn(call -> call.matches(side + " \\w+ " + id + " .*"))
+                    .filteredOn(call -> !owner.equals("both") || !call.contains("DELETE"))
+                    .last()
+                    .asString()
+                    .matches(side + " (INSERT|UPDATE) " + id + " " + owner);
+        }
+        assertThat(app.listed()).isEmpty();
     }
 
     private void writeSome(Random random, List<String> owners, int count) {

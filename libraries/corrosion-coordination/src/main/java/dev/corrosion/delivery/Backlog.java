@@ -507,6 +507,7 @@ final class Backlog {
                     continue;
                 }
                 entry.work = work;
+                entry.stateAtBegin = entry.state;
                 return work;
             }
         }
@@ -568,7 +569,7 @@ final class Backlog {
     /** Ends work that is left to another side, until the row changes or that time has come. */
     void deferred(Work work, long until) {
         BacklogRow entry = end(work);
-        if (entry.state == work.state() || work.cause().needsProof()) {
+        if (entry.state == entry.stateAtBegin) {
             entry.wasDeferred = true;
             allowGracePeriod(entry, until);
         }

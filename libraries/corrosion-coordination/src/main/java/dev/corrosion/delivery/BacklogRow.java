@@ -61,6 +61,9 @@ final class BacklogRow {
     /** The running call for this row; null if there is none. */
     @Nullable Work work;
 
+    /** Its state when that call began, which may be about an earlier state. */
+    long stateAtBegin;
+
     BacklogRow(String key) {
         this.key = key;
     }
