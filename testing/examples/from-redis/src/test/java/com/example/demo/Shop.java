@@ -1,5 +1,6 @@
 package com.example.demo;
 
+import dev.corrosion.spring.ServerSentEvents;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpSession;
 import java.io.IOException;
@@ -11,11 +12,13 @@ import org.springframework.boot.context.event.ApplicationReadyEvent;
 import org.springframework.cache.annotation.Cacheable;
 import org.springframework.cache.annotation.EnableCaching;
 import org.springframework.context.event.EventListener;
+import org.springframework.http.codec.ServerSentEvent;
 import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.stereotype.Service;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RestController;
+import reactor.core.publisher.Flux;
 
 /** The reader's application around the classes of the page. */
 @SpringBootApplication
@@ -37,7 +40,7 @@ public class Shop {
     }
 
     @RestController
-    record Requests(Events events, Presence presence, Prices prices, JdbcClient jdbc) {
+    record Requests(Events events, Presence presence, Prices prices, JdbcClient jdbc, ServerSentEvents streams) {
 
         @EventListener(ApplicationReadyEvent.class)
         void follow() {
@@ -57,6 +60,11 @@ public class Shop {
         String name(HttpServletRequest request) {
             HttpSession session = request.getSession(false);
             return session == null ? "nobody" : (String) session.getAttribute("name");
+        }
+
+        @GetMapping("/stream")
+        Flux<ServerSentEvent<Object>> stream(HttpSession session) {
+            return streams.of(Flux.just(session.getAttribute("name")).concatWith(Flux.never()));
         }
 
         @PostMapping("/logout")

@@ -11,13 +11,14 @@ import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Iterator;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.springframework.core.io.ClassPathResource;
-import services.Services;
 import services.Services.Instance;
+import services.Services;
 
 class ShopTest {
 
@@ -55,6 +56,22 @@ class ShopTest {
             assertThat(send(second, "GET", "/name")).isEqualTo("nobody");
         }
         eventually().untilAsserted(() -> assertThat(second.get("/session-rows").body()).isEqualTo("0"));
+    }
+
+    @Test
+    void logoutEndsAStreamOfAnotherInstance() throws Exception {
+        send(first, "POST", "/login?seconds=1800&name=ann");
+        HttpRequest request = HttpRequest.newBuilder(URI.create(second.url() + "/stream")).build();
+        Iterator<String> lines = browser.send(request, HttpResponse.BodyHandlers.ofLines()).body()
+                .filter(line -> line.startsWith("data:") || line.startsWith(":"))
+                .iterator();
+        assertThat(List.of(lines.next(), lines.next())).containsExactly("data:ann", ":");
+
+        send(first, "POST", "/logout");
+
+        eventually().until(() -> !lines.hasNext() || !lines.next().equals(":"));
+        assertThat(lines.hasNext()).isFalse();
+        assertThat(send(second, "GET", "/session-rows")).isEqualTo("0");
     }
 
     @Test
