@@ -36,14 +36,14 @@ class ServletContainerTests {
     private static final Pattern OF_TOMCAT = Pattern.compile("tomcat-embed-(core|el)-.*|jakarta.annotation-api.*");
 
     private static final Pattern OF_WAR =
-            Pattern.compile("(corrosion-(api|common|parser|core|client|spring-boot-starter)-\\d"
+            Pattern.compile("(corrosion-(api|common|parser|core|client|coordination|spring-boot-starter)-\\d"
                     + "|spring-boot-(\\d|autoconfigure|servlet|webmvc|http-converter|web-server)"
                     + "|spring-(core|beans|context|aop|expression|web|webmvc|security-crypto)-\\d"
                     + "|spring-cloud-(commons|context|loadbalancer)|netty-|reactor-(core|extra)|reactive-streams|sqlite-jdbc"
                     + "|jspecify|jackson-|re2j|slf4j-api|logback-|commons-logging|micrometer-(commons|observation)).*");
 
     private static final Pattern CLASSES_OF_WAR =
-            Pattern.compile("corrosion-(api|common|parser|core|client|spring-boot-starter|discovery)");
+            Pattern.compile("corrosion-(api|common|parser|core|client|coordination|spring-boot-starter|discovery)");
 
     @Test
     void twoWarsMeetAndAReloadLeaksNothing(@TempDir Path directory) throws Exception {
