@@ -51,7 +51,7 @@ final class OldRows {
                 .map(SubscriptionEvent.RowSnapshot::row)
                 .collectMap(this::key, row -> row, LinkedHashMap::new)
                 .toFuture()
-                .thenApply(Objects::requireNonNull);
+                .thenApply(rows -> Objects.requireNonNull(rows));
     }
 
     private String key(Row row) {

@@ -56,13 +56,16 @@ final class SideCheck {
         }
         lookups.keySet().removeIf(number -> number != query && !call.sides().contains(number));
         Request request = call.work().cause().request();
-        boolean isForeign = request != null && request.isArrival() && request.query() != 0 && request.query() != query;
-        return (isForeign && call.work().cause().arrival() == null ? checkAbsent(call, request) : checkRunning(call))
-                .exceptionally(
-                        failure -> { // a second call is better than none
-                            node.execute(() -> log.notChecked(failure));
-                            return Optional.empty();
-                        });
+        boolean isUnseen = call.work().cause().arrival() == null;
+        CompletionStage<Optional<DeliveryEvent>> checked =
+                isUnseen && request != null && request.isArrival() && request.query() != 0 && request.query() != query
+                        ? checkAbsent(call, request)
+                        : checkRunning(call);
+        return checked.exceptionally(
+                failure -> { // a second call is better than none
+                    node.execute(() -> log.notChecked(failure));
+                    return Optional.empty();
+                });
     }
 
     private static CompletionStage<Optional<DeliveryEvent>> defer(Work work, Duration pause) {
@@ -98,7 +101,8 @@ final class SideCheck {
         Work work = call.work();
         Request request = work.cause().request();
         boolean isForThisSide = request != null && request.query() == query;
-        if ((isForThisSide && !request.isArrival()) || !call.isChecked()) {
+        boolean isRetry = request != null && !request.isArrival();
+        if ((isForThisSide && isRetry) || !call.isChecked()) {
             return OWN;
         }
         return node.query(tables.mark(work.key())).thenCompose(marks -> {
