@@ -92,6 +92,10 @@ public final class CorrosionServiceInstance extends DefaultServiceInstance {
         this.isCopy = true;
     }
 
+    boolean isCopy() {
+        return isCopy;
+    }
+
     /** Returns the instances with the weights that traffic rules give them, without those that get no calls. */
     static List<CorrosionServiceInstance> weighted(List<CorrosionServiceInstance> chosen) {
         var weights = Shares.weights(chosen, one -> one.share, CorrosionServiceInstance::weight);

@@ -1,8 +1,10 @@
 package dev.corrosion.discovery;
 
 import dev.corrosion.Internal;
+import java.util.AbstractList;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.RandomAccess;
 import org.jspecify.annotations.Nullable;
 import org.springframework.cloud.client.ServiceInstance;
 
@@ -17,51 +19,83 @@ public final class InstanceCopies {
 
     /** Returns a list that belongs to the caller. Instances of other registries stay as those have returned them. */
     public static List<ServiceInstance> of(List<ServiceInstance> shared) {
-        return addCopies(shared, new ArrayList<>(shared.size()));
-    }
-
-    private static <L extends List<ServiceInstance>> L addCopies(List<ServiceInstance> shared, L copies) {
-        for (ServiceInstance instance : shared) {
-            copies.add(instance instanceof CorrosionServiceInstance own ? new CorrosionServiceInstance(own) : instance);
-        }
-        return copies;
+        return new Copy(shared);
     }
 
     /** Returns the same copy as before, as Spring Cloud's cache would, until the catalogue or a caller changes the list. */
     @SuppressWarnings("ReferenceEquality") // the catalogue's list is the same object until it changes
     public List<ServiceInstance> reused(List<ServiceInstance> shared) {
         Copy copy = last;
-        if (copy == null || copy.original != shared || copy.isChanged()) {
+        if (copy == null || copy.original != shared || copy.isChanged) {
             copy = new Copy(shared);
             last = copy;
         }
         return copy;
     }
 
-    @SuppressWarnings("serial") // instances cannot be serialized
-    private static final class Copy extends ArrayList<ServiceInstance> {
+    /** Copies each instance when it is first read, since many callers want only one of thousands. A caller may share it among threads. */
+    private static final class Copy extends AbstractList<ServiceInstance> implements RandomAccess {
 
         private final List<ServiceInstance> original;
-        private final int modificationsOfCopying;
-
-        /** {@code modCount} misses a shuffle. */
-        private boolean replaced;
+        private @Nullable List<ServiceInstance> own;
+        private volatile boolean isChanged;
 
         Copy(List<ServiceInstance> original) {
-            super(original.size());
             this.original = original;
-            addCopies(original, this);
-            this.modificationsOfCopying = modCount;
+        }
+
+        private List<ServiceInstance> own() {
+            if (own == null) {
+                own = new ArrayList<>(original);
+            }
+            return own;
         }
 
         @Override
-        public ServiceInstance set(int index, ServiceInstance instance) {
-            replaced = true;
-            return super.set(index, instance);
+        public int size() {
+            return isChanged ? changedSize() : original.size();
         }
 
-        boolean isChanged() {
-            return replaced || modCount != modificationsOfCopying;
+        private synchronized int changedSize() {
+            return own().size();
+        }
+
+        @Override
+        public synchronized ServiceInstance get(int index) {
+            List<ServiceInstance> all = own();
+            if (all.get(index) instanceof CorrosionServiceInstance instance && !instance.isCopy()) {
+                all.set(index, new CorrosionServiceInstance(instance));
+            }
+            return all.get(index);
+        }
+
+        @Override
+        public synchronized ServiceInstance set(int index, ServiceInstance instance) {
+            ServiceInstance replaced = get(index);
+            own().set(index, instance);
+            isChanged = true;
+            return replaced;
+        }
+
+        @Override
+        public synchronized void add(int index, ServiceInstance instance) {
+            own().add(index, instance);
+            isChanged = true;
+            modCount++;
+        }
+
+        @Override
+        public synchronized ServiceInstance remove(int index) {
+            ServiceInstance removed = get(index);
+            removeRange(index, index + 1);
+            return removed;
+        }
+
+        @Override
+        protected synchronized void removeRange(int from, int to) {
+            own().subList(from, to).clear();
+            isChanged = true;
+            modCount++;
         }
     }
 }

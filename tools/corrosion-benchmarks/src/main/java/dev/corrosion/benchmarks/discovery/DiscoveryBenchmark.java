@@ -29,7 +29,8 @@ public final class DiscoveryBenchmark extends Benchmark {
 
     /** For five processes on one machine. */
     static final List<Target> TARGETS = List.of(
-            Target.atMost("lookup", 5000, "%.0f ns"),
+            Target.atMost("lookup", 1000, "%.0f ns"),
+            Target.atMost("lookup.allocated", 32, "%.1f bytes"),
             Target.atMost("registration-to-visible.p99", 50, "%.2f ms"),
             Target.atMost("stop-to-invisible.p99", 50, "%.2f ms"),
             Target.atMost("kill-to-invisible.p99", 5000, "%.0f ms"),
@@ -145,6 +146,7 @@ public final class DiscoveryBenchmark extends Benchmark {
                 Double.parseDouble(cost[2]),
                 Double.parseDouble(cost[3]));
         report.result("lookup", nanos);
+        report.result("lookup.allocated", Math.round(bytes * 10) / 10.0);
     }
 
     private void idle(DiscoveryCluster cluster) throws InterruptedException {
