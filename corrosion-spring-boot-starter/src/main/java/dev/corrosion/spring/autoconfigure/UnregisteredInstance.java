@@ -17,7 +17,8 @@ final class UnregisteredInstance {
      */
     static boolean isUndecided(Environment environment, @Nullable DefaultOpener opener) {
         Binder binder = Binder.get(environment);
-        return Boolean.FALSE.equals(binder.bind("corrosion.discovery.register", Boolean.class).orElse(true))
+        return Boolean.FALSE.equals(binder.bind("corrosion.discovery.register", Boolean.class)
+                        .orElse(true))
                 && !binder.bind("corrosion.listener.enabled", Boolean.class).isBound()
                 && TestIsolation.find(binder).isEmpty()
                 && (opener == null || !opener.development().isActive());

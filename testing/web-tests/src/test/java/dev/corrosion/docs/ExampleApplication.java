@@ -1,6 +1,5 @@
 package dev.corrosion.docs;
 
-import org.springframework.security.web.server.util.matcher.ServerWebExchangeMatcher.MatchResult;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.corrosion.build.Project;
@@ -34,6 +33,7 @@ import org.springframework.security.config.annotation.web.builders.HttpSecurity;
 import org.springframework.security.config.web.server.ServerHttpSecurity;
 import org.springframework.security.web.SecurityFilterChain;
 import org.springframework.security.web.server.SecurityWebFilterChain;
+import org.springframework.security.web.server.util.matcher.ServerWebExchangeMatcher.MatchResult;
 
 /** An application made of the examples of the manual, with a client. */
 final class ExampleApplication implements AutoCloseable {
@@ -141,7 +141,7 @@ final class ExampleApplication implements AutoCloseable {
                 .properties(
                         "server.address=127.0.0.1",
                         "server.port=0",
-"spring.security.user.password=secret", // or a warning shows a generated one
+                        "spring.security.user.password=secret", // or a warning shows a generated one
                         "server.shutdown=immediate",
                         "corrosion.cluster.port=0",
                         "corrosion.node.data-directory=" + directory.resolve("data"))
