@@ -62,7 +62,7 @@ final class HandOver {
     /**
      * Result of a hand-over that no member has confirmed.
      *
-     * @param transactions number of versions that may exist only on this node
+     * @param transactions number of versions that may exist only on this node; 0 if it is damaged, and cannot tell
      */
     record Unconfirmed(Failure failure, long transactions) {}
 
@@ -213,7 +213,7 @@ final class HandOver {
     private void warn(Unconfirmed result) {
         log.warn(
                 "Failed to hand over {} transaction(s) at the stop, because {}. They may be lost if {} is deleted: keep it, and run the node with it again until a member has them",
-                result.transactions(),
+                result.failure() == Failure.DAMAGED ? "its last" : result.transactions(),
                 result.failure().reason(),
                 context.database().file().toAbsolutePath().getParent());
     }
@@ -283,8 +283,9 @@ final class HandOver {
                 current = this;
                 held = context.ledger().snapshot();
                 safe |= !isWriting() && context.committedVersions().isEmpty();
-                // A damaged node passes its writes on when it heals.
-                if (context.database().isDamaged() || (safe && !stays())) {
+                if ((context.database().isDamaged() || sync.isHealing()) && !disposable) {
+                    result.complete(Optional.of(new Unconfirmed(Failure.DAMAGED, 0)));
+                } else if (context.database().isDamaged() || (safe && !stays())) {
                     result.complete(Optional.empty());
                 }
                 tick();

@@ -49,6 +49,7 @@ public final class HandOverSchedule {
         NOT_STORED("the members that answer do not store them (see their logs)"),
         TIMED_OUT("the time for the shutdown is over (raise spring.lifecycle.timeout-per-shutdown-phase)"),
         DISK_STALLED("the disk does not answer, and a transaction is sent only after its flush"),
+        DAMAGED("the database is damaged, and passes its writes on only when it has healed"),
         COPIED("a copy of the database has the same actor ID");
 
         private final String reason;

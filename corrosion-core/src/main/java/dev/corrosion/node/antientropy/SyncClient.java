@@ -226,6 +226,11 @@ public final class SyncClient {
         return snapshots.isRunning();
     }
 
+    /** Returns whether the node has set damaged files aside, and has not recovered their writes yet. */
+    public boolean isHealing() {
+        return progress.state().damaged();
+    }
+
     /** Records that a link to a peer has been opened, or that a failed request may succeed now for another reason. Any thread. */
     void linked(ActorId peer) {
         loop.execute(() -> handle(new SyncEvent.Linked(peer)));

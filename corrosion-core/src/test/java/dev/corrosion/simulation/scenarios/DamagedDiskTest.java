@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.corrosion.ActorId;
 import dev.corrosion.simulation.simulator.Machine;
+import dev.corrosion.simulation.simulator.NodeRun;
 import dev.corrosion.simulation.simulator.Operator;
 import dev.corrosion.sql.PlainSql;
 import dev.corrosion.store.DiskDamage;
@@ -64,6 +65,22 @@ class DamagedDiskTest extends DamageFixture {
         assertThat(state().isReady()).isTrue();
         assertThat(warnings()).contains("(rows: 3)", aside.toString());
         assertThat(aside.resolve("corrosion.db")).isNotEmptyFile();
+    }
+
+    @Test
+    void stopOfADamagedNodeFailsToHandOverItsWrites() throws SQLException {
+        cluster.start(SCHEMA, a, b);
+        world.cutOff(a);
+        cluster.write(a, FILL);
+        cluster.stop(a);
+        DiskDamage.zeroLeaf(a.file(), "t");
+        a.start();
+        world.run(Duration.ofSeconds(40));
+        NodeRun damaged = a.process();
+
+        cluster.stop(a);
+
+        assertThat(damaged.node().handOver()).startsWith("DAMAGED");
     }
 
     @Test
