@@ -9,6 +9,7 @@ import dev.corrosion.delivery.DeliveryOptions;
 import dev.corrosion.simulation.simulator.LogsDisabled;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -112,6 +113,41 @@ class FirstDeploymentTest {
 
         assertThat(app.mailed("shop")).isEqualTo(orders(2001, 2045));
         assertThat(app.calls).hasSize(45);
+    }
+
+    /** Deploys a release on the second machine, rolls it back, and deploys it again, while the first machine keeps running. */
+    private void rollBackAndForward() {
+        app.await(app.start(1, "shop").begun());
+        app.run(8);
+        app.stop(1);
+        app.run(12);
+        app.await(app.start(1, "shop").begun());
+        app.run(8);
+    }
+
+    @Test
+    void skippedRowsOutlastARollbackToANodeThatLacksAColumnOfTheQuery() {
+        app.query = above(1000);
+        app.await(app.start(0, "shop").begun());
+
+        app.machine(1).schema = SharedWork.SCHEMA.replace("note BLOB", "note BLOB, mailed INTEGER");
+        app.query = Statement.of("SELECT id, owner FROM account WHERE mailed IS NULL AND id > 990");
+        rollBackAndForward();
+
+        assertThat(app.calls).isEmpty();
+    }
+
+    @Test
+    void skippedRowsOutlastARollbackToAnotherKey() {
+        app.columns = List.of("id", "number");
+        app.query = Statement.of("SELECT id, -id AS number FROM account WHERE id > 1000");
+        app.await(app.start(0, "shop").begun());
+
+        app.columns = List.of("number", "id");
+        app.query = Statement.of("SELECT -id AS number, id FROM account WHERE id > 990");
+        rollBackAndForward();
+
+        assertThat(app.calls).isEmpty();
     }
 
     @Test

@@ -396,11 +396,13 @@ final class Backlog {
             }
             String next = keys.get(key);
             BacklogRow successor = next == null ? null : entries.get(next);
+            boolean isKept = compared.isLater() || (compared.isSide() && successor == null);
             if (successor != null && successor.mark == RowState.NONE && !successor.isRunning()) {
                 successor.mark = entry.mark;
                 translate(successor, compared, present);
+                isKept = false;
             }
-            remark(key, compared.isSide() && successor == null ? RowState.LEFT_OUT : RowState.OBSOLETE);
+            remark(key, isKept ? RowState.LEFT_OUT : RowState.OBSOLETE);
         }
         findStale();
     }

@@ -105,7 +105,7 @@ final class BacklogRow {
             return !isExecuted || (present != null && present == mark) ? state : RowState.CHANGED;
         }
         if (!isExecuted) {
-            return RowState.OBSOLETE;
+            return compared.isLater() ? RowState.LEFT_OUT : RowState.OBSOLETE;
         }
         return present == null ? RowState.CHANGED : RowState.LEFT_OUT;
     }

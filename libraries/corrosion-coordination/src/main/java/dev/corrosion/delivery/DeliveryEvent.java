@@ -61,12 +61,15 @@ sealed interface DeliveryEvent {
      * @param states states by the key that the other query had; null if it cannot be executed
      * @param keys present keys of these rows; null if the rows have the same key as before
      * @param isSide whether the query belongs to other {@link Sides}, whose instances may return, rather than to an earlier release
+     * @param isLater whether the query belongs to a later release, which is being deployed or may be deployed again
      */
     record Compared(
             int query,
             @Nullable Map<String, Long> states,
             @Nullable Map<String, String> keys,
-            boolean isSide) implements DeliveryEvent {}
+            boolean isSide,
+            boolean isLater)
+            implements DeliveryEvent {}
 
     /**
      * A call has ended.

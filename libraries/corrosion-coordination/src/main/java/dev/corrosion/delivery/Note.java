@@ -5,6 +5,7 @@ import dev.corrosion.Statement;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 
 /**
  * Row of {@code corrosion_listener_queries}. With a positive number it is a query that the listener has used. With a
@@ -98,6 +99,23 @@ record Note(String listener, String kind, String author, long query, String rank
     static boolean hasRun(List<Note> notes, String listener, long query) {
         return exists(notes, listener, QUERY, query)
                 && (exists(notes, listener, BEGUN, query) || !exists(notes, listener, BEGINS, query));
+    }
+
+    /** Returns whether the first deployment of one query is under way, or has followed that of another. */
+    static boolean isLater(List<Note> notes, String listener, long query, long other) {
+        Optional<Note> begun = begun(notes, listener, query);
+        if (begun.isEmpty()) {
+            return exists(notes, listener, BEGINS, query);
+        }
+        return begun(notes, listener, other)
+                .map(earlier -> ORDER.compare(earlier, begun.get()) < 0)
+                .orElse(true);
+    }
+
+    private static Optional<Note> begun(List<Note> notes, String listener, long query) {
+        return notes.stream()
+                .filter(note -> note.is(listener, BEGUN) && note.query() == query)
+                .min(ORDER);
     }
 
     boolean is(String name, String what) {

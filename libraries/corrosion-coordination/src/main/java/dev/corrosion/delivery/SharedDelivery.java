@@ -404,11 +404,18 @@ public final class SharedDelivery {
         if (isClosed) {
             return;
         }
+        node.query(Note.select(options.name(), options.name()))
+                .thenApply(rows -> Note.isLater(rows.stream().map(Note::of).toList(), options.name(), other, query))
+                .exceptionally(failure -> true) // in doubt its marks stay
+                .thenAccept(isLater -> compare(other, isLater, attempt));
+    }
+
+    private void compare(int other, boolean isLater, int attempt) {
         node.query(tables.query(other))
                 .thenCompose(stored -> stored.isEmpty()
                         ? CompletableFuture.<DeliveryEvent.Compared>failedFuture(
                                 new IllegalStateException("it is unknown"))
-                        : compared(other, stored.get(0)))
+                        : compared(other, stored.get(0), isLater))
                 .whenComplete((compared, failure) -> node.execute(() -> {
                     if (failure != null && attempt < COMPARISONS) {
                         node.schedule(COMPARISON_PAUSE, () -> compare(other, attempt + 1));
@@ -417,11 +424,11 @@ public final class SharedDelivery {
                     if (failure != null) {
                         log.notCompared(failure);
                     }
-                    handle(compared == null ? new DeliveryEvent.Compared(other, null, null, false) : compared);
+                    handle(compared == null ? new DeliveryEvent.Compared(other, null, null, false, isLater) : compared);
                 }));
     }
 
-    private CompletionStage<DeliveryEvent.Compared> compared(int other, Row stored) {
+    private CompletionStage<DeliveryEvent.Compared> compared(int other, Row stored, boolean isLater) {
         List<String> selected = KeyText.texts(stored, "columns");
         List<String> key = KeyText.texts(stored, "key_columns");
         return node.query(DeliveryTables.storedQuery(stored)).thenApply(rows -> {
@@ -437,7 +444,8 @@ public final class SharedDelivery {
                     other,
                     states,
                     key.equals(options.key()) ? null : keys,
-                    options.hasSides() && stored.getBoolean("is_side"));
+                    options.hasSides() && stored.getBoolean("is_side"),
+                    isLater);
         });
     }
 
