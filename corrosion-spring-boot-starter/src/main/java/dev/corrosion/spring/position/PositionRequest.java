@@ -10,6 +10,7 @@ import jakarta.servlet.ServletResponse;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletRequestWrapper;
 import jakarta.servlet.http.HttpServletResponse;
+import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 import org.springframework.web.util.WebUtils;
 
@@ -55,6 +56,38 @@ final class PositionRequest extends HttpServletRequestWrapper {
         return followed;
     }
 
+    /** Gives a listener the context that the application has, which may be its key to the request. */
+    private record Relay(Context context, AsyncListener listener) implements AsyncListener {
+
+        @SuppressWarnings("ReferenceEquality") // the container's context has no other identity
+        private AsyncEvent followed(AsyncEvent event) {
+            return event.getAsyncContext() == context.target
+                    ? new AsyncEvent(
+                            context, event.getSuppliedRequest(), event.getSuppliedResponse(), event.getThrowable())
+                    : event;
+        }
+
+        @Override
+        public void onComplete(AsyncEvent event) throws IOException {
+            listener.onComplete(followed(event));
+        }
+
+        @Override
+        public void onTimeout(AsyncEvent event) throws IOException {
+            listener.onTimeout(followed(event));
+        }
+
+        @Override
+        public void onError(AsyncEvent event) throws IOException {
+            listener.onError(followed(event));
+        }
+
+        @Override
+        public void onStartAsync(AsyncEvent event) throws IOException {
+            listener.onStartAsync(followed(event));
+        }
+    }
+
     private static final class Context implements AsyncContext, AsyncListener {
 
         private final AsyncContext target;
@@ -73,7 +106,7 @@ final class PositionRequest extends HttpServletRequestWrapper {
             target.complete();
         }
 
-        /** The events have the container's context, which a listener may complete. Tomcat has not committed the response yet. */
+        /** The container may complete the request itself. Tomcat has not committed the response yet. */
         @Override
         public void onComplete(AsyncEvent event) {
             updating.beforeCommit();
@@ -126,12 +159,12 @@ final class PositionRequest extends HttpServletRequestWrapper {
 
         @Override
         public void addListener(AsyncListener listener) {
-            target.addListener(listener);
+            target.addListener(new Relay(this, listener));
         }
 
         @Override
         public void addListener(AsyncListener listener, ServletRequest request, ServletResponse supplied) {
-            target.addListener(listener, request, supplied);
+            target.addListener(new Relay(this, listener), request, supplied);
         }
 
         @Override

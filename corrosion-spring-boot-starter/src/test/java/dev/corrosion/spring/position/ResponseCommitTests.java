@@ -20,6 +20,8 @@ import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.NullUnmarked;
@@ -194,6 +196,42 @@ class ResponseCommitTests {
                 public void onStartAsync(AsyncEvent event) {}
             });
         }));
+    }
+
+    /** An application that polls keeps its open contexts in a set, and its listeners remove them. */
+    @Test
+    void listenersGetTheContextThatTheApplicationHas() throws Exception {
+        Set<AsyncContext> open = ConcurrentHashMap.newKeySet();
+        AsyncListener removing = new AsyncListener() {
+            @Override
+            public void onTimeout(AsyncEvent event) {
+                open.remove(event.getAsyncContext());
+                event.getAsyncContext().complete();
+            }
+
+            @Override
+            public void onComplete(AsyncEvent event) {}
+
+            @Override
+            public void onError(AsyncEvent event) {}
+
+            @Override
+            public void onStartAsync(AsyncEvent event) {}
+        };
+        for (boolean supplies : List.of(false, true)) {
+            serve("GET", (request, response) -> {
+                AsyncContext async = request.startAsync();
+                open.add(async);
+                async.setTimeout(1);
+                if (supplies) {
+                    async.addListener(removing, request, response);
+                } else {
+                    async.addListener(removing);
+                }
+            });
+
+            assertThat(open).isEmpty();
+        }
     }
 
     @Test
