@@ -24,6 +24,12 @@ final class PositionCookies {
     /** Headers or cookies of a request that are decrypted. Responses at the same time can exceed {@link #MAX_WRITERS}. */
     static final int MAX_READ = 32;
 
+    /** Members whose cookies fit into a request. In a larger cluster, a batch of requests may reach more writers that know of no other. */
+    private static final int MAX_MEMBERS = 48;
+
+    /** Names that the processes of a larger cluster share. */
+    private static final int SHARED_NAMES = 24;
+
     private static final String PREFIX = Positions.COOKIE + "_";
     private static final String COMMON_LINE = Positions.COOKIE + "=";
     private static final Pattern WRITER = Pattern.compile(PREFIX + "[0-9a-f]{1,8}");
@@ -47,9 +53,10 @@ final class PositionCookies {
      *
      * @param brought names of the cookies of writers that the client has
      * @param isCrowded whether so many write that one name for each could overfill the headers of a client that calls them all at once
+     * @param members the number of other nodes that are present
      */
-    static String nameOf(int writer, List<String> brought, boolean isCrowded) {
-        String own = PREFIX + Integer.toHexString(writer);
+    static String nameOf(int writer, List<String> brought, boolean isCrowded, long members) {
+        String own = PREFIX + Integer.toHexString(members < MAX_MEMBERS ? writer : Math.floorMod(writer, SHARED_NAMES));
         if (brought.contains(own)) {
             return own;
         } else if (brought.size() >= MAX_WRITERS) {

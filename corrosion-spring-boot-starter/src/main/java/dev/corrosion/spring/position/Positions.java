@@ -70,6 +70,7 @@ public final class Positions implements AutoCloseable {
     /** Tells the cookie of this process from those of others, also of the same agent or checkpoint. */
     private volatile int writer;
 
+    private volatile long presentMembers;
     private volatile ClusterKeys keys = ClusterKeys.NONE;
     private volatile @Nullable Encoded lastSent;
     private volatile @Nullable Decoded lastReceived;
@@ -123,6 +124,7 @@ public final class Positions implements AutoCloseable {
             writer = codec.randomNumber(nanos.getAsLong());
             startedAt = clock.instant();
         }
+        presentMembers = members.stream().filter(Member::isPresent).count();
         keys = ClusterKeys.of(actor, startedAt, members);
         lastSent = null;
     }
@@ -266,7 +268,7 @@ public final class Positions implements AutoCloseable {
         boolean isCrowded = known.forCalls(now).writes().size() == Position.MAX_WRITES;
         return new Given(
                 codec.encode(new Content(Sender.CLIENT, all.followedBy(request.kept(), now)), key, now),
-                PositionCookies.nameOf(writer, request.writers(), isCrowded),
+                PositionCookies.nameOf(writer, request.writers(), isCrowded, presentMembers),
                 codec.encode(new Content(Sender.CLIENT, latest), key, now));
     }
 

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
@@ -141,6 +142,19 @@ class BrowserPositionsTests {
         jar.clear();
         postAtOnce(instances);
         assertThat(jar).hasSizeLessThanOrEqualTo(9);
+    }
+
+    @Test
+    void batchToManyInstancesThatKnowOfNoOtherWritesFitsIntoARequest() {
+        List<FakeProcess> instances = writers(10, 70);
+        var members = IntStream.range(10, 80)
+                .mapToObj(number -> member(number, State.ALIVE))
+                .toList();
+        instances.forEach(instance -> instance.global.sees(members));
+
+        postAtOnce(instances);
+
+        assertThat(jar.toString()).hasSizeLessThan(4096);
     }
 
     @Test
