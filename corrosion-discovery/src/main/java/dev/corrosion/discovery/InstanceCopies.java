@@ -19,7 +19,7 @@ public final class InstanceCopies {
 
     /** Returns a list that belongs to the caller. Instances of other registries stay as those have returned them. */
     public static List<ServiceInstance> of(List<ServiceInstance> shared) {
-        return new Copy(shared);
+        return new Copy(shared, /* isReused= */ false);
     }
 
     /** Returns the same copy as before, as Spring Cloud's cache would, until the catalogue or a caller changes the list. */
@@ -27,7 +27,7 @@ public final class InstanceCopies {
     public List<ServiceInstance> reused(List<ServiceInstance> shared) {
         Copy copy = last;
         if (copy == null || copy.original != shared || copy.isChanged) {
-            copy = new Copy(shared);
+            copy = new Copy(shared, /* isReused= */ true);
             last = copy;
         }
         return copy;
@@ -40,13 +40,23 @@ public final class InstanceCopies {
         private @Nullable List<ServiceInstance> own;
         private volatile boolean isChanged;
 
-        Copy(List<ServiceInstance> original) {
+        /** The instances for readers without the lock, until the list is changed. Only for a list that all calls read. */
+        private final @Nullable List<ServiceInstance> unchanged;
+
+        Copy(List<ServiceInstance> original, boolean isReused) {
             this.original = original;
+            this.unchanged = isReused ? original.stream().map(Copy::copied).toList() : null;
+        }
+
+        private static ServiceInstance copied(ServiceInstance instance) {
+            return instance instanceof CorrosionServiceInstance ours && !ours.isCopy()
+                    ? new CorrosionServiceInstance(ours)
+                    : instance;
         }
 
         private List<ServiceInstance> own() {
             if (own == null) {
-                own = new ArrayList<>(original);
+                own = new ArrayList<>(unchanged != null ? unchanged : original);
             }
             return own;
         }
@@ -61,11 +71,13 @@ public final class InstanceCopies {
         }
 
         @Override
-        public synchronized ServiceInstance get(int index) {
+        public ServiceInstance get(int index) {
+            return unchanged != null && !isChanged ? unchanged.get(index) : getOwn(index);
+        }
+
+        private synchronized ServiceInstance getOwn(int index) {
             List<ServiceInstance> all = own();
-            if (all.get(index) instanceof CorrosionServiceInstance instance && !instance.isCopy()) {
-                all.set(index, new CorrosionServiceInstance(instance));
-            }
+            all.set(index, copied(all.get(index)));
             return all.get(index);
         }
 

@@ -6,10 +6,12 @@ import dev.corrosion.Corrosion;
 import dev.corrosion.spring.LiveStreams;
 import java.net.URI;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.NullUnmarked;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -91,6 +93,19 @@ class DiscoveryClientTests {
         assertThat(own).isNotEqualTo(shared);
         assertThat(List.of(shared, client.getInstances("orders").get(0)))
                 .allSatisfy(instance -> assertThat(instance.getMetadata()).containsEntry("zone", "north"));
+    }
+
+    /** The suppliers of zones and hints read the whole list for each call, on all threads. */
+    @Test
+    void callsReadTheListOfASupplierWithoutTakingTurns() {
+        List<ServiceInstance> supplied = new InstanceCopies().reused(discovery.instances("orders"));
+        ServiceInstance first = supplied.get(0);
+
+        synchronized (supplied) {
+            assertThat(CompletableFuture.supplyAsync(() -> supplied.get(0), task -> new Thread(task).start()))
+                    .succeedsWithin(Duration.ofMinutes(1))
+                    .isSameAs(first);
+        }
     }
 
     @Nested
