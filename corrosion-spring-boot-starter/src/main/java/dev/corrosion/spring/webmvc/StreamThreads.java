@@ -2,11 +2,11 @@ package dev.corrosion.spring.webmvc;
 
 import dev.corrosion.internal.Pool;
 import dev.corrosion.spring.internal.SpringBean;
-import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
+import org.springframework.beans.DirectFieldAccessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.task.ThreadPoolTaskExecutorCustomizer;
@@ -14,7 +14,6 @@ import org.springframework.core.Ordered;
 import org.springframework.core.env.Environment;
 import org.springframework.core.task.AsyncTaskExecutor;
 import org.springframework.core.task.TaskDecorator;
-import org.springframework.core.task.support.CompositeTaskDecorator;
 import org.springframework.scheduling.concurrent.ThreadPoolTaskExecutor;
 import org.springframework.web.servlet.config.annotation.AsyncSupportConfigurer;
 import org.springframework.web.servlet.config.annotation.WebMvcConfigurer;
@@ -26,13 +25,16 @@ import org.springframework.web.servlet.config.annotation.WebMvcConfigurer;
 public final class StreamThreads implements WebMvcConfigurer, Ordered, AutoCloseable {
 
     private static final String EXECUTOR = "applicationTaskExecutor";
+    private static final String DECORATOR = "taskDecorator";
     private static final int DEFAULT_THREADS = 8;
 
     private final ConfigurableListableBeanFactory beans;
     private final Environment environment;
 
     /** A stream has one task at a time, so the server's limit of connections bounds the queue. */
-    private final Pool pool = Pool.growing("corrosion-streams", failure -> {});
+    private final Pool pool = Pool.growing("corrosion-streams", failure -> {})
+            .reported(
+                    "too many clients have stopped reading; lower server.tomcat.connection-timeout, or add instances");
 
     public StreamThreads(ConfigurableListableBeanFactory beans, Environment environment) {
         this.beans = beans;
@@ -49,10 +51,15 @@ public final class StreamThreads implements WebMvcConfigurer, Ordered, AutoClose
     public void configureAsyncSupport(AsyncSupportConfigurer configurer) {
         ThreadPoolTaskExecutor standard = untouchedDefault();
         if (standard != null) {
-            List<TaskDecorator> decorators =
-                    beans.getBeanProvider(TaskDecorator.class).orderedStream().toList();
-            configurer.setTaskExecutor(new Divided(standard, pool, new CompositeTaskDecorator(decorators)));
+            configurer.setTaskExecutor(new Divided(standard, pool, decoratorOf(standard)));
         }
+    }
+
+    /** It may come from beans, a builder or a post-processor, and the executor has no getter for it. */
+    private static TaskDecorator decoratorOf(ThreadPoolTaskExecutor executor) {
+        return new DirectFieldAccessor(executor).getPropertyValue(DECORATOR) instanceof TaskDecorator decorator
+                ? decorator
+                : task -> task;
     }
 
     private @Nullable ThreadPoolTaskExecutor untouchedDefault() {
@@ -61,6 +68,7 @@ public final class StreamThreads implements WebMvcConfigurer, Ordered, AutoClose
         }
         return beans.getBean(EXECUTOR) instanceof ThreadPoolTaskExecutor executor
                         && SpringBean.isDefinedIn("org.springframework.boot.", beans, EXECUTOR)
+                        && new DirectFieldAccessor(executor).isReadableProperty(DECORATOR)
                         && executor.getCorePoolSize() == DEFAULT_THREADS
                         && executor.getQueueCapacity() == Integer.MAX_VALUE // so it never grows, whatever its max-size
                         && !Binder.get(environment)

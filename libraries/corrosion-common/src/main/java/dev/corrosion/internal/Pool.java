@@ -3,8 +3,10 @@ package dev.corrosion.internal;
 import java.util.ArrayList;
 import java.util.LinkedList;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.AbstractExecutorService;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
@@ -35,7 +37,13 @@ public final class Pool extends AbstractExecutorService {
     /** Created in advance, for a full heap. */
     private static final Consumer<LogContext> ENTER = LogContext::enter;
 
-    private static final Pool TASKS = growing("corrosion-tasks", failure -> {});
+    /** The pools that are {@link #reported}, with their remedies. */
+    private static final Map<Pool, String> REPORTED = new ConcurrentHashMap<>();
+
+    private static final String REMEDY =
+            "find the blocking code in a thread dump, and move it to a scheduler of your own with publishOn";
+
+    private static final Pool TASKS = growing("corrosion-tasks", failure -> {}).reported(REMEDY);
     private static final Scheduler ELASTIC = TASKS.asScheduler();
 
     private final Executor supply;
@@ -109,13 +117,21 @@ public final class Pool extends AbstractExecutorService {
         if (blocked == null || waiting.isEmpty() || blocked.count() < threads + BlockedThreads.MAX_REPLACED) {
             return List.of();
         }
-        return List.of("all " + blocked.count() + " threads of " + name + " are blocked, so other subscribers wait:"
-                + " find the blocking code in a thread dump, and move it to a scheduler of your own with publishOn");
+        return List.of("all " + blocked.count() + " threads of " + name + " are blocked, so other subscribers wait: "
+                + REPORTED.getOrDefault(this, REMEDY));
     }
 
-    /** Returns the {@link #warnings} of the {@link #elastic} pool. */
+    /** Lets the nodes of the process show the {@link #warnings} of this pool, until it is shut down. */
+    public Pool reported(String remedy) {
+        REPORTED.put(this, remedy);
+        return this;
+    }
+
+    /** Returns the {@link #warnings} of the {@link #elastic} pool, and of the others that are {@link #reported}. */
     public static List<String> elasticWarnings() {
-        return TASKS.warnings();
+        return REPORTED.keySet().stream()
+                .flatMap(pool -> pool.warnings().stream())
+                .toList();
     }
 
     /** Returns a scheduler whose tasks never queue behind those of others. It need not be disposed. Callers limit the number of tasks. */
@@ -261,6 +277,7 @@ public final class Pool extends AbstractExecutorService {
     @Override
     public synchronized void shutdown() {
         shutdown = true;
+        REPORTED.remove(this);
         signalEnd();
     }
 

@@ -1,8 +1,10 @@
 package dev.corrosion.docs;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
+import dev.corrosion.Corrosion;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -12,7 +14,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -22,20 +28,25 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.boot.tomcat.TomcatConnectorCustomizer;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.core.task.AsyncTaskExecutor;
 import org.springframework.core.task.SimpleAsyncTaskExecutor;
 import org.springframework.core.task.TaskDecorator;
 import org.springframework.scheduling.concurrent.ThreadPoolTaskExecutor;
+import org.springframework.test.util.ReflectionTestUtils;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.RestController;
 import org.springframework.web.servlet.config.annotation.AsyncSupportConfigurer;
 import org.springframework.web.servlet.config.annotation.WebMvcConfigurer;
+import org.springframework.web.servlet.mvc.method.annotation.RequestMappingHandlerAdapter;
 import reactor.core.publisher.Flux;
+import reactor.core.scheduler.Schedulers;
 
 /** Web MVC writes streams on the threads of an executor, and a client that does not read keeps its thread. */
 @Tag("long")
@@ -51,12 +62,12 @@ class WebMvcThreadsTests {
     @RestController
     record Others() {
 
-        /** Web MVC asks for the next element on the thread that has written the last. */
+        /** Web MVC asks for the next element on the thread that has written the last. The request's thread may produce the first few. */
         @GetMapping(path = "/thread", produces = "text/event-stream")
         Flux<String> thread() {
             return Flux.<String>generate(
                             sink -> sink.next(Thread.currentThread().getName() + " " + DECORATED.get()))
-                    .take(2);
+                    .takeUntil(thread -> !thread.startsWith("http-"));
         }
 
         @GetMapping("/callable")
@@ -78,6 +89,19 @@ class WebMvcThreadsTests {
                     DECORATED.remove();
                 }
             };
+        }
+    }
+
+    /** Gives the executor of Spring Boot a decorator that is no bean. */
+    @Configuration(proxyBeanMethods = false)
+    static class DecoratedLater implements BeanPostProcessor {
+
+        @Override
+        public Object postProcessBeforeInitialization(Object bean, String name) {
+            if (bean instanceof ThreadPoolTaskExecutor executor) {
+                executor.setTaskDecorator(new Decorated().decorator());
+            }
+            return bean;
         }
     }
 
@@ -138,13 +162,17 @@ class WebMvcThreadsTests {
 
     private String writingThread() throws Exception {
         Iterator<String> threads = ExampleApplication.data(application.send(application.request("/thread")));
-        threads.next();
-        return threads.next();
+        String last = threads.next();
+        while (threads.hasNext()) {
+            last = threads.next();
+        }
+        return last;
     }
 
-    @Test
-    void onlyStreamsLeaveTheDefaultExecutorAndKeepItsDecorator() throws Exception {
-        application.with(Decorated.class).start(WebApplicationType.SERVLET);
+    @ParameterizedTest
+    @ValueSource(classes = {Decorated.class, DecoratedLater.class})
+    void onlyStreamsLeaveTheDefaultExecutorAndKeepItsDecorator(Class<?> decorated) throws Exception {
+        application.with(decorated).start(WebApplicationType.SERVLET);
 
         assertThat(writingThread()).isEqualTo("corrosion-streams true");
         assertThat(application.send(application.request("/callable")).body())
@@ -176,6 +204,26 @@ class WebMvcThreadsTests {
         passStalledClients(List.of(), 200);
 
         assertThat(output).doesNotContain(" WARN ");
+    }
+
+    @Test
+    void healthWarnsWhileStalledClientsHoldAllThreads() throws Exception {
+        application.start(WebApplicationType.SERVLET);
+        Corrosion node = application.context().getBean(Corrosion.class);
+        CountDownLatch reading = new CountDownLatch(1);
+        try {
+            AsyncTaskExecutor executor = (AsyncTaskExecutor) ReflectionTestUtils.getField(
+                    application.context().getBean(RequestMappingHandlerAdapter.class), "taskExecutor");
+            for (int i = 0; i <= Schedulers.DEFAULT_BOUNDED_ELASTIC_SIZE + 250; i++) {
+                Objects.requireNonNull(executor).execute(new FutureTask<>(() -> reading.await(1, TimeUnit.HOURS)));
+            }
+
+            await().atMost(Duration.ofMinutes(1))
+                    .untilAsserted(() -> assertThat(node.status().warnings())
+                            .anyMatch(warning -> warning.contains("corrosion-streams") && warning.contains("clients")));
+        } finally {
+            reading.countDown();
+        }
     }
 
     @Test
