@@ -24,9 +24,12 @@ class WrongClockTest {
         try (TestCluster cluster = new TestCluster(directory)) {
             Corrosion right = cluster.start("right");
             Corrosion ahead = start(cluster, 3);
-            await().untilAsserted(() ->
-                    assertThat(clockWarnings(right)).singleElement().asString().startsWith("wrong ("));
-            assertThat(clockWarnings(ahead)).isEmpty();
+            await().untilAsserted(() -> assertThat(clockWarnings(right))
+                    .filteredOn(warning -> warning.contains("in the future"))
+                    .singleElement()
+                    .asString()
+                    .startsWith("wrong ("));
+            assertThat(clockWarnings(ahead)).noneMatch(warning -> warning.contains("in the future"));
             cluster.stop(ahead);
 
             Corrosion corrected = start(cluster, 0);

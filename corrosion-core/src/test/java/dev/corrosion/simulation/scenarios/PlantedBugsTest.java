@@ -111,7 +111,7 @@ class PlantedBugsTest {
 
                     @Override
                     public List<Member> members(NodeRun process, List<Member> members) {
-                        return ++calls == 40
+                        return ++calls % 40 == 0 // again and again, since the member may never be seen after one time
                                 ? members.stream()
                                         .map(member -> with(member, Member.State.DOWN))
                                         .toList()
