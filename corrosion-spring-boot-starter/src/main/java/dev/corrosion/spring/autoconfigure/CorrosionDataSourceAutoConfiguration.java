@@ -61,7 +61,8 @@ public final class CorrosionDataSourceAutoConfiguration {
         }
 
         private static void refuseOtherDatabase(Binder binder, Corrosion corrosion) {
-            for (String property : List.of("spring.datasource.url", "spring.datasource.jndi-name")) {
+            for (String property : List.of(
+                    "spring.datasource.url", "spring.datasource.jndi-name", "spring.datasource.hikari.jdbc-url")) {
                 String value = binder.bind(property, String.class).orElse("");
                 if (StringUtils.hasText(value) && !isUrlOf(corrosion, value)) {
                     // Not the value, which may contain a password.

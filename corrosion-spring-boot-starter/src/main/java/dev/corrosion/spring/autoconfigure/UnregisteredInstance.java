@@ -1,6 +1,7 @@
 package dev.corrosion.spring.autoconfigure;
 
 import dev.corrosion.spring.autoconfigure.opening.DefaultOpener;
+import dev.corrosion.spring.autoconfigure.opening.DevelopmentMode;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.core.env.Environment;
@@ -21,6 +22,7 @@ final class UnregisteredInstance {
                         .orElse(true))
                 && !binder.bind("corrosion.listener.enabled", Boolean.class).isBound()
                 && TestIsolation.find(binder).isEmpty()
+                && !DevelopmentMode.isCalledByTest()
                 && (opener == null || !opener.development().isActive());
     }
 }

@@ -184,6 +184,7 @@ class DataSourceModeTests {
             strings = {
                 "spring.datasource.url=jdbc:h2:mem:mode;PASSWORD=hidden",
                 "spring.datasource.url=jdbc:sqlite:hidden.db",
+                "spring.datasource.hikari.jdbc-url=jdbc:h2:mem:hidden",
                 "spring.datasource.jndi-name=java:comp/env/hidden"
             })
     void primaryModeRefusesAnotherDatabase(String property) {

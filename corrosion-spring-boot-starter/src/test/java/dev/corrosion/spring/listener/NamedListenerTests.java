@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -416,8 +417,17 @@ class NamedListenerTests {
         void create() {}
     }
 
+    /** A test framework among the callers would exempt the application. */
+    private static void outsideOfTheTest(Runnable start) {
+        CompletableFuture.runAsync(start, task -> new Thread(task).start()).join();
+    }
+
     @Test
     void unregisteredInstanceMustSayWhetherItTakesSharedWork() {
+        outsideOfTheTest(this::startUnregisteredInstances);
+    }
+
+    private void startUnregisteredInstances() {
         ApplicationContextRunner laptop = runner("a").withPropertyValues("corrosion.discovery.register=false");
         for (Class<?> work : List.of(Mailer.class, Reports.class)) {
             laptop.withBean(work).run(context -> assertThat(context)
@@ -442,13 +452,14 @@ class NamedListenerTests {
                 .withBean(Reports.class)
                 .withPropertyValues("corrosion.discovery.register=false", "corrosion.node.data-directory=" + directory);
 
-        laptop.withPropertyValues("corrosion.development-mode=true", "corrosion.cluster.port=0")
-                .run(context -> assertThat(context).hasNotFailed());
-        runner("a")
-                .withBean(Reports.class)
-                .withPropertyValues("corrosion.discovery.register=false")
-                .withInitializer(context -> new TestIsolation(context.getEnvironment(), getClass()))
-                .run(context -> assertThat(context).hasNotFailed());
+        outsideOfTheTest(() -> laptop.withPropertyValues("corrosion.development-mode=true", "corrosion.cluster.port=0")
+                .run(context -> assertThat(context).hasNotFailed()));
+        ApplicationContextRunner inTest =
+                runner("a").withBean(Reports.class).withPropertyValues("corrosion.discovery.register=false");
+        inTest.run(context -> assertThat(context).hasNotFailed());
+        outsideOfTheTest(
+                () -> inTest.withInitializer(context -> new TestIsolation(context.getEnvironment(), getClass()))
+                        .run(context -> assertThat(context).hasNotFailed()));
     }
 
     @Test
