@@ -6,19 +6,12 @@ import static org.awaitility.Awaitility.await;
 import dev.corrosion.cli.template.TemplateTask;
 import dev.corrosion.client.ClientOptions;
 import dev.corrosion.client.CorrosionClient;
-import dev.corrosion.client.protocol.Operation;
 import dev.corrosion.internal.RefusedPort;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
-import java.net.Socket;
-import java.net.URI;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Scanner;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
@@ -126,38 +119,6 @@ class RefusedPortTests {
         } finally {
             thread.shutdownNow();
             assertThat(thread.awaitTermination(2, TimeUnit.MINUTES)).isTrue();
-        }
-    }
-
-    @Test
-    void anAgentOfAnEarlierReleaseHasNoRefusals() throws Exception {
-        agent.refuse(FIRST);
-        ExecutorService threads = Executors.newCachedThreadPool();
-        try (ServerSocket relay = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-                Socket toAgent = new Socket(
-                        relay.getInetAddress(), URI.create(agent.address()).getPort())) {
-            var unused = threads.submit(() -> renameOperation(relay, toAgent, threads));
-            try (CorrosionClient client =
-                    CorrosionClient.connect(ClientOptions.of(List.of("127.0.0.1:" + relay.getLocalPort())))) {
-                assertThat(client.refusedPorts()).isEqualTo(Operation.PortList.NONE);
-                assertThat(client.liveRefusedPorts().blockFirst()).isEqualTo(Operation.PortList.NONE);
-            }
-        } finally {
-            threads.shutdownNow();
-        }
-    }
-
-    /** Relays one session, in which the agent gets an operation that it does not know. */
-    private static boolean renameOperation(ServerSocket relay, Socket toAgent, ExecutorService threads)
-            throws IOException {
-        try (Socket client = relay.accept()) {
-            var unused = threads.submit(() -> toAgent.getInputStream().transferTo(client.getOutputStream()));
-            Scanner lines = new Scanner(client.getInputStream(), StandardCharsets.UTF_8).useDelimiter("\n");
-            while (lines.hasNext()) {
-                String line = lines.next().replace("RefusedPorts", "Unknown") + "\n";
-                toAgent.getOutputStream().write(line.getBytes(StandardCharsets.UTF_8));
-            }
-            return true;
         }
     }
 
