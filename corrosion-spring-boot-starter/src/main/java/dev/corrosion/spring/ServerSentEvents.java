@@ -1,6 +1,7 @@
 package dev.corrosion.spring;
 
 import dev.corrosion.spring.internal.StreamSession;
+import dev.corrosion.spring.transaction.BlockedChain;
 import java.time.Duration;
 import java.util.Objects;
 import org.reactivestreams.Publisher;
@@ -61,9 +62,14 @@ public final class ServerSentEvents {
     public <T> Flux<ServerSentEvent<T>> of(Publisher<? extends T> stream) {
         Flux<ServerSentEvent<T>> events = Flux.from(stream).map(ServerSentEvents::event);
         ServerSentEvent<T> comment = ServerSentEvent.<T>builder().comment("").build();
-        Flux<ServerSentEvent<T>> beating = Flux.deferContextual(context -> context.hasKey(StreamSession.class)
-                ? whileValid(context.get(StreamSession.class), events, comment)
-                : Heartbeats.add(events, ticks, comment));
+        Flux<ServerSentEvent<T>> beating = Flux.from(subscriber -> {
+            // A shared stream has the context of its first request, whose logout must not end it for the others.
+            boolean isShared = BlockedChain.isShared(BlockedChain.lastStage(subscriber));
+            Flux.deferContextual(context -> context.hasKey(StreamSession.class) && !isShared
+                            ? whileValid(context.get(StreamSession.class), events, comment)
+                            : Heartbeats.add(events, ticks, comment))
+                    .subscribe(subscriber);
+        });
         // An opening event for the retry would commit the status 200 before the stream can refuse the request.
         return liveStreams.untilStop(beating.index((index, event) -> index == 0 ? withRetry(event) : event));
     }

@@ -2,6 +2,7 @@ package dev.corrosion.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.corrosion.spring.internal.StreamSession;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
@@ -48,6 +49,20 @@ class ServerSentEventsTests {
                 .expectNext("data:a")
                 .expectNoEvent(HEARTBEAT)
                 .expectNext(":\n")
+                .thenCancel()
+                .verify(PATIENCE);
+    }
+
+    @Test
+    void streamThatRequestsShareOutlastsTheSessionOfTheFirst() {
+        StreamSession ended = () -> Mono.just(Mono.just(false));
+        Flux<String> shared = events.of(source.flux()).cache(1).map(ServerSentEventsTests::text);
+
+        StepVerifier.create(shared.contextWrite(context -> context.put(StreamSession.class, ended)))
+                .then(() -> ticks.next(1))
+                .expectNext("retry:1000\n:\n")
+                .then(() -> source.next("a"))
+                .expectNext("data:a")
                 .thenCancel()
                 .verify(PATIENCE);
     }

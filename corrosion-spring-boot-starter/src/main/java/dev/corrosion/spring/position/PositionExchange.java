@@ -30,8 +30,8 @@ final class PositionExchange extends ServerWebExchangeDecorator {
     private final boolean isCrossOrigin;
     private final boolean onlyReads;
 
-    /** Registered actions. A response is not used by two threads at a time. */
-    private int actions;
+    /** Registered actions. */
+    private volatile int actions;
 
     private boolean followsSession;
     private boolean hasGiven;
@@ -72,10 +72,12 @@ final class PositionExchange extends ServerWebExchangeDecorator {
         return super.getResponse();
     }
 
-    private void updateLast() {
+    /** Parallel parts of a handler may ask for the response at the same time. */
+    private synchronized void updateLast() {
         ServerHttpResponse response = super.getResponse();
         if (!response.isCommitted()) {
-            int number = ++actions;
+            int number = actions + 1;
+            actions = number;
             response.beforeCommit(() -> number == actions ? Mono.fromRunnable(this::update) : Mono.empty());
         }
     }

@@ -102,12 +102,12 @@ record Note(String listener, String kind, String author, long query, String rank
     }
 
     /** Returns whether the first deployment of one query is under way, or has followed that of another. */
-    static boolean isLater(List<Note> notes, String listener, long query, long other) {
-        Optional<Note> begun = begun(notes, listener, query);
+    static boolean isLater(List<Note> notes, String listener, long one, long another) {
+        Optional<Note> begun = begun(notes, listener, one);
         if (begun.isEmpty()) {
-            return exists(notes, listener, BEGINS, query);
+            return exists(notes, listener, BEGINS, one);
         }
-        return begun(notes, listener, other)
+        return begun(notes, listener, another)
                 .map(earlier -> ORDER.compare(earlier, begun.get()) < 0)
                 .orElse(true);
     }
