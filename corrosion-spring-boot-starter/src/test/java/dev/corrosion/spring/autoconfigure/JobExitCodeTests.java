@@ -36,6 +36,8 @@ class JobExitCodeTests {
 
     private final Path directory;
     private final Corrosion member;
+
+    @SuppressWarnings("NullAway.Init") // each test starts it first
     private Process job;
 
     JobExitCodeTests(@TempDir Path directory) {
