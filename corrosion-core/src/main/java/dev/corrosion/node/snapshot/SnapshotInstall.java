@@ -194,6 +194,7 @@ public final class SnapshotInstall implements WriteTask<LocalChangesTransfer.Res
             result = transfer.run(behind, ahead, clock.instant());
         }
         keepEpoch(collected);
+        horizons.installing(!there.horizon().isHeldBy(there.holds()));
         Optional<PreviousIdentity> previous = OwnActor.copyPrevious(connection, offline);
         if (previous.isPresent()) {
             // Without an entry in the ledger, the next start would count all versions of that actor as applied.

@@ -310,11 +310,17 @@ public final class HorizonAlignment {
         return listener().isCopy() ? null : value;
     }
 
+    /** Records whether the snapshot that is about to replace the database lacks versions below its own horizon. */
+    public void installing(boolean isIncomplete) {
+        basis.installing(isIncomplete);
+    }
+
     /** Reloads the state after the database was replaced. On the writer thread, after the commit. */
     public void replaced(Connection connection) throws SQLException {
         Tombstones tombstones = replica.tombstones(connection);
         Epoch epoch = tombstones.epoch();
         rule.replaced(tombstones.horizon(), new TombstoneEpoch(epoch.passed(), epoch.startedAt()));
+        basis.installed();
         listener().report(new SnapshotEvent.Replaced());
     }
 

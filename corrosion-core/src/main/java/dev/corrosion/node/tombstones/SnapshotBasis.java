@@ -5,7 +5,6 @@ import dev.corrosion.ledger.Horizon;
 import dev.corrosion.node.runtime.MemberView;
 import dev.corrosion.node.runtime.NodeContext;
 import dev.corrosion.sync.SnapshotScheduler;
-import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -21,6 +20,9 @@ final class SnapshotBasis {
 
     private long returns;
     private @Nullable Long incompleteSince;
+
+    /** Whether the snapshot that is being installed lacks versions below its horizon. */
+    private boolean installsIncomplete;
 
     SnapshotBasis(NodeContext context) {
         this.context = context;
@@ -50,6 +52,22 @@ final class SnapshotBasis {
         return awaitsVersions(horizon.horizon()) ? null : List.of(horizon.fingerprint(), returns);
     }
 
+    synchronized void installing(boolean isIncomplete) {
+        installsIncomplete = isIncomplete;
+    }
+
+    /** The source of an incomplete snapshot has stopped waiting. Otherwise each node of a rollout would wait for the lost versions anew. */
+    synchronized void installed() {
+        if (installsIncomplete) {
+            incompleteSince = context.loop().now() - longestWait();
+        }
+    }
+
+    private long longestWait() {
+        return SnapshotScheduler.longestIncomplete(context.options().tombstoneRetention())
+                .toNanos();
+    }
+
     private boolean awaitsVersions(Horizon horizon) {
         long now = context.loop().now();
         if (horizon.isHeldBy(context.committedVersions())) {
@@ -57,7 +75,6 @@ final class SnapshotBasis {
         } else if (incompleteSince == null) {
             incompleteSince = now;
         }
-        Duration longest = SnapshotScheduler.longestIncomplete(context.options().tombstoneRetention());
-        return incompleteSince != null && now - incompleteSince < longest.toNanos();
+        return incompleteSince != null && now - incompleteSince < longestWait();
     }
 }
