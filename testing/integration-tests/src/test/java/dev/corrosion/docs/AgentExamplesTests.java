@@ -21,6 +21,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -87,7 +88,10 @@ class AgentExamplesTests {
         startStock();
         var orders = start(node("orders").sources(SharedWork.class));
 
-        assertThatThrownBy(() -> start(laptop(node("orders"), laptopProfile("").subList(2, 3))))
+        SpringApplicationBuilder undecided =
+                laptop(node("orders"), laptopProfile("").subList(2, 3));
+        // On another thread, since an application that a test starts is exempt.
+        assertThatThrownBy(CompletableFuture.runAsync(() -> start(undecided), task -> new Thread(task).start())::join)
                 .hasStackTraceContaining("corrosion.listener.enabled=false");
         var laptop = start(laptop(node("orders"), laptopProfile("").subList(2, 4)));
 

@@ -7,7 +7,9 @@ import dev.corrosion.spring.CorrosionTemplate;
 import dev.corrosion.spring.ManualHeartbeats;
 import dev.corrosion.spring.ServerSentEvents;
 import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletResponse;
 import jakarta.servlet.http.HttpSession;
+import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -95,8 +97,13 @@ class StreamSessionTests {
     record ServletSessions(Streams streams) {
 
         @GetMapping("/with-session")
-        Flux<ServerSentEvent<String>> withSession(HttpSession session) {
+        Flux<ServerSentEvent<String>> withSession(HttpSession session, HttpServletResponse response)
+                throws IOException {
             session.setAttribute("streams", true);
+            // Otherwise the first event may commit the response while Spring Session is adding its cookie on this
+            // thread.
+            response.setContentType("text/event-stream");
+            response.flushBuffer();
             return streams.plain();
         }
 
