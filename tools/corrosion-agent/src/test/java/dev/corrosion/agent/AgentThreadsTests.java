@@ -27,8 +27,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Needs(Capability.PROC)
 class AgentThreadsTests {
 
-    /** With the 13 threads of the JVM, these are 25. */
-    private static final int MAX_THREADS = 12;
+    /** Four of them are borrowed by pools, whose periodic tasks may coincide. The JVM has 13 more. */
+    private static final int MAX_THREADS = 13;
 
     /** Names of the threads of the agent and its libraries. */
     private static final Pattern OWN = Pattern.compile("corrosion|boundedElastic|parallel|keep-alive|pool-|Thread-");
