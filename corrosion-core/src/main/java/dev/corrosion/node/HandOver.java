@@ -283,9 +283,8 @@ final class HandOver {
                 current = this;
                 held = context.ledger().snapshot();
                 safe |= !isWriting() && context.committedVersions().isEmpty();
-                if ((context.database().isDamaged() || sync.isHealing()) && !disposable) {
-                    result.complete(Optional.of(new Unconfirmed(Failure.DAMAGED, 0)));
-                } else if (context.database().isDamaged() || (safe && !stays())) {
+                // A damaged node passes its writes on when it heals.
+                if (context.database().isDamaged() || (safe && !stays())) {
                     result.complete(Optional.empty());
                 }
                 tick();
@@ -299,7 +298,14 @@ final class HandOver {
                             limit.toSeconds());
                 }
             });
-            return result;
+            return result.thenApply(failure -> failure.or(this::damage));
+        }
+
+        /** A healing node hands over what it has copied, but its damaged files may have more. */
+        private Optional<Unconfirmed> damage() {
+            return (context.database().isDamaged() || sync.isHealing()) && !disposable
+                    ? Optional.of(new Unconfirmed(Failure.DAMAGED, 0))
+                    : Optional.empty();
         }
 
         private void tick() {

@@ -91,6 +91,7 @@ final class NodeStart {
             return damaged;
         }
         List<MemberRecord> met = damaged.parts().membership().members();
+        damaged.handOver().limit(Duration.ZERO); // the healing takes over its writes
         damaged.leaveCluster();
         check.closeUnchanged(damaged::releaseExceptSeeds);
         check.replace(met);

@@ -4,6 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.corrosion.ActorId;
+import dev.corrosion.protocol.Wire;
+import dev.corrosion.protocol.sync.HandOverRequest;
+import dev.corrosion.simulation.simulator.Delivery;
+import dev.corrosion.simulation.simulator.Invariant;
 import dev.corrosion.simulation.simulator.Machine;
 import dev.corrosion.simulation.simulator.NodeRun;
 import dev.corrosion.simulation.simulator.Operator;
@@ -195,6 +199,33 @@ class DamagedDiskTest extends DamageFixture {
                 .anyMatch(reason -> reason.contains("is fetching"))
                 .anyMatch(reason -> reason.contains("is carrying over"))
                 .allMatch(reason -> reason.contains("was damaged") && !reason.contains("restore"));
+    }
+
+    /** Other nodes may have handed over to it. */
+    @Test
+    void healingNodeStillHandsOverWhatItHas() throws SQLException {
+        fillBoth();
+        cluster.stop(a);
+        DiskDamage.zeroLeaf(a.file(), "t");
+        a.start();
+        new Operator(world).start();
+        assertThat(world.runUntil(
+                        () -> a.running() != null && state().reason().contains("is carrying over"),
+                        Duration.ofMinutes(1)))
+                .isTrue();
+        NodeRun healing = a.process();
+        AtomicBoolean asked = new AtomicBoolean();
+        world.watch(new Invariant() {
+            @Override
+            public void delivered(Delivery delivery) {
+                asked.compareAndSet(false, Wire.decode(delivery.payload()) instanceof HandOverRequest);
+            }
+        });
+
+        a.leave();
+        world.runUntil(healing::isDead, Duration.ofMinutes(1));
+
+        assertThat(asked).isTrue();
     }
 
     @Test
