@@ -370,7 +370,7 @@ class DeliveryStateTest {
         Map<String, Long> states = new HashMap<>(marks);
         states.put("changed", 12L);
         states.remove("deleted");
-        send(new DeliveryEvent.Compared(earlier, states, null, false, false));
+        send(new DeliveryEvent.Compared(earlier, states, null, false, false, Set.of()));
         Map<String, SubscriptionEvent.@Nullable Type> seen = new HashMap<>();
         while (calls.size() > seen.size()) {
             Work call = calls.get(calls.size() - 1);
@@ -395,7 +395,7 @@ class DeliveryStateTest {
     @Test
     void replacesMarksThatWereMadeForAnotherQuery() {
         start(Map.of("a", earlier("a")), Map.of("a", 1L), List.of());
-        send(new DeliveryEvent.Compared(QUERY + 1, Map.of("a", earlier("a")), null, false, false));
+        send(new DeliveryEvent.Compared(QUERY + 1, Map.of("a", earlier("a")), null, false, false, Set.of()));
         passes(Duration.ofSeconds(1));
 
         assertThat(lastWrite().marks()).isEqualTo(Map.of("a", stateOf("a", 1)));
@@ -406,7 +406,7 @@ class DeliveryStateTest {
     void deliversWhatChangesWhileItComparesWithAnotherQuery() {
         start(Map.of("a", earlier("a")), Map.of("a", 1L), List.of());
         put("a", 2);
-        send(new DeliveryEvent.Compared(QUERY + 1, Map.of("a", earlier("a")), null, false, false));
+        send(new DeliveryEvent.Compared(QUERY + 1, Map.of("a", earlier("a")), null, false, false, Set.of()));
 
         assertThat(calls).extracting(Work::type).containsExactly(SubscriptionEvent.Type.UPDATE);
     }
@@ -414,7 +414,7 @@ class DeliveryStateTest {
     @Test
     void insertsARowThatOnlyAnotherQueryHadUntilNow() {
         start(Map.of("a", earlier("a")), Map.of(), List.of());
-        send(new DeliveryEvent.Compared(QUERY + 1, Map.of("a", earlier("a")), null, false, false));
+        send(new DeliveryEvent.Compared(QUERY + 1, Map.of("a", earlier("a")), null, false, false, Set.of()));
         passes(Duration.ofSeconds(20));
         assertThat(calls).isEmpty();
         put("a", 2);
@@ -425,7 +425,7 @@ class DeliveryStateTest {
     @Test
     void forgetsRowsThatAreGoneIfTheOtherQueryCannotBeExecuted() {
         start(Map.of("a", earlier("a"), "b", earlier("b")), Map.of("b", 1L), List.of());
-        send(new DeliveryEvent.Compared(QUERY + 1, null, null, false, false));
+        send(new DeliveryEvent.Compared(QUERY + 1, null, null, false, false, Set.of()));
         passes(Duration.ofSeconds(1));
 
         assertThat(calls).isEmpty();

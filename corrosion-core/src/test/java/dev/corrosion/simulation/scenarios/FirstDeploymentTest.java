@@ -138,6 +138,28 @@ class FirstDeploymentTest {
     }
 
     @Test
+    void skippedRowIsDeliveredIfItEntersTheEarlierQueryWhileAllAreDown() {
+        Statement earlier = above(1000);
+        app.write("UPDATE account SET balance = 0 WHERE id = 1050");
+        app.query = earlier;
+        app.await(app.start(0, "shop").begun());
+        app.machine(1).schema = SharedWork.SCHEMA.replace("note BLOB", "note BLOB, mailed INTEGER");
+        app.query = Statement.of("SELECT id, owner FROM account WHERE mailed IS NULL AND id > 990");
+        app.await(app.start(1, "shop").begun());
+        app.run(8);
+        app.stop(1);
+        app.run(12);
+
+        app.stop(0);
+        app.write("UPDATE account SET balance = NULL WHERE id = 1050");
+        app.query = earlier;
+        app.start(0, "shop");
+        app.run(12);
+
+        assertThat(app.calls).containsExactly("shop INSERT 1050 ann");
+    }
+
+    @Test
     void skippedRowsOutlastARollbackToAnotherKey() {
         app.columns = List.of("id", "number");
         app.query = Statement.of("SELECT id, -id AS number FROM account WHERE id > 1000");

@@ -98,6 +98,9 @@ final class BacklogRow {
         if (compared.isSide() && present == null && (row == null || state != RowState.NONE)) {
             return RowState.LEFT_OUT;
         }
+        if (compared.absent().contains(key)) {
+            return RowState.LEFT_OUT;
+        }
         if (isChanged) {
             return RowState.CHANGED;
         }

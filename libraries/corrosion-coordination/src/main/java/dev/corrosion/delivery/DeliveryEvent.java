@@ -62,13 +62,15 @@ sealed interface DeliveryEvent {
      * @param keys present keys of these rows; null if the rows have the same key as before
      * @param isSide whether the query belongs to other {@link Sides}, whose instances may return, rather than to an earlier release
      * @param isLater whether the query belongs to a later release, which is being deployed or may be deployed again
+     * @param absent keys of the {@link AbsentRows} of a later query that cannot be executed
      */
     record Compared(
             int query,
             @Nullable Map<String, Long> states,
             @Nullable Map<String, String> keys,
             boolean isSide,
-            boolean isLater)
+            boolean isLater,
+            Set<String> absent)
             implements DeliveryEvent {}
 
     /**

@@ -249,7 +249,7 @@ public final class DeliveryTables {
         return statements;
     }
 
-    private Statement unmark(String key) {
+    Statement unmark(String key) {
         return Statement.of("DELETE FROM corrosion_deliveries WHERE listener = ? AND row_key = ?", listener, key);
     }
 

@@ -424,8 +424,41 @@ public final class SharedDelivery {
                     if (failure != null) {
                         log.notCompared(failure);
                     }
-                    handle(compared == null ? new DeliveryEvent.Compared(other, null, null, false, isLater) : compared);
+                    if (compared == null && isLater) {
+                        compareWithAbsentRows(other);
+                    } else {
+                        handle(
+                                compared == null
+                                        ? new DeliveryEvent.Compared(other, null, null, false, false, Set.of())
+                                        : compared);
+                    }
                 }));
+    }
+
+    /** Reading is repeated until it succeeds, since a row that is taken for handled is not delivered. */
+    private void compareWithAbsentRows(int later) {
+        if (isClosed) {
+            return;
+        }
+        AbsentRows rows = new AbsentRows(node, options, tables, later);
+        rows.read()
+                .whenComplete((absent, failure) -> node.execute(() -> {
+                    if (absent == null) {
+                        node.schedule(COMPARISON_PAUSE, () -> compareWithAbsentRows(later));
+                        return;
+                    }
+                    record(rows, absent);
+                    handle(new DeliveryEvent.Compared(later, null, null, false, true, absent));
+                }));
+    }
+
+    private void record(AbsentRows rows, Set<String> recorded) {
+        if (!isClosed) {
+            rows.update(recorded).exceptionally(failure -> {
+                node.execute(() -> node.schedule(options.lastRetry(), () -> record(rows, recorded)));
+                return null;
+            });
+        }
     }
 
     private CompletionStage<DeliveryEvent.Compared> compared(int other, Row stored, boolean isLater) {
@@ -445,7 +478,8 @@ public final class SharedDelivery {
                     states,
                     key.equals(options.key()) ? null : keys,
                     options.hasSides() && stored.getBoolean("is_side"),
-                    isLater);
+                    isLater,
+                    Set.of());
         });
     }
 
