@@ -97,13 +97,15 @@ class HandOverTests {
         }
     }
 
+    /** Also waits for the first copy, without which a node refuses SQL once its peer has gone. */
     private static void awaitPeers(ApplicationContext context) {
         Stream<Corrosion> named = context.getBeanProvider(CorrosionDatabases.class).stream()
                 .flatMap(databases -> databases.named().values().stream());
         Stream.concat(named, Stream.of(context.getBean("corrosion", Corrosion.class)))
-                .forEach(node -> await().until(() -> node.status().members().stream()
-                        .anyMatch(member ->
-                                !member.id().equals(node.actorId()) && member.state() == Member.State.ALIVE)));
+                .forEach(node -> await().until(() -> node.unavailable().isEmpty()
+                        && node.status().members().stream()
+                                .anyMatch(member ->
+                                        !member.id().equals(node.actorId()) && member.state() == Member.State.ALIVE)));
     }
 
     @ParameterizedTest
