@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param table name of the replicated table
  * @param pk packed primary key ({@link PackedKey})
- * @param cid name of the column, or {@link #SENTINEL}
+ * @param cid wire name of the column, or {@link #SENTINEL}
  * @param val value: null, Long, Double, String or byte[]; null for the sentinel
  * @param colVersion number of writes to the cell; for the sentinel, the causal length it set
  * @param dbVersion version of the actor to which the change belongs

@@ -1,5 +1,6 @@
 package dev.corrosion.crdt;
 
+import dev.corrosion.sql.WireNames;
 import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -18,6 +19,7 @@ import java.util.Set;
  * @param untyped columns in which equal numbers may have different types
  * @param required columns that are NOT NULL without a default, so that a row cannot be created without them
  * @param keyIsRowid whether the key can also be set under the name {@code rowid}
+ * @param names the wire names of renamed columns; all other components have local names
  */
 public record ReplicatedTable(
         long id,
@@ -29,7 +31,8 @@ public record ReplicatedTable(
         Set<String> untyped,
         List<String> required,
         boolean keyIsRowid,
-        TableOptions options) {
+        TableOptions options,
+        WireNames names) {
 
     public ReplicatedTable {
         key = List.copyOf(key);
@@ -44,6 +47,16 @@ public record ReplicatedTable(
     @Override
     public int hashCode() {
         return name.hashCode();
+    }
+
+    /** Returns the wire names of the {@link #columns}, in the same order. */
+    public List<String> wireColumns() {
+        return names.wire(columns);
+    }
+
+    /** Returns the wire name of one of the {@link #columns}. */
+    public String wireColumn(int index) {
+        return names.wire(columns.get(index));
     }
 
     /** Returns the largest column number plus one. */

@@ -4,6 +4,7 @@ import dev.corrosion.CorrosionException;
 import dev.corrosion.sql.Affinity;
 import dev.corrosion.sql.PlainSql;
 import dev.corrosion.sql.TableColumn;
+import dev.corrosion.sql.WireNames;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -72,7 +73,8 @@ public final class TableReader {
             throw new CorrosionException(
                     "the table " + table + " cannot be replicated: there is no such table, or it has no primary key");
         }
-        List<Integer> ids = numbers(connection, id, columns);
+        WireNames names = WireNames.read(connection, id);
+        List<Integer> ids = numbers(connection, id, names.wire(columns));
         return new ReplicatedTable(
                 id,
                 table,
@@ -83,7 +85,8 @@ public final class TableReader {
                 untyped,
                 required,
                 rowid && key.size() == 1,
-                options.getOrDefault(table, TableOptions.NONE));
+                options.getOrDefault(table, TableOptions.NONE),
+                names);
     }
 
     /** Returns the affinities of the key columns, in order. */
@@ -107,7 +110,7 @@ public final class TableReader {
                 .toList();
     }
 
-    /** Returns the numbers that the columns of a table have been given, by name. */
+    /** Returns the numbers that the columns of a table have been given, by wire name. */
     public static Map<String, Integer> knownNumbers(Connection connection, long table) throws SQLException {
         Map<String, Integer> known = new HashMap<>();
         String select = "SELECT name, id FROM __corrosion_column WHERE tbl = ? AND name IS NOT NULL";

@@ -7,6 +7,7 @@ import dev.corrosion.crdt.ForeignKey;
 import dev.corrosion.crdt.TableOptions;
 import dev.corrosion.internal.ReservedTables;
 import dev.corrosion.sql.SqlNames;
+import dev.corrosion.sql.WireNames;
 import dev.corrosion.store.sqlite.SqlErrors;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -31,7 +32,8 @@ record DeclaredSchema(List<Table> tables, List<Other> others, List<InexactCheck>
             TableColumns columns,
             TableBody body,
             TableOptions options,
-            List<ForeignKey> foreignKeys) {}
+            List<ForeignKey> foreignKeys,
+            WireNames names) {}
 
     /**
      * Declared index, view or trigger.

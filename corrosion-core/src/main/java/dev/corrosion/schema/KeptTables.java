@@ -10,6 +10,7 @@ import dev.corrosion.schema.PresentSchema.Item;
 import dev.corrosion.sql.InsertStatement;
 import dev.corrosion.sql.PlainSql;
 import dev.corrosion.sql.SqlNames;
+import dev.corrosion.sql.WireNames;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -148,7 +149,7 @@ public final class KeptTables {
             }
             replication.refresh(connection, name);
         } else {
-            TableReplacement.run(connection, replication, there, name, sql, shape);
+            TableReplacement.run(connection, replication, there, name, sql, shape, WireNames.NONE);
         }
     }
 
@@ -163,9 +164,14 @@ public final class KeptTables {
                 && replicated.size() < MAX_TABLES;
     }
 
-    /** A table of an earlier schema stays as it is, with its indexes, until somebody declares it differently. */
+    /**
+     * A table of an earlier schema stays as it is, with its indexes, until somebody declares it differently. One with a
+     * renamed column does not, so that queries find the same names as on a node that has never declared it.
+     */
     private boolean staysOwn(Item table, List<TableDeclaration> declarations) throws SQLException {
-        if (table.isKept() || !memory.hasTable(table.name())) {
+        if (table.isKept()
+                || !memory.hasTable(table.name())
+                || !replication.names(table.name()).isEmpty()) {
             return false;
         }
         TableShape shape = TableShapes.of(connection, table).orElse(null);

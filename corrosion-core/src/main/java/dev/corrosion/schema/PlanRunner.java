@@ -10,6 +10,7 @@ import dev.corrosion.SchemaPlan.DropColumn;
 import dev.corrosion.SchemaPlan.DropTable;
 import dev.corrosion.SchemaPlan.Kind;
 import dev.corrosion.SchemaPlan.RebuildTable;
+import dev.corrosion.SchemaPlan.RenameColumn;
 import dev.corrosion.SchemaPlan.Step;
 import dev.corrosion.crdt.PackedKey;
 import dev.corrosion.crdt.ReplicatedTable;
@@ -19,6 +20,7 @@ import dev.corrosion.internal.NodeLog;
 import dev.corrosion.sql.PlainSql;
 import dev.corrosion.sql.SqlValues;
 import dev.corrosion.sql.TableColumn;
+import dev.corrosion.sql.WireNames;
 import dev.corrosion.store.sqlite.SqlErrors;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -29,6 +31,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.sqlite.SQLiteErrorCode;
@@ -149,7 +152,7 @@ final class PlanRunner {
             }
             TableReplacement.remove(connection, replication, table.name());
             PlainSql.execute(connection, sql);
-            replication.adopt(connection, table.name());
+            replication.adopt(connection, table.name(), table.names());
             replaced.add(table.name());
         }
         PlainSql.execute(connection, "RELEASE __corrosion_step");
@@ -161,15 +164,20 @@ final class PlanRunner {
             rebuild(rebuild, planned.keeping(), declared.table(rebuild.table()).orElse(null));
         } else if (step instanceof CreateTable create) {
             PlainSql.execute(connection, step.sql());
-            replication.adopt(connection, create.table());
+            replication.adopt(connection, create.table(), names(declared, create.table()));
         } else if (step instanceof AdoptTable adopt) {
-            replication.adopt(connection, adopt.table());
+            replication.adopt(connection, adopt.table(), names(declared, adopt.table()));
+        } else if (step instanceof RenameColumn rename) {
+            rename(rename);
         } else if (step instanceof AddColumn add) {
             PlainSql.execute(connection, step.sql());
-            refresh(add.table());
+            refresh(
+                    add.table(),
+                    present -> present.with(
+                            add.column(), names(declared, add.table()).wire(add.column())));
         } else if (step instanceof DropColumn drop) {
             PlainSql.execute(connection, step.sql());
-            refresh(drop.table());
+            refresh(drop.table(), present -> present);
         } else if (step instanceof DropTable drop) {
             replication.drop(connection, drop.table());
             PlainSql.execute(connection, step.sql());
@@ -183,10 +191,25 @@ final class PlanRunner {
         }
     }
 
+    private static WireNames names(DeclaredSchema declared, String table) {
+        return declared.table(table).orElseThrow().names();
+    }
+
+    private void rename(RenameColumn step) throws SQLException {
+        try {
+            PlainSql.execute(connection, step.sql());
+        } finally {
+            PlainSql.execute(connection, "PRAGMA writable_schema = OFF");
+        }
+        if (replication.isReplicated(step.table())) {
+            replication.rename(connection, step.table(), step.from(), step.to());
+        }
+    }
+
     /** A table that is yet to be adopted needs no refresh. */
-    private void refresh(String table) throws SQLException {
+    private void refresh(String table, UnaryOperator<WireNames> names) throws SQLException {
         if (ReplicatedTable.find(replication.tables(), table).isPresent()) {
-            replication.refresh(connection, table);
+            replication.refresh(connection, table, names.apply(replication.names(table)));
         }
     }
 
@@ -201,7 +224,8 @@ final class PlanRunner {
                     PresentSchema.read(connection).table(step.table()).orElseThrow(),
                     table.name(),
                     table.sql(),
-                    TableShapes.of(table).orElse(null));
+                    TableShapes.of(table).orElse(null),
+                    table.names());
         } else {
             if (keeping == PlannedStep.Keeping.COLUMNS) {
                 replication
@@ -210,14 +234,14 @@ final class PlanRunner {
                                 table.name(),
                                 table.columns().columns().stream()
                                         .filter(column -> !column.generated())
-                                        .map(TableColumn::name)
+                                        .map(column -> table.names().wire(column.name()))
                                         .toList());
             }
-            rebuild(step);
+            rebuild(step, table.names());
         }
     }
 
-    private void rebuild(RebuildTable rebuild) throws SQLException {
+    private void rebuild(RebuildTable rebuild, WireNames names) throws SQLException {
         boolean needsWritten = rebuild.sql().stream().anyMatch(sql -> sql.contains(TableRebuild.WRITTEN));
         if (needsWritten) {
             noteWrittenCells(rebuild.table());
@@ -230,7 +254,7 @@ final class PlanRunner {
         if (needsWritten) {
             PlainSql.execute(connection, "DROP TABLE " + TableRebuild.WRITTEN);
         }
-        refresh(rebuild.table());
+        refresh(rebuild.table(), present -> names);
     }
 
     private void noteWrittenCells(String table) throws SQLException {

@@ -46,6 +46,11 @@ public final class ProposedSchema {
                 .toList();
     }
 
+    /** Returns the name that this schema gives to a column of a declaration, for messages. */
+    public String localName(String table, String wireName) {
+        return declared.table(table).map(one -> one.names().local(wireName)).orElse(wireName);
+    }
+
     /** Returns the declarations without those of libraries, whose tables all applications share on purpose. */
     public List<TableDeclaration> ofApplication() {
         return declarations.stream().filter(ProposedSchema::isOfApplication).toList();
@@ -113,9 +118,9 @@ public final class ProposedSchema {
     /** A shape cannot tell this, since it leaves out a default that is not constant. */
     List<String> requiredColumns(String table) {
         return declared.table(table).stream()
-                .flatMap(one -> one.columns().columns().stream())
-                .filter(TableColumn::isRequired)
-                .map(TableColumn::name)
+                .flatMap(one -> one.columns().columns().stream()
+                        .filter(TableColumn::isRequired)
+                        .map(column -> one.names().wire(column.name())))
                 .toList();
     }
 }

@@ -12,6 +12,7 @@ import dev.corrosion.SchemaPlan.DropObject;
 import dev.corrosion.SchemaPlan.DropTable;
 import dev.corrosion.SchemaPlan.Kind;
 import dev.corrosion.SchemaPlan.RebuildTable;
+import dev.corrosion.SchemaPlan.RenameColumn;
 import dev.corrosion.SchemaPlan.Step;
 import dev.corrosion.internal.ReservedTables;
 import dev.corrosion.protocol.TableShape;
@@ -25,10 +26,12 @@ import dev.corrosion.sql.SqlNames;
 import dev.corrosion.sql.SqlToken;
 import dev.corrosion.sql.SqlTokenizer;
 import dev.corrosion.sql.TableColumn;
+import dev.corrosion.sql.WireNames;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -38,14 +41,14 @@ import java.util.Set;
 /**
  * Computes the steps from the current to the declared schema. Read-only.
  *
- * <p>Indexes, views and triggers that are dropped or replaced come first, so that they do not block changes of tables;
- * new ones come last.
+ * <p>Columns are renamed first. Indexes, views and triggers that are dropped or replaced follow, so that they do not block
+ * changes of tables; new ones come last.
  */
 final class SchemaPlanner {
 
     private final Connection connection;
     private final DeclaredSchema declared;
-    private final PresentSchema present;
+
     private final SchemaMemory memory;
     private final SchemaFaults faults;
     private final Set<String> replicated;
@@ -53,6 +56,12 @@ final class SchemaPlanner {
     private final boolean discards;
 
     private final boolean clustered;
+
+    /** The schema after the steps that rename columns. */
+    private PresentSchema present;
+
+    /** The columns of the tables that these steps change, by declared name. */
+    private final Map<String, TableColumns> renamed = new HashMap<>();
 
     /** Indexes, views and triggers dropped by a step of the plan. */
     private final Set<Item> dropped = new LinkedHashSet<>();
@@ -85,6 +94,7 @@ final class SchemaPlanner {
      * @param mayHide whether rows that do not fit a replicated table are hidden; otherwise they are a fault
      */
     List<PlannedStep> plan(boolean mayHide) throws SQLException {
+        renameColumns();
         dropOthers();
         for (Table table : declared.tables()) {
             plan(table, mayHide);
@@ -100,6 +110,39 @@ final class SchemaPlanner {
 
     private void add(Step step, SchemaStatement statement) {
         steps.add(new PlannedStep(step, statement, null, Keeping.NOTHING));
+    }
+
+    private void renameColumns() throws SQLException {
+        List<RenameColumn> renames = new ArrayList<>();
+        for (Table table : declared.tables()) {
+            Item there = present.table(table.name()).orElse(null);
+            if (there == null || isOfOthers(there) || !there.name().equals(table.name())) {
+                continue;
+            }
+            WireNames stored = names(there);
+            if (!stored.isEmpty() || !table.names().isEmpty()) {
+                ColumnRenames columns = new ColumnRenames(connection, table, stored, replicated.contains(table.name()));
+                if (!clustered && replicated.contains(table.name())) {
+                    columns.refuseMistakes(discards, faults);
+                }
+                for (RenameColumn step : columns.steps()) {
+                    renames.add(step);
+                    add(step, table.statement());
+                }
+            }
+        }
+        if (!renames.isEmpty()) {
+            try (Connection scratch = Scratch.open()) {
+                present = ColumnRenames.rehearse(scratch, present, renames);
+                for (RenameColumn step : renames) {
+                    renamed.put(step.table(), TableColumns.read(scratch, step.table()));
+                }
+            }
+        }
+    }
+
+    private WireNames names(Item table) throws SQLException {
+        return replicated.contains(table.name()) ? WireNames.read(connection, table.name()) : WireNames.NONE;
     }
 
     /** Drops triggers before their views and tables, which would drop them implicitly. */
@@ -137,7 +180,7 @@ final class SchemaPlanner {
             return;
         }
         if (isOfOthers(there)) {
-            if (!there.sql().equals(table.sql())) {
+            if (!there.sql().equals(table.sql()) || !names(there).equals(table.names())) {
                 replace(there, "it was kept for others and is declared now", List.of(table.sql()), table.statement());
             }
             return;
@@ -182,7 +225,9 @@ final class SchemaPlanner {
     }
 
     private void alter(Table table, Item there, boolean mayHide) throws SQLException {
-        TableColumns columns = TableColumns.read(connection, table.name());
+        TableColumns columns = renamed.containsKey(table.name())
+                ? renamed.get(table.name())
+                : TableColumns.read(connection, table.name());
         int before = faults.count();
         TableDifference difference =
                 TableDifference.of(table, columns, TableBody.of(SqlTokenizer.tokenizeStored(there.sql())), faults);
@@ -253,7 +298,8 @@ final class SchemaPlanner {
         for (TableColumn column : required) {
             if (!replicated.contains(table.name())
                     || !exists("SELECT 1 FROM " + PresentSchema.INTERNAL + "_parked WHERE tbl = "
-                            + SqlNames.literal(table.name()) + " AND cid = " + SqlNames.literal(column.name()))) {
+                            + SqlNames.literal(table.name()) + " AND cid = "
+                            + SqlNames.literal(table.names().wire(column.name())))) {
                 faults.add(
                         table.statement(),
                         table.body().column(column.name()).orElseThrow().first(),

@@ -252,7 +252,15 @@ final class SchemaReader {
             TableColumns columns = TableColumns.read(scratch, name);
             TableOptions options = TableAnnotations.options(statement, columns, faults);
             List<ForeignKey> keys = ForeignKey.read(scratch, name, statement.tokens());
-            tables.add(new Table(name, sql, statement, columns, TableBody.of(statement.tokens()), options, keys));
+            tables.add(new Table(
+                    name,
+                    sql,
+                    statement,
+                    columns,
+                    TableBody.of(statement.tokens()),
+                    options,
+                    keys,
+                    RenamedColumns.read(statement, columns, faults)));
             if (options.expiry() != null) {
                 String index = EXPIRY_INDEX + name;
                 String create = "CREATE INDEX " + SqlNames.quote(index) + " ON " + SqlNames.quote(name) + " ("

@@ -59,6 +59,15 @@ final class Scratch {
         }
     }
 
+    /** Executes a statement if it is possible. */
+    static void attempt(Connection scratch, String sql) {
+        try {
+            PlainSql.execute(scratch, sql);
+        } catch (SQLException e) {
+            log.debug("The object is left out of a trial: {}", SqlErrors.reason(e));
+        }
+    }
+
     static Connection open() throws SQLException {
         return NativeLibrary.connect(new SQLiteConfig(), ":memory:");
     }

@@ -21,7 +21,7 @@ import java.util.stream.Collectors;
 public final class StoredSchema {
 
     /** A table precedes its indexes, and a view its triggers. */
-    private static final List<String> ORDER = List.of(PresentSchema.TABLE, "index", "view", "trigger");
+    static final List<String> ORDER = List.of(PresentSchema.TABLE, "index", "view", "trigger");
 
     private StoredSchema() {}
 

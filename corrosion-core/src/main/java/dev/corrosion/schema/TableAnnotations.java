@@ -23,7 +23,7 @@ final class TableAnnotations {
 
     /** Tolerates slips in the prefix before the name of an option, which would otherwise be ignored without a word. */
     private static final Pattern ANNOTATION = Pattern.compile("(?im)^-*[\\h*]*(?:@corrosion\\b:?"
-            + "|(?:@?\\h*cor+os+ion:?\\h+|@)(?=expires-at|latest-write-wins))(.*)$");
+            + "|(?:@?\\h*cor+os+ion:?\\h+|@)(?=expires-at|latest-write-wins|renamed-from))(.*)$");
 
     private static final Pattern EXPIRES_AT = Pattern.compile("(?i)expires-at +(.+)");
     private static final String LATEST_WRITE_WINS = "latest-write-wins";
@@ -39,6 +39,9 @@ final class TableAnnotations {
     static TableOptions options(SchemaStatement table, TableColumns columns, SchemaFaults faults) {
         TableOptions options = TableOptions.NONE;
         for (SqlToken annotation : inside(table)) {
+            if (RenamedColumns.isComment(annotation)) {
+                continue;
+            }
             Matcher expiry = EXPIRES_AT.matcher(annotation.text());
             if (annotation.text().equalsIgnoreCase(LATEST_WRITE_WINS)) {
                 options = new TableOptions(true, options.expiresAt());
@@ -87,7 +90,7 @@ final class TableAnnotations {
         }
     }
 
-    private static List<SqlToken> inside(SchemaStatement statement) {
+    static List<SqlToken> inside(SchemaStatement statement) {
         List<SqlToken> tokens = statement.tokens();
         return between(
                 statement.source().sql(),

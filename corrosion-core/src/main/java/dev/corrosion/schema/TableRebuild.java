@@ -83,12 +83,12 @@ final class TableRebuild {
                         + quote(key.get(i).name()))
                 .collect(Collectors.joining());
         return "iif(EXISTS (SELECT 1 FROM " + WRITTEN + " w WHERE w.cid = "
-                + SqlNames.literal(column.name()) + isKey + "), " + quote(column.name()) + ", "
+                + SqlNames.literal(table.names().wire(column.name())) + isKey + "), " + quote(column.name()) + ", "
                 + defaultLiteral(table, column) + ")";
     }
 
     /**
-     * Creates {@link #WRITTEN} with column names and keys. The keys have the original types, because otherwise SQLite
+     * Creates {@link #WRITTEN} with wire names and keys. The keys have the original types, because otherwise SQLite
      * would not use the index.
      */
     static String createWritten(List<TableColumn> key) {

@@ -6,6 +6,7 @@ import dev.corrosion.crdt.Sql;
 import dev.corrosion.crdt.replica.SchemaChanges;
 import dev.corrosion.protocol.TableShape;
 import dev.corrosion.sql.PlainSql;
+import dev.corrosion.sql.WireNames;
 import dev.corrosion.store.sqlite.SqlErrors;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -20,25 +21,29 @@ final class TableReplacement {
 
     private TableReplacement() {}
 
-    /** @param shape of the table that {@code sql} creates; null if it has none */
+    /**
+     * @param shape of the table that {@code sql} creates; null if it has none
+     * @param names its wire names
+     */
     static void run(
             Connection connection,
             SchemaChanges replication,
             PresentSchema.Item old,
             String name,
             String sql,
-            @Nullable TableShape shape)
+            @Nullable TableShape shape,
+            WireNames names)
             throws SQLException {
         TableShape before = TableShapes.of(connection, old).orElse(null);
         if (before != null
                 && shape != null
                 && keepsValues(before, shape)
-                && copy(connection, replication, before, shape, sql)) {
-            replication.refresh(connection, name);
+                && copy(connection, replication, before, shape, sql, names)) {
+            replication.refresh(connection, name, names);
         } else {
             remove(connection, replication, old.name());
             PlainSql.execute(connection, sql);
-            replication.adopt(connection, name);
+            replication.adopt(connection, name, names);
         }
     }
 
@@ -59,19 +64,24 @@ final class TableReplacement {
 
     /** Returns false, with nothing changed, if the new table refuses a row. */
     private static boolean copy(
-            Connection connection, SchemaChanges replication, TableShape before, TableShape after, String sql)
+            Connection connection,
+            SchemaChanges replication,
+            TableShape before,
+            TableShape after,
+            String sql,
+            WireNames names)
             throws SQLException {
         List<String> common = before.columns().stream()
                 .map(TableShape.Column::name)
                 .filter(column -> after.column(column).isPresent())
                 .toList();
-        String names = Sql.names(common);
+        String from = Sql.names(replication.names(before.name()).local(common));
         PlainSql.execute(connection, TableRebuild.create(sql));
         try {
             PlainSql.execute(
                     connection,
-                    "INSERT OR ABORT INTO " + TableRebuild.NEW + " (" + names + ") SELECT " + names + " FROM "
-                            + quote(before.name()));
+                    "INSERT OR ABORT INTO " + TableRebuild.NEW + " (" + Sql.names(names.local(common)) + ") SELECT "
+                            + from + " FROM " + quote(before.name()));
         } catch (SQLException e) {
             if (!SqlErrors.isCausedByRow(e)) {
                 throw e;

@@ -11,6 +11,7 @@ import dev.corrosion.sql.SqlNames;
 import dev.corrosion.sql.SqlToken;
 import dev.corrosion.sql.SqlTokenizer;
 import dev.corrosion.sql.TableColumn;
+import dev.corrosion.sql.WireNames;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -21,9 +22,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Converts between tables and their {@link TableShape}s. */
+/** Converts between tables and their {@link TableShape}s, in which columns have their wire names. */
 final class TableShapes {
 
     private static final NodeLog log = new NodeLog(TableShapes.class);
@@ -31,24 +33,30 @@ final class TableShapes {
     private TableShapes() {}
 
     static Optional<TableShape> of(Connection connection, PresentSchema.Item table) throws SQLException {
-        return of(table.name(), table.sql(), TableColumns.read(connection, table.name()));
+        return of(
+                table.name(),
+                table.sql(),
+                TableColumns.read(connection, table.name()),
+                WireNames.read(connection, table.name()));
     }
 
     static Optional<TableShape> of(DeclaredSchema.Table table) {
-        return of(table.name(), table.sql(), table.columns());
+        return of(table.name(), table.sql(), table.columns(), table.names());
     }
 
     /** Returns nothing for a table beyond the bounds of a shape; other nodes park its changes. */
-    private static Optional<TableShape> of(String name, String sql, TableColumns columns) {
+    private static Optional<TableShape> of(String name, String sql, TableColumns columns, WireNames names) {
         List<SqlToken> tokens = SqlTokenizer.tokenizeStored(sql);
         TableBody body = TableBody.of(tokens);
-        List<List<SqlToken>> checks = ReplicationRules.checks(tokens);
+        List<List<SqlToken>> checks = ReplicationRules.checks(tokens).stream()
+                .map(check -> onTheWire(check, names))
+                .toList();
         try {
             return Optional.of(new TableShape(
                     name,
                     columns.columns().stream()
                             .filter(column -> !column.generated())
-                            .map(column -> column(column, body, checks))
+                            .map(column -> column(column, names.wire(column.name()), body, checks))
                             .toList(),
                     body.options().contains("rowid")));
         } catch (IllegalArgumentException e) {
@@ -57,7 +65,24 @@ final class TableShapes {
         }
     }
 
-    private static Column column(TableColumn column, TableBody body, List<List<SqlToken>> checks) {
+    /** Returns a CHECK as it was before its column was renamed. A function, table, type or collation may have the same name. */
+    static List<SqlToken> onTheWire(List<SqlToken> check, WireNames names) {
+        List<SqlToken> tokens = new ArrayList<>(check);
+        names.asMap().forEach((local, wire) -> {
+            for (int i = 1; i < check.size() - 1; i++) {
+                SqlToken token = check.get(i);
+                if (token.isName()
+                        && SqlNames.same(token.name(), local)
+                        && Stream.of("(", ".").noneMatch(check.get(i + 1)::is)
+                        && Stream.of("AS", "COLLATE").noneMatch(check.get(i - 1)::is)) {
+                    tokens.set(i, new SqlToken(SqlToken.Kind.QUOTED, quote(wire), token.start()));
+                }
+            }
+        });
+        return tokens;
+    }
+
+    private static Column column(TableColumn column, String wire, TableBody body, List<List<SqlToken>> checks) {
         boolean strict = body.options().contains("strict");
         String type = column.type().toUpperCase(Locale.ROOT);
         List<String> constraints = new ArrayList<>();
@@ -68,11 +93,11 @@ final class TableShapes {
             constraints.add("STRICT");
         }
         checks.stream()
-                .filter(check -> TableBody.mentions(check, column.name()))
+                .filter(check -> TableBody.mentions(check, wire))
                 .forEach(check -> constraints.add(SqlToken.normalize(check)));
         String described = String.join(" ", constraints);
         return new Column(
-                column.name(),
+                wire,
                 strict && type.equals("ANY") ? "" : type,
                 column.key(),
                 literal(column.defaultValue()),

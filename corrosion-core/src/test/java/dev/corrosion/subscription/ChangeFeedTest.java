@@ -8,6 +8,7 @@ import dev.corrosion.crdt.TableOptions;
 import dev.corrosion.crdt.TouchedRow;
 import dev.corrosion.query.rows.Cause;
 import dev.corrosion.query.rows.WrittenRow;
+import dev.corrosion.sql.WireNames;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -33,7 +34,8 @@ class ChangeFeedTest {
                 Set.of(),
                 List.of(),
                 false,
-                TableOptions.NONE);
+                TableOptions.NONE,
+                WireNames.NONE);
         return new TouchedRow(table, List.of(1L), TouchedRow.Kind.UPDATED, Set.of("A"), Map.of("A", value), ACTOR, 7);
     }
 

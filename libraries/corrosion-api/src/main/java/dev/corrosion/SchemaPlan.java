@@ -97,6 +97,18 @@ public record SchemaPlan(List<Step> steps) {
         }
     }
 
+    /** Gives a column another name. No row is copied, and the column keeps its first name on the wire. */
+    public record RenameColumn(String table, String from, String to, List<String> sql) implements Step {
+        public RenameColumn {
+            sql = List.copyOf(sql);
+        }
+
+        @Override
+        public String description() {
+            return "rename the column " + from + " of the table " + table + " to " + to;
+        }
+    }
+
     /** Drops a column that is no longer declared, with its values. */
     public record DropColumn(String table, String column, List<String> sql) implements Step {
 

@@ -6,6 +6,7 @@ import dev.corrosion.ledger.Fingerprint;
 import dev.corrosion.sql.PlainSql;
 import dev.corrosion.sql.SqlNames;
 import dev.corrosion.sql.SqlValues;
+import dev.corrosion.sql.WireNames;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
@@ -28,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ComparedTable {
 
-    /** Column outside the key, with its number in the clock and the hash of its declaration. */
+    /** Column outside the key, with its wire name, its number in the clock and the hash of its declaration. */
     private record Column(String name, int id, long declared, TableReader.Column definition) {}
 
     private final long id;
@@ -59,22 +60,24 @@ public final class ComparedTable {
                 .filter(column -> column.declared().key() > 0)
                 .sorted(Comparator.comparingInt(column -> column.declared().key()))
                 .toList();
+        WireNames wireNames = WireNames.read(connection, id);
         StringBuilder keyText = new StringBuilder();
-        key.forEach(column -> keyText.append(column.name())
+        key.forEach(column -> keyText.append(wireNames.wire(column.name()))
                 .append('\0')
                 .append(column.affinity())
                 .append('\0'));
         Map<String, Integer> ids = TableReader.knownNumbers(connection, id);
         List<Column> columns = new ArrayList<>();
         for (TableReader.Column column : declared) {
-            Integer number = ids.get(column.name());
+            String wire = wireNames.wire(column.name());
+            Integer number = ids.get(wire);
             if (column.declared().key() == 0 && number != null) {
-                String text = column.name()
+                String text = wire
                         + '\0'
                         + column.affinity()
                         + '\0'
                         + column.declared().defaultValue();
-                columns.add(new Column(column.name(), number, hash(text), column));
+                columns.add(new Column(wire, number, hash(text), column));
             }
         }
         columns.sort(Comparator.comparing(Column::name));
@@ -135,6 +138,12 @@ public final class ComparedTable {
         return key;
     }
 
+    /** Returns the names that the {@link #columns} have in SQL. */
+    List<String> localColumns() {
+        return columns.stream().map(column -> column.definition().name()).toList();
+    }
+
+    /** Returns the wire names of the compared columns. */
     public List<String> columns() {
         return columns.stream().map(Column::name).toList();
     }
@@ -163,7 +172,8 @@ public final class ComparedTable {
             }
             try (ResultSet row = select.executeQuery()) {
                 row.next();
-                return new Cell(column.name(), written == null ? null : written.stamp(), SqlValues.read(row, 1));
+                return new Cell(
+                        columns.get(index).name(), written == null ? null : written.stamp(), SqlValues.read(row, 1));
             }
         }
     }

@@ -138,7 +138,7 @@ public final class RowReader {
                 .mapToObj(i -> "r." + ClockTables.key(i) + " = t."
                         + SqlNames.quote(table.key().get(i)))
                 .collect(Collectors.joining(" AND "));
-        String values = table.columns().stream()
+        String values = table.localColumns().stream()
                 .map(column -> ", t." + SqlNames.quote(column))
                 .collect(Collectors.joining());
         String user = SqlNames.quote(table.name());

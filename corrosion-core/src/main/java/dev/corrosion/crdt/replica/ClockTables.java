@@ -72,7 +72,7 @@ public final class ClockTables {
         this.table = table;
         this.width = table.width();
         for (int i = 0; i < table.columns().size(); i++) {
-            ids.put(table.columns().get(i), table.columnIds().get(i));
+            ids.put(table.wireColumn(i), table.columnIds().get(i));
         }
         int parts = table.key().size();
         this.keys = IntStream.range(0, parts).mapToObj(ClockTables::key).collect(Collectors.joining(", "));
@@ -103,7 +103,7 @@ public final class ClockTables {
         return width;
     }
 
-    /** Returns the number of a column, or null if the table has no such column outside its key. */
+    /** Returns the number of the column with this wire name, or null if the table has no such column outside its key. */
     @Nullable Integer id(String column) {
         return ids.get(column);
     }

@@ -231,7 +231,7 @@ public final class DamagedRows implements AutoCloseable {
                     return null;
                 }
                 Map<String, Cell> cells = new LinkedHashMap<>();
-                for (String column : known.columns()) {
+                for (String column : known.wireColumns()) {
                     cells.put(column, new Cell(column, UNKNOWN, SqlValues.read(row, cells.size() + 1)));
                 }
                 return new StoredRow(1, null, List.of(), cells);

@@ -10,7 +10,7 @@ import java.util.List;
  * A row that is not visible because values of its insert may still be missing.
  *
  * @param cl its causal length
- * @param missing columns for which no value has arrived
+ * @param missing wire names of the columns for which no value has arrived
  */
 public record IncompleteRow(String table, RowKey key, long cl, List<String> missing) {
 
@@ -34,7 +34,7 @@ public record IncompleteRow(String table, RowKey key, long cl, List<String> miss
             return false;
         }
         for (String column : missing) {
-            int index = there.columns().indexOf(column);
+            int index = there.wireColumns().indexOf(column);
             if (index < 0 ? !consistent : row.cell(there.columnIds().get(index)) != null) {
                 return false;
             }

@@ -125,7 +125,7 @@ public final class IncompleteRows {
             return life(ParkedChanges.ofRow(statements, name, row.get(0).pk())) < life(row);
         }
         // Changes of all columns need no insert, unless other nodes have more columns.
-        return (!missing(table.columns(), row).isEmpty() || ParkedChanges.exist(statements, name))
+        return (!missing(table.clock().table().wireColumns(), row).isEmpty() || ParkedChanges.exist(statements, name))
                 && creates(table, row);
     }
 
@@ -218,7 +218,7 @@ public final class IncompleteRows {
     }
 
     private boolean mayMerge(UserTable table, List<Change> row) throws SQLException {
-        return missing(table.columns(), row).isEmpty() || !creates(table, row);
+        return missing(table.clock().table().wireColumns(), row).isEmpty() || !creates(table, row);
     }
 
     /** Returns whether the changes begin a life of their row here. A key that does not fit is left to the merge. */
@@ -329,7 +329,7 @@ public final class IncompleteRows {
                 List<Change> stored = ParkedChanges.ofRow(statements, table, key);
                 Set<String> missing = missing(
                         ReplicatedTable.find(tables, table)
-                                .map(ReplicatedTable::columns)
+                                .map(ReplicatedTable::wireColumns)
                                 .orElse(List.of()),
                         stored);
                 rows.add(new IncompleteRow(table, new RowKey(key), life(stored), List.copyOf(missing)));

@@ -54,6 +54,7 @@ final class InstalledTriggers {
         List<Trigger> recording = new ArrayList<>();
         for (ReplicatedTable table : tables) {
             add(guards, table, Triggers.guards(table, kept.contains(table.name())));
+            RenameGuards.of(table).forEach((name, sql) -> guards.add(new Trigger(name, RenameGuards.TABLE, sql)));
             if (HiddenRows.exist(connection, table.name())) {
                 add(guards, table, Triggers.ofHiddenRows(table));
             }
@@ -97,6 +98,7 @@ final class InstalledTriggers {
     /** Removes the triggers that record, which name columns, and which SQLite would parse again for each ALTER TABLE. */
     static void suspend(Connection connection) throws SQLException {
         keep(connection, "temp", List.of());
+        RenameGuards.drop(connection);
     }
 
     private static void add(List<Trigger> all, ReplicatedTable table, Map<String, String> byName) {

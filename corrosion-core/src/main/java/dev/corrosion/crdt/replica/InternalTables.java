@@ -13,10 +13,12 @@ import org.jspecify.annotations.Nullable;
  * Tables with the replication state, except for the clock tables ({@link ClockTables}).
  *
  * <ul>
- *   <li>{@code __corrosion_meta}: format of these tables, last version of this actor, and the values of {@link Identity};
+ *   <li>{@code __corrosion_meta}: format of these tables, last version of this actor, the values of {@link Identity}, and
+ *       the {@link dev.corrosion.sql.WireNames};
  *   <li>{@code __corrosion_actor}: short numbers of actors;
  *   <li>{@code __corrosion_table}: replicated tables;
- *   <li>{@code __corrosion_column}: short numbers of their columns outside the key, without a name if the column was dropped;
+ *   <li>{@code __corrosion_column}: short numbers of their columns outside the key, with their wire names, or
+ *       without a name if the column was dropped;
  *   <li>{@code __corrosion_parked}: see {@link ParkedChanges}.
  * </ul>
  */

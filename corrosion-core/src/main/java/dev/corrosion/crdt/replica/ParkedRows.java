@@ -55,9 +55,9 @@ public final class ParkedRows {
         }
     }
 
-    /** Parks the cells of all other columns than these, before the table loses them. */
+    /** Parks the cells of all columns but those with these wire names, before the table loses them. */
     public void parkExcept(String table, Collection<String> staying) throws SQLException {
-        if (!staying.containsAll(catalog.get(table).columns())) {
+        if (!staying.containsAll(catalog.get(table).wireColumns())) {
             forEachChange(table, change -> {
                 if (!change.isSentinel() && !staying.contains(change.cid())) {
                     ParkedChanges.keep(statements, actors, change);

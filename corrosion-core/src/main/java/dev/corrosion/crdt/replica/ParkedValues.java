@@ -29,7 +29,7 @@ public final class ParkedValues {
         /**
          * Receives a row.
          *
-         * @param values the latest value of each column that has one, by its name in any case
+         * @param values the latest value of each column that has one, by its wire name in any case
          * @param isInTable whether the table may have a row with this key, which this one replaces
          */
         void accept(List<@Nullable Object> key, Map<String, @Nullable Object> values, boolean isInTable)
@@ -70,7 +70,7 @@ public final class ParkedValues {
         return PlainSql.list(connection, select, row -> row.getString(1), name);
     }
 
-    /** Returns the columns that have parked values. */
+    /** Returns the wire names of the columns that have parked values. */
     public List<String> columns() throws SQLException {
         String select = "SELECT DISTINCT cid FROM " + ParkedChanges.TABLE + " WHERE tbl = ? AND cid <> ? ORDER BY 1";
         return PlainSql.list(connection, select, row -> row.getString(1), name, Change.SENTINEL);
@@ -127,7 +127,7 @@ public final class ParkedValues {
             if (found.next()) {
                 Row row = PlainSql.row(found);
                 for (int i = 0; i < row.columns().size(); i++) {
-                    values.put(row.columns().get(i), row.get(i));
+                    values.put(table.names().wire(row.columns().get(i)), row.get(i));
                 }
             }
         }

@@ -160,7 +160,7 @@ public final class Recorder {
             if (page.last()) {
                 for (Change change : page.changes()) {
                     if (change.table().equals(name) && table.knows(change)) {
-                        add(rows, change, change.val());
+                        add(rows, table, change, change.val());
                     }
                 }
             } else {
@@ -169,7 +169,7 @@ public final class Recorder {
                     long keyBytes = 0;
                     for (Change next = cursor.next(); next != null && rows.size() <= limit; next = cursor.next()) {
                         int known = rows.size();
-                        Written row = add(rows, next, null);
+                        Written row = add(rows, table, next, null);
                         keyBytes += rows.size() > known ? TouchedRow.bytesOf(row.key()) : 0;
                         if (keyBytes > TouchedRow.MAX_KEY_BYTES) {
                             break;
@@ -197,11 +197,11 @@ public final class Recorder {
 
     private record Written(List<@Nullable Object> key, long causalLength, Map<String, @Nullable Object> cells) {}
 
-    private static Written add(Map<ByteBuffer, Written> rows, Change change, @Nullable Object value) {
+    private static Written add(Map<ByteBuffer, Written> rows, UserTable table, Change change, @Nullable Object value) {
         Written row = rows.computeIfAbsent(
                 ByteBuffer.wrap(change.pk()),
                 pk -> new Written(PackedKey.unpack(change.pk()), change.cl(), new HashMap<>()));
-        row.cells().put(change.cid(), value);
+        row.cells().put(table.names().local(change.cid()), value);
         return row;
     }
 

@@ -7,6 +7,7 @@ import dev.corrosion.crdt.TableReader;
 import dev.corrosion.crdt.UnfitRowsException;
 import dev.corrosion.internal.NodeLog;
 import dev.corrosion.sql.PlainSql;
+import dev.corrosion.sql.WireNames;
 import dev.corrosion.store.sqlite.PreparedStatements;
 import dev.corrosion.store.sqlite.SqlErrors;
 import java.sql.Connection;
@@ -155,7 +156,7 @@ final class ReplicatedTables {
     }
 
     /** Makes a table replicated, except for its triggers, see {@link #resume}. Returns null if it already is. */
-    @Nullable ReplicatedTable add(Connection connection, String table) throws SQLException {
+    @Nullable ReplicatedTable add(Connection connection, String table, WireNames names) throws SQLException {
         if (current.containsKey(table)) {
             return null;
         }
@@ -165,7 +166,7 @@ final class ReplicatedTables {
             throw new UnfitRowsException("the table " + table + " was replicated and has been dropped by another"
                     + " program, while other nodes still have its rows. To get them back, " + SqlErrors.START_ANEW);
         }
-        ReplicatedTable added = put(connection, table);
+        ReplicatedTable added = put(connection, table, names);
         new ClockTables(added).create(connection, TableReader.keyAffinities(connection, added));
         return added;
     }
@@ -191,9 +192,9 @@ final class ReplicatedTables {
     }
 
     /** Reads the columns of a table again. */
-    void refresh(Connection connection, String table) throws SQLException {
+    void refresh(Connection connection, String table, WireNames names) throws SQLException {
         get(table);
-        put(connection, table);
+        put(connection, table, names);
     }
 
     /** Removes a table. */
@@ -202,6 +203,7 @@ final class ReplicatedTables {
         PlainSql.execute(connection, "DELETE FROM __corrosion_column WHERE tbl = " + gone.id());
         PlainSql.execute(connection, "DELETE FROM __corrosion_table WHERE id = " + gone.id());
         ClockTables.drop(connection, gone.id());
+        WireNames.NONE.store(connection, gone.id());
         InternalTables.putMeta(connection, LAST_REMOVED, Math.max(gone.id(), lastRemoved(connection)));
         current.remove(table);
         byId.remove(gone.id());
@@ -221,9 +223,13 @@ final class ReplicatedTables {
         return known;
     }
 
-    private ReplicatedTable put(Connection connection, String table) throws SQLException {
+    private ReplicatedTable put(Connection connection, String table, WireNames names) throws SQLException {
         long id = PlainSql.number(connection, "SELECT id FROM __corrosion_table WHERE name = ?", table);
-        ReplicatedTable read = TableReader.read(connection, id, table);
+        List<TableReader.Column> columns = TableReader.columns(connection, table);
+        Map<String, String> existing = new HashMap<>();
+        columns.forEach(column -> existing.put(column.name(), names.wire(column.name())));
+        new WireNames(existing).store(connection, id);
+        ReplicatedTable read = TableReader.read(connection, id, table, columns, TableOptions.read(connection));
         put(read);
         return read;
     }

@@ -80,8 +80,8 @@ public final class RowLookup implements AutoCloseable {
             try (ResultSet row = statements.bound(UserTable.select(table), key).executeQuery()) {
                 int columns = row.next() ? table.columns().size() : 0;
                 for (int i = 0; i < columns; i++) {
-                    cells.add(records.cell(
-                            table.columns().get(i), table.columnIds().get(i), SqlValues.read(row, i + 1)));
+                    cells.add(
+                            records.cell(table.wireColumn(i), table.columnIds().get(i), SqlValues.read(row, i + 1)));
                 }
             }
         }

@@ -137,7 +137,7 @@ final class RowMerge {
         } else if (change.cl() == local && !beats(change, row.cell(id))) {
             return false;
         }
-        values.put(change.cid(), change.val());
+        values.put(table.names().local(change.cid()), change.val());
         Stamp record = stamp(change, change.colVersion());
         row.cell(id, record);
         if (whole) {
@@ -202,7 +202,8 @@ final class RowMerge {
         // Only a tie needs the stored value, which takes a query.
         SiteStamp record = new SiteStamp(
                 mine.colVersion(), writer, mine.version(), mine.seq(), mine.ts().text());
-        return ConflictOrder.beats(change.stamp(), change.val(), record, tie ? stored(change.cid()) : null);
+        return ConflictOrder.beats(
+                change.stamp(), change.val(), record, tie ? stored(table.names().local(change.cid())) : null);
     }
 
     /** Returns the value in the table. The affinity of the column may have converted the written one. */
@@ -318,7 +319,7 @@ final class RowMerge {
             keep(Change.SENTINEL, row.sentinel());
         }
         for (String column : table.columns()) {
-            keep(column, row.cell(Objects.requireNonNull(clock.id(column))));
+            keep(column, row.cell(Objects.requireNonNull(clock.id(table.names().wire(column)))));
         }
         deleteRow();
         row.hide();
@@ -345,7 +346,7 @@ final class RowMerge {
                     new Change(
                             table.name(),
                             pk,
-                            column,
+                            table.names().wire(column),
                             values.get(column),
                             stamp.colVersion(),
                             stamp.version(),

@@ -67,7 +67,7 @@ final class RowRepair {
             RowState.Cell before = from.cells().get(i);
             RowState.Cell after = to.cells().get(i);
             if (made || !Objects.deepEquals(before.value(), after.value())) {
-                values.put(after.column(), after.value());
+                values.put(table.names().local(after.column()), after.value());
             }
             Integer id = table.clock().id(after.column());
             if (after.stamp() != null

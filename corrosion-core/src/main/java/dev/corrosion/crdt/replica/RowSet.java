@@ -71,7 +71,7 @@ final class RowSet {
                         <= 4 * rows.stream().mapToInt(row -> row.cells().size()).sum();
     }
 
-    /** Returns the written columns, in the order of their numbers. */
+    /** Returns the wire names of the written columns, in the order of their numbers. */
     private static List<String> columns(List<PlainRow> rows) {
         Set<String> names = new HashSet<>();
         rows.forEach(row -> row.cells().forEach(cell -> names.add(cell.cid())));
@@ -129,7 +129,7 @@ final class RowSet {
             return;
         }
         Map<String, @Nullable Object> values = new HashMap<>();
-        row.cells().forEach(cell -> values.put(cell.cid(), cell.val()));
+        row.cells().forEach(cell -> values.put(table.names().local(cell.cid()), cell.val()));
         Kind kind =
                 switch (operation) {
                     case UPDATE -> Kind.UPDATED;

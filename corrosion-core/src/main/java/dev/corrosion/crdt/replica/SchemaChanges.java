@@ -1,6 +1,7 @@
 package dev.corrosion.crdt.replica;
 
 import dev.corrosion.crdt.ReplicatedTable;
+import dev.corrosion.sql.WireNames;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
@@ -51,7 +52,12 @@ public final class SchemaChanges {
      * recording must have started if there are any. Does nothing if the table is already replicated.
      */
     public void adopt(Connection connection, String table) throws SQLException {
-        ReplicatedTable added = catalog.add(connection, table);
+        adopt(connection, table, WireNames.NONE);
+    }
+
+    /** Adopts a table that may have renamed columns. */
+    public void adopt(Connection connection, String table, WireNames names) throws SQLException {
+        ReplicatedTable added = catalog.add(connection, table, names);
         if (added != null) {
             Backfill.run(connection, added, local, own.number());
             parked().restore(added);
@@ -64,9 +70,24 @@ public final class SchemaChanges {
      * nothing; records of dropped columns are deleted.
      */
     public void refresh(Connection connection, String table) throws SQLException {
-        catalog.refresh(connection, table);
+        refresh(connection, table, names(table));
+    }
+
+    /** Refreshes a table whose columns have these wire names now. */
+    public void refresh(Connection connection, String table, WireNames names) throws SQLException {
+        catalog.refresh(connection, table, names);
         parked().restore(catalog.get(table));
         finishSchema(connection);
+    }
+
+    /** Notes the new name of a column after ALTER TABLE, between {@link #begin} and {@link #end}. Its clocks stay. */
+    public void rename(Connection connection, String table, String from, String to) throws SQLException {
+        catalog.refresh(connection, table, names(table).with(to, names(table).wire(from)));
+    }
+
+    /** Returns the wire names of a replicated table in the running transaction. */
+    public WireNames names(String table) {
+        return catalog.get(table).names();
     }
 
     /**

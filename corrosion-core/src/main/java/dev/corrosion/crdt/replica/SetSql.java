@@ -60,6 +60,10 @@ final class SetSql {
         return Objects.requireNonNull(clock.id(columns.get(column)));
     }
 
+    private String quoted(int column) {
+        return quote(table.names().local(columns.get(column)));
+    }
+
     private String eachColumn(String separator, IntFunction<String> part) {
         return IntStream.range(0, columns.size()).mapToObj(part).collect(Collectors.joining(separator));
     }
@@ -140,8 +144,8 @@ final class SetSql {
     String updateTable() {
         String assignments = eachColumn(
                 ", ",
-                i -> quote(columns.get(i)) + " = iif(" + staged(colVersion(i)) + " IS NULL, t." + quote(columns.get(i))
-                        + ", " + staged(firstValue + i) + ")");
+                i -> quoted(i) + " = iif(" + staged(colVersion(i)) + " IS NULL, t." + quoted(i) + ", "
+                        + staged(firstValue + i) + ")");
         return "UPDATE OR ABORT " + quote(table.name()) + " AS t SET " + assignments + fromSorted + " WHERE "
                 + clock.sameKey("+s.", "t.");
     }
@@ -153,7 +157,7 @@ final class SetSql {
      */
     String insertIntoTable(boolean all) {
         return "INSERT OR ABORT INTO " + quote(table.name()) + " (" + Sql.names(table.key())
-                + eachColumn("", i -> ", " + quote(columns.get(i))) + ") SELECT " + clock.keys()
+                + eachColumn("", i -> ", " + quoted(i)) + ") SELECT " + clock.keys()
                 + eachColumn("", i -> ", " + staged(firstValue + i)) + " FROM " + staged.byPosition() + " AS s"
                 + (all ? "" : " WHERE position IN (SELECT position" + fromSorted + ")") + " ORDER BY position";
     }

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param cl causal length; 0 if the row is unknown
  * @param creation record that began this life, or deleted the row; null if there is none
  * @param writers records of its cells
- * @param cells cells that have been written, by column
+ * @param cells cells that have been written, by the wire name of their column
  */
 public record StoredRow(long cl, @Nullable SiteStamp creation, List<SiteStamp> writers, Map<String, Cell> cells) {
 

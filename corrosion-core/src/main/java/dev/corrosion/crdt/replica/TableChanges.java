@@ -124,7 +124,7 @@ final class TableChanges {
      */
     void requireFittingRows(long actor, long version) throws SQLException {
         int changes = Math.max(1, table.columns().size());
-        long names = table.columns().stream()
+        long names = table.wireColumns().stream()
                 .mapToLong(column -> Change.valueBytes(table.name()) + Change.valueBytes(column))
                 .sum();
         if ((table.keyIsRowid() || changes == 1) && names <= NEGLIGIBLE_BYTES) {
@@ -190,8 +190,8 @@ final class TableChanges {
             int id = table.columnIds().get(i);
             if (id < n && !apart.contains(id)) {
                 Object value = SqlValues.read(row, keyParts + 7 + i);
-                changes.add(new Change(
-                        table.name(), pk, table.columns().get(i), value, cv, version, site, cl, seq + id, ts));
+                changes.add(
+                        new Change(table.name(), pk, table.wireColumn(i), value, cv, version, site, cl, seq + id, ts));
             }
         }
         return changes;
@@ -225,7 +225,7 @@ final class TableChanges {
         return new Change(
                 table.name(),
                 key(row),
-                id == ClockTables.SENTINEL ? Change.SENTINEL : table.columns().get(column),
+                id == ClockTables.SENTINEL ? Change.SENTINEL : table.wireColumn(column),
                 SqlValues.read(row, keyParts + 6),
                 row.getLong(keyParts + 2),
                 version,

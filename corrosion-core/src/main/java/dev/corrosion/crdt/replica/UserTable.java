@@ -6,6 +6,7 @@ import dev.corrosion.crdt.Sql;
 import dev.corrosion.internal.BoundedMap;
 import dev.corrosion.sql.SqlNames;
 import dev.corrosion.sql.SqlValues;
+import dev.corrosion.sql.WireNames;
 import dev.corrosion.store.sqlite.PreparedStatements;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
@@ -23,6 +24,7 @@ final class UserTable {
 
     private final ReplicatedTable table;
     private final ClockTables clock;
+    private final List<String> wireKey;
     private final String select;
     private final String delete;
     private final String selectCollected;
@@ -34,6 +36,7 @@ final class UserTable {
     UserTable(PreparedStatements statements, ReplicatedTable table) {
         this.table = table;
         this.clock = new ClockTables(table);
+        this.wireKey = table.names().wire(table.key());
         this.select = select(table);
         this.delete = "DELETE" + fromRow(table);
         this.selectCollected = CollectedTombstones.select(clock);
@@ -65,9 +68,13 @@ final class UserTable {
         return table.columns();
     }
 
+    WireNames names() {
+        return table.names();
+    }
+
     /** Returns whether a change is about the row itself, or names a column of this table. */
     boolean knows(Change change) {
-        return change.isSentinel() || clock.id(change.cid()) != null || key().contains(change.cid());
+        return change.isSentinel() || clock.id(change.cid()) != null || wireKey.contains(change.cid());
     }
 
     ClockTables clock() {

@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * --table} reads like a backup. The file is created with the first row.
  *
  * <p>Its tables have no constraints, so they accept any row, and two rows with one key if both databases lose values.
- * If the key columns of a table are unknown, its rows are stored as parked changes.
+ * If the key columns of a table are unknown, its rows are stored as parked changes. Columns have their wire names.
  */
 final class LeftOutFile implements LeftOutRows, AutoCloseable {
 
@@ -104,7 +104,7 @@ final class LeftOutFile implements LeftOutRows, AutoCloseable {
             present = create(out, table);
             columns.put(table.name(), present);
         }
-        List<String> names = new ArrayList<>(table.key());
+        List<String> names = new ArrayList<>(table.names().wire(table.key()));
         List<@Nullable Object> values = new ArrayList<>(key);
         for (Map.Entry<String, Cell> cell : row.cells().entrySet()) {
             if (present.add(cell.getKey())) {
@@ -125,9 +125,9 @@ final class LeftOutFile implements LeftOutRows, AutoCloseable {
         for (TableColumn column : TableColumn.read(source, table.name())) {
             if (!column.generated()) {
                 String value = column.defaultValue();
-                names.add(column.name());
-                definitions.add(
-                        SqlNames.quote(column.name()) + (value == null ? "" : " DEFAULT " + defaultValue(value)));
+                String name = table.names().wire(column.name());
+                names.add(name);
+                definitions.add(SqlNames.quote(name) + (value == null ? "" : " DEFAULT " + defaultValue(value)));
             }
         }
         out.update("CREATE TABLE " + SqlNames.quote(table.name()) + " (" + String.join(", ", definitions) + ")");
