@@ -83,6 +83,12 @@ public final class SimulatedNode {
         Transport openTransport(ActorId self);
 
         NameLookup names();
+
+        /** Returns whether the start of a node can wait for the answers of other nodes. */
+        boolean waitsAtStart();
+
+        /** Lets the time pass until the result is there, but not more than the timeout. */
+        void await(Future<?> result, Duration timeout);
     }
 
     /** Bytes by which a peer's database must be larger for a snapshot, in production. */
@@ -297,11 +303,15 @@ public final class SimulatedNode {
         public void pause(Duration duration) {} // short pauses have no effect in virtual time
 
         @Override
-        public void await(Future<?> result, Duration timeout) {} // nor has waiting
+        public void await(Future<?> result, Duration timeout) {
+            if (canAwait()) {
+                machine.await(result, timeout);
+            }
+        }
 
         @Override
         public boolean canAwait() {
-            return false;
+            return machine.waitsAtStart();
         }
 
         @Override

@@ -62,6 +62,12 @@ public final class Machine {
 
     public boolean allowDestructive;
 
+    /** Name of its application. */
+    public String application = "";
+
+    /** Whether {@link #start} asks the cluster about the schema, as in production. Time passes meanwhile, so no task may call it. */
+    public boolean waitsAtStart;
+
     public @Nullable Duration waitForSync;
 
     /** With {@link World#linkCosts}, nodes with different IDs refuse each other, as with different secrets. */
@@ -210,6 +216,7 @@ public final class Machine {
         return CorrosionOptions.builder()
                 .database(file())
                 .name(Objects.requireNonNullElse(name, "node" + number))
+                .application(application)
                 .host("127.0.0.1")
                 .clusterId(clusterId)
                 .port(address.getPort())

@@ -19,6 +19,7 @@ import java.util.Random;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 
 /** One run of a node on a machine. Its scheduled tasks are dropped once it is dead. */
@@ -40,6 +41,7 @@ public final class NodeRun implements SimulatedNode.Machine, SimulatedDatabase.H
     private @Nullable SimulatedDatabase journal;
     private @Nullable SimulatedNode node;
     private boolean starting = true;
+    private boolean hasLoop;
     private boolean dead;
     private long clockReadNanos;
 
@@ -180,6 +182,7 @@ public final class NodeRun implements SimulatedNode.Machine, SimulatedDatabase.H
 
     @Override
     public Executor loopThread() {
+        hasLoop = true;
         return world.linkCosts == null ? newThread() : loop;
     }
 
@@ -212,6 +215,16 @@ public final class NodeRun implements SimulatedNode.Machine, SimulatedDatabase.H
     @Override
     public NameLookup names() {
         return world.names;
+    }
+
+    @Override
+    public boolean waitsAtStart() {
+        return machine.waitsAtStart && !hasLoop;
+    }
+
+    @Override
+    public void await(Future<?> result, Duration timeout) {
+        world.runUntil(result::isDone, timeout);
     }
 
     @Override
