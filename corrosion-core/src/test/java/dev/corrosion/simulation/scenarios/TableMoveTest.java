@@ -100,6 +100,22 @@ class TableMoveTest {
         assertThat(read(b, "SELECT id FROM outbox")).containsExactly("1001");
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void movesRenamedColumns(boolean hasVolume) {
+        a.schema = b.schema = ORDERS.replace("id INTEGER", "nr /* @corrosion renamed-from id */ INTEGER")
+                .replace("item TEXT", "what /* @corrosion renamed-from item */ TEXT");
+        formerly("INSERT INTO orders VALUES (1, 'tea', NULL), (2, 'milk', NULL)");
+
+        shop.begin(hasVolume ? a : b, MOVE);
+        shop.start(hasVolume ? b : a, MOVE);
+        shop.run(5);
+
+        for (Machine holder : List.of(a, b)) {
+            assertThat(read(holder, "SELECT what FROM orders ORDER BY nr")).containsExactly("tea", "milk");
+        }
+    }
+
     @Test
     void movesAfterIgnore() {
         formerly(orders(100));

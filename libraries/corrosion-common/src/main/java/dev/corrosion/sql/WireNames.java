@@ -21,7 +21,9 @@ public final class WireNames {
     private static final String SELECT = "SELECT substr(m.name, length('renamed ' || t.id) + 2), substr(m.value, 2)";
     private static final String ENTRIES =
             " CROSS JOIN __corrosion_meta m WHERE m.name > 'renamed ' || t.id || ' ' AND m.name < 'renamed ' || t.id || '!'";
-    private static final String OF_NAME =
+
+    /** Text of the {@link #query}. */
+    public static final String OF_TABLE =
             SELECT + " FROM __corrosion_table t" + ENTRIES + " AND t.name = ? COLLATE NOCASE";
 
     private final Map<String, String> byLocal = new HashMap<>();
@@ -85,12 +87,12 @@ public final class WireNames {
     public static WireNames read(Connection connection, String table) throws SQLException {
         return TableColumn.read(connection, "__corrosion_table").isEmpty()
                 ? NONE
-                : of(PlainSql.list(connection, OF_NAME, PlainSql::row, table));
+                : of(PlainSql.list(connection, OF_TABLE, PlainSql::row, table));
     }
 
     /** Returns a query of a table's names in the database of a node, for {@link #of}. */
     public static Statement query(String table) {
-        return Statement.of(OF_NAME, table);
+        return Statement.of(OF_TABLE, table);
     }
 
     public static WireNames of(List<Row> rows) {

@@ -8,14 +8,18 @@ import dev.corrosion.internal.ModuleSql;
 import dev.corrosion.internal.Sha256;
 import dev.corrosion.sql.SkipTriggers;
 import dev.corrosion.sql.SqlNames;
+import dev.corrosion.sql.WireNames;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -50,6 +54,8 @@ final class TableCopy {
     private final Corrosion global;
     private final Corrosion node;
     private final String table;
+    private final WireNames renamedInGlobal;
+    private final WireNames renamedInNode;
     private final List<String> key;
     private final List<String> columns;
 
@@ -58,6 +64,8 @@ final class TableCopy {
         this.global = database.global();
         this.node = node;
         this.table = table;
+        this.renamedInGlobal = readRenamed(global);
+        this.renamedInNode = readRenamed(node);
         this.key = key(node);
         this.columns = columns(global).stream().filter(columns(node)::contains).toList();
     }
@@ -100,33 +108,56 @@ final class TableCopy {
                 .get(0));
     }
 
+    /** Returns the wire names of the columns, in the order that the digests of all releases have. */
     private List<String> columns(Corrosion corrosion) {
-        return lower(texts(corrosion, "SELECT name FROM pragma_table_info(?) ORDER BY name COLLATE NOCASE", table));
+        return wireNames(corrosion, "SELECT name FROM pragma_table_info(?)").stream()
+                .sorted(Comparator.comparing(name -> name.getBytes(StandardCharsets.UTF_8), Arrays::compareUnsigned))
+                .toList();
     }
 
     private List<String> key(Corrosion corrosion) {
-        return lower(texts(corrosion, "SELECT name FROM pragma_table_info(?) WHERE pk > 0 ORDER BY pk", table));
+        return wireNames(corrosion, "SELECT name FROM pragma_table_info(?) WHERE pk > 0 ORDER BY pk");
     }
 
     /** SQL's lower would also change letters whose case matters in a name. */
-    private static List<String> lower(List<String> names) {
-        return names.stream().map(SqlNames::lower).toList();
+    private List<String> wireNames(Corrosion corrosion, String select) {
+        return renamed(corrosion)
+                .wire(texts(corrosion, select, table).stream()
+                        .map(SqlNames::lower)
+                        .toList());
     }
 
-    private static String names(List<String> columns) {
-        return columns.stream().map(SqlNames::quote).collect(Collectors.joining(", "));
+    /** Reads the names of the renamed columns in lower case. A table that is only kept has its wire names. */
+    private WireNames readRenamed(Corrosion corrosion) {
+        Map<String, String> names = new HashMap<>();
+        WireNames.of(ModuleSql.query(corrosion, WireNames.query(table)))
+                .asMap()
+                .forEach((local, wire) -> names.put(SqlNames.lower(local), SqlNames.lower(wire)));
+        return new WireNames(names);
+    }
+
+    private WireNames renamed(Corrosion corrosion) {
+        return corrosion.equals(global) ? renamedInGlobal : renamedInNode;
+    }
+
+    private String name(Corrosion corrosion, String column) {
+        return SqlNames.quote(renamed(corrosion).local(column));
+    }
+
+    private String names(Corrosion corrosion, List<String> columns) {
+        return columns.stream().map(column -> name(corrosion, column)).collect(Collectors.joining(", "));
     }
 
     private static String parameters(List<String> columns) {
         return String.join(", ", Collections.nCopies(columns.size(), "?"));
     }
 
-    private String whereKey(String operator) {
-        return " WHERE (" + names(key) + ") " + operator + " (" + parameters(key) + ")";
+    private String whereKey(Corrosion corrosion, String operator) {
+        return " WHERE (" + names(corrosion, key) + ") " + operator + " (" + parameters(key) + ")";
     }
 
-    private String select() {
-        return "SELECT " + names(columns) + " FROM " + SqlNames.quote(table);
+    private String select(Corrosion corrosion) {
+        return "SELECT " + names(corrosion, columns) + " FROM " + SqlNames.quote(table);
     }
 
     private List<@Nullable Object> keyOf(Row row) {
@@ -145,7 +176,7 @@ final class TableCopy {
                 .filter(column -> !columns.contains(column))
                 .filter(column -> !texts(
                                 global,
-                                "SELECT 1 FROM " + SqlNames.quote(table) + " WHERE " + SqlNames.quote(column)
+                                "SELECT 1 FROM " + SqlNames.quote(table) + " WHERE " + name(global, column)
                                         + " IS NOT NULL LIMIT 1")
                         .isEmpty())
                 .toList();
@@ -170,10 +201,10 @@ final class TableCopy {
     Mono<Void> copy(Predicate<Row> isWanted, boolean overwrites, String until) {
         String updates = columns.stream()
                 .filter(column -> overwrites && !key.contains(column))
-                .map(column -> SqlNames.quote(column) + " = excluded." + SqlNames.quote(column))
+                .map(column -> name(node, column) + " = excluded." + name(node, column))
                 .collect(Collectors.joining(", "));
         // Where the latest write wins, the copies must not count as later than what an application has written since.
-        String insert = "INSERT INTO " + SqlNames.quote(table) + " (" + names(columns) + ") SELECT "
+        String insert = "INSERT INTO " + SqlNames.quote(table) + " (" + names(node, columns) + ") SELECT "
                 + parameters(columns) + " WHERE corrosion_backdate() AND " + NOT_DONE + " ON CONFLICT DO "
                 + (updates.isEmpty() ? "NOTHING" : "UPDATE SET " + updates);
         Cursor source = new Cursor(global);
@@ -218,7 +249,7 @@ final class TableCopy {
                 deletedIn(node, source);
             }
             Cursor copy = new Cursor(node);
-            String delete = "DELETE FROM " + SqlNames.quote(table) + whereKey("=") + " AND " + NOT_DONE;
+            String delete = "DELETE FROM " + SqlNames.quote(table) + whereKey(node, "=") + " AND " + NOT_DONE;
             return Mono.defer(() -> write(delete, deletedIn(global, copy), table))
                     .repeat(copy::hasNext)
                     .then(Mono.just(digest));
@@ -263,7 +294,8 @@ final class TableCopy {
 
     private List<Row> find(Corrosion other, Row row) {
         return ModuleSql.query(
-                other, Statement.of(select() + whereKey("="), keyOf(row).toArray()));
+                other,
+                Statement.of(select(other) + whereKey(other, "="), keyOf(row).toArray()));
     }
 
     private static boolean isAmong(Row row, List<Row> rows) {
@@ -329,8 +361,8 @@ final class TableCopy {
         List<Row> next() {
             List<Row> rows = new ArrayList<>();
             bytes = 0;
-            String sql =
-                    select() + (last.isEmpty() ? "" : whereKey(">")) + " ORDER BY " + names(key) + " LIMIT " + limit;
+            String sql = select(corrosion) + (last.isEmpty() ? "" : whereKey(corrosion, ">")) + " ORDER BY "
+                    + names(corrosion, key) + " LIMIT " + limit;
             ModuleSql.forEachRow(corrosion, Statement.of(sql, last.toArray()), row -> {
                 if (bytes < BATCH_BYTES) {
                     rows.add(row);

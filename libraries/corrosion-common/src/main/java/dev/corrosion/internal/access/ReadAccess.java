@@ -8,6 +8,7 @@ import dev.corrosion.internal.access.RefusedException.Reason;
 import dev.corrosion.sql.PlainSql;
 import dev.corrosion.sql.SqlToken;
 import dev.corrosion.sql.SqlTokenizer;
+import dev.corrosion.sql.WireNames;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -88,13 +89,16 @@ public final class ReadAccess {
         }
     }
 
-    /** Like {@link #require}, but a client may also ask for the columns of a table that it may read or write, and the hidden keys of one that it may read. */
+    /**
+     * Like {@link #require}, but a client may also ask for the columns and wire names of a table that it may read or write, and
+     * the hidden keys of one that it may read.
+     */
     public void requireRowsOrColumns(Caller caller, Statement query) {
         boolean hiddenKeys = query.sql().equals(HIDDEN_KEYS);
         if (hiddenKeys) {
             caller.require(Scope.READ);
         }
-        if ((hiddenKeys || COLUMNS.equals(query.sql()))
+        if ((hiddenKeys || COLUMNS.equals(query.sql()) || WireNames.OF_TABLE.equals(query.sql()))
                 && !caller.scopes().isEmpty()
                 && query.named().isEmpty()
                 && query.parameters().size() == 1

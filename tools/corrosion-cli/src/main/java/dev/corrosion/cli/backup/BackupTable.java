@@ -11,19 +11,23 @@ import dev.corrosion.sql.SqlNames;
 import dev.corrosion.sql.SqlToken;
 import dev.corrosion.sql.SqlTokenizer;
 import dev.corrosion.sql.TableColumn;
+import dev.corrosion.sql.WireNames;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * All that a backup has of a table: the rows that its node showed, and the values that it kept beside them. The latter are put
- * into a temporary table, so that a condition sees them like the others.
+ * into a temporary table, so that a condition sees them like the others. Columns have the names of {@link BackupColumns}.
  */
 final class BackupTable {
 
@@ -40,6 +44,7 @@ final class BackupTable {
     private final Connection connection;
     private final TableShape target;
     private final @Nullable ParkedValues parked;
+    private final BackupColumns names;
     private final String from;
     private final List<String> shown;
     private final List<String> generated;
@@ -49,35 +54,49 @@ final class BackupTable {
 
     /**
      * @param target the table that will get the rows
+     * @param targetNames its wire names
      * @throws CorrosionException if the backup has nothing of it
      */
-    BackupTable(Connection connection, TableShape target) throws SQLException {
+    BackupTable(Connection connection, TableShape target, WireNames targetNames) throws SQLException {
         this.connection = connection;
         this.target = target;
         List<TableColumn> declared = TableColumn.read(connection, target.name());
-        this.shown = declared.stream().map(TableColumn::name).toList();
-        this.generated = declared.stream()
-                .filter(TableColumn::generated)
-                .map(TableColumn::name)
-                .toList();
         this.parked = ParkedValues.of(connection, target.name());
-        if (shown.isEmpty() && parked == null) {
+        if (declared.isEmpty() && parked == null) {
             throw BackupCheck.refusal("the backup has no table " + target.name());
         }
-        List<String> ownKey =
-                TableColumn.primaryKey(declared).stream().map(TableColumn::name).toList();
+        WireNames own = WireNames.read(connection, target.name());
+        List<String> inFile = declared.stream().map(TableColumn::name).toList();
+        List<String> ofParked = parked == null ? List.of() : parked.columns();
+        this.names = new BackupColumns(
+                Stream.concat(own.wire(inFile).stream(), ofParked.stream()).toList(), own, target, targetNames);
+        this.shown = inFile.stream().map(names::ofShown).toList();
+        this.generated = declared.stream()
+                .filter(TableColumn::generated)
+                .map(column -> names.ofShown(column.name()))
+                .toList();
+        List<String> ownKey = TableColumn.primaryKey(declared).stream()
+                .map(column -> names.ofShown(column.name()))
+                .toList();
         this.key = ownKey.isEmpty()
                 ? target.key().stream().map(TableShape.Column::name).toList()
                 : ownKey;
         String table = quote(target.name());
         // The tables of rows that a snapshot has left out have no key. Of two rows there, the later one counts.
-        this.from = ownKey.isEmpty()
+        String rows = ownKey.isEmpty()
                 ? "(SELECT * FROM " + table + " WHERE _rowid_ IN (SELECT max(_rowid_) FROM " + table + " GROUP BY "
-                        + each(key, SqlNames::quote) + "))"
+                        + each(key, name -> quote(shown.contains(name) ? inFile.get(shown.indexOf(name)) : name)) + "))"
                 : table;
+        this.from = shown.equals(inFile)
+                ? rows
+                : "(SELECT " + each(inFile, name -> quote(name) + " AS " + quote(names.ofShown(name))) + " FROM " + rows
+                        + ")";
         columns.addAll(shown.isEmpty() ? key : shown);
         if (parked != null) {
-            parked.columns().stream().filter(name -> indexOf(name) < 0).forEach(columns::add);
+            ofParked.stream()
+                    .map(names::ofWire)
+                    .filter(name -> indexOf(name) < 0)
+                    .forEach(columns::add);
             assemble(parked);
         }
     }
@@ -114,11 +133,13 @@ final class BackupTable {
                                 + each(key, SqlNames::quote) + ")) WITHOUT ROWID"));
         try (PreparedStatement insert = insertInto(ASSEMBLED, columns.size() + 1);
                 PreparedStatement replace = insertInto(REPLACED, key.size())) {
-            values.forEachRow((rowKey, row, isInTable) -> {
+            values.forEachRow((rowKey, cells, isInTable) -> {
                 if (rowKey.size() != key.size()) {
                     withOtherKey++;
                     return;
                 }
+                Map<String, @Nullable Object> row = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+                cells.forEach((wire, value) -> row.put(names.ofWire(wire), value));
                 for (int i = 0; i < key.size(); i++) {
                     row.put(key.get(i), rowKey.get(i));
                 }
@@ -160,7 +181,7 @@ final class BackupTable {
         String where = condition == null ? "" : " WHERE (" + strict(condition) + "\n)";
         String present = "'" + "1".repeat(shown.size()) + "0".repeat(columns.size() - shown.size()) + "'";
         if (parked == null) {
-            return "SELECT " + expressions + ", " + present + " FROM " + from + " " + name + where;
+            return "SELECT " + expressions + ", " + present + " FROM " + withAliases(from) + " " + name + where;
         }
         // The table comes first, since that gives the columns their collations.
         String unchanged = shown.isEmpty()
@@ -170,12 +191,16 @@ final class BackupTable {
                         + REPLACED
                         + " r WHERE (" + each(key, column -> "r." + quote(column)) + ") = ("
                         + each(key, column -> "+t." + quote(column)) + ")) UNION ALL ";
-        return "SELECT " + expressions + ", " + PRESENT + " FROM (" + unchanged + "SELECT * FROM " + ASSEMBLED + ") "
-                + name + where;
+        return "SELECT " + expressions + ", " + PRESENT + " FROM "
+                + withAliases("(" + unchanged + "SELECT * FROM " + ASSEMBLED + ")") + " " + name + where;
     }
 
-    private static String each(List<String> names, Function<String, String> sql) {
-        return names.stream().map(sql).collect(Collectors.joining(", "));
+    private String withAliases(String rows) {
+        return names.aliases().isEmpty() ? rows : "(SELECT *" + names.aliases() + " FROM " + rows + ")";
+    }
+
+    private static String each(List<String> all, Function<String, String> sql) {
+        return all.stream().map(sql).collect(Collectors.joining(", "));
     }
 
     /**

@@ -13,6 +13,7 @@ import dev.corrosion.client.CorrosionClient;
 import dev.corrosion.crdt.TableOptions;
 import dev.corrosion.sql.SkipTriggers;
 import dev.corrosion.sql.SqlNames;
+import dev.corrosion.sql.WireNames;
 import dev.corrosion.store.sqlite.SqlErrors;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -110,7 +111,7 @@ final class RowRestore {
         try {
             return mayReadSchema ? client.query(query) : DatabaseFile.query(backup, query);
         } catch (CorrosionException e) {
-            if (!mayReadSchema || !String.valueOf(e.getMessage()).contains("is restricted to some tables")) {
+            if (!mayReadSchema || !isRestricted(e)) {
                 throw e;
             }
             mayReadSchema = false;
@@ -128,7 +129,7 @@ final class RowRestore {
      */
     void run(@Nullable String condition, boolean dryRun) {
         DatabaseFile.open(backup, connection -> {
-            BackupTable saved = new BackupTable(connection, table);
+            BackupTable saved = new BackupTable(connection, table, wireNames());
             List<Column> columns = sharedColumns(saved);
             Consumer<Consumer<List<Saved>>> source = receiver -> read(connection, saved, columns, condition, receiver);
             if (dryRun) {
@@ -158,6 +159,22 @@ final class RowRestore {
                     + " these rows, or leave them out with --where; --dry-run lists them");
         }
         output.note(count() + (dryRun ? " would be restored" : " restored"));
+    }
+
+    /** A node that knows no renamed columns refuses the query to a token for some tables. */
+    private WireNames wireNames() {
+        try {
+            return WireNames.of(client.query(WireNames.query(table.name())));
+        } catch (CorrosionException e) {
+            if (!isRestricted(e)) {
+                throw e;
+            }
+            return WireNames.NONE;
+        }
+    }
+
+    private static boolean isRestricted(CorrosionException refusal) {
+        return String.valueOf(refusal.getMessage()).contains("is restricted to some tables");
     }
 
     /** Returns the columns that can be restored, and names the others. */

@@ -27,6 +27,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** {@code restore --table} writes all that the backup has of a table and nothing else, or says what differs. */
 @Tag("medium")
@@ -152,6 +154,57 @@ class ExactRestoreTests {
                         .err())
                 .contains("1 row of outbox restored");
         assertThat(restore(agent, backup, "--token=" + secret + "all").err()).isEqualTo("1 row of orders restored\n");
+    }
+
+    /** The key is renamed with the column. */
+    private static String named(String item) {
+        return item.equals("item")
+                ? RELEASE_1
+                : RELEASE_1
+                        .replace("id ", "nr /* @corrosion renamed-from id */ ")
+                        .replace("item ", item + " /* @corrosion renamed-from item */ ");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "item, product, product",
+        "item, product, item",
+        "product, item, product",
+        "product, article, article",
+        "product, product, product"
+    })
+    void restoresRenamedColumn(String then, String now, String inCondition) {
+        Path backup = backupOf(named(then), "INSERT INTO orders VALUES (1, 'tea'), (2, 'milk')");
+        String secret = "bXkgdG9rZW4gZm9yIHRoZSByZXN0b3JlIHRlc3Rz";
+        TestAgent agent =
+                start(named(now), new AccessToken("some", secret, Set.of(Scope.READ, Scope.WRITE), Set.of("orders")));
+
+        Result result = restore(agent, backup, "--token=" + secret, "--where=" + inCondition + " = 'TEA'");
+
+        assertThat(result.err()).contains("1 row of orders restored").doesNotContain("left out", "no value");
+        assertThat(agent.node.query(Statement.of("SELECT " + now + " FROM orders")))
+                .map(row -> row.get(0))
+                .containsExactly("tea");
+    }
+
+    @Test
+    void restoresHiddenRowOfRenamedColumn() {
+        String checked = named("product").replace("NOCASE", "NOCASE CHECK (product <> 'tea')");
+        Path backup = directory.resolve("backup.db");
+        try (Corrosion loose = open("loose", RELEASE_1);
+                Corrosion strict = open(
+                        "strict",
+                        checked,
+                        "127.0.0.1:" + loose.status().address().getPort())) {
+            loose.write(Statement.of("INSERT INTO orders VALUES (1, 'tea'), (2, 'milk')"));
+            await().until(() ->
+                    strict.query(Statement.of("SELECT 1 FROM orders")).size() == 1);
+            strict.backup(backup);
+        }
+        TestAgent agent = start(named("article"));
+
+        assertThat(restore(agent, backup).err()).isEqualTo("2 rows of orders restored\n");
+        assertThat(agent.values("SELECT article FROM orders ORDER BY nr")).containsExactly("tea", "milk");
     }
 
     @Test

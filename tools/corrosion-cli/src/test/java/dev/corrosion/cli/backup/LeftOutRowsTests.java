@@ -12,6 +12,7 @@ import dev.corrosion.http.HttpApiOptions;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -67,6 +68,33 @@ class LeftOutRowsTests {
                         .map(row -> row.getString("item"))
                         .containsExactly("green tea", "jam"));
             }
+        }
+    }
+
+    @Test
+    void rowsComeBackIntoRenamedColumns() {
+        String renamed = RELEASE_1
+                .replace("id ", "nr /* @corrosion renamed-from id */ ")
+                .replace("item ", "product /* @corrosion renamed-from item */ ");
+        deleteWhileAway(RELEASE_1, "orders", "VALUES (1, 'tea', NULL)", 1);
+        try (Corrosion away = open("away", renamed)) {
+            away.write(Statement.of("UPDATE orders SET product = 'green tea'"));
+        }
+
+        try (Corrosion staying = open("staying", RELEASE_1);
+                TestAgent agent = new TestAgent(
+                        directory.resolve("away"),
+                        "",
+                        HttpApiOptions.DEFAULT,
+                        ignored -> open("away", renamed, seed(staying)))) {
+            String command = await().until(
+                            () -> COMMAND.matcher(
+                                    String.join("\n", agent.node.status().warnings())),
+                            Matcher::find)
+                    .group(1);
+
+            assertThat(agent.run(command.split(" ", -1)).err()).isEqualTo("1 row of orders restored\n");
+            assertThat(agent.values("SELECT nr || product FROM orders")).containsExactly("1green tea");
         }
     }
 
