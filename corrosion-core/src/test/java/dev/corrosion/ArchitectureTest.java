@@ -132,7 +132,8 @@ class ArchitectureTest {
             .that()
             .resideInAPackage("dev.corrosion.delivery")
             .and()
-            .haveNameMatching(".*\\.(DeliveryState|Backlog|BacklogRow|Departures|Instances|Outbox|Assignment)(\\$.*)?")
+            .haveNameMatching(
+                    ".*\\.(DeliveryState|Backlog|BacklogRow|Departures|Instances|Outbox|Assignment|Claim)(\\$.*)?")
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage("java.util.concurrent..", "reactor..", "org.slf4j..")

@@ -2,7 +2,9 @@ package dev.corrosion.spring.actuate;
 
 import dev.corrosion.ActorId;
 import dev.corrosion.Corrosion;
+import dev.corrosion.NodeStatus;
 import dev.corrosion.Operations;
+import dev.corrosion.delivery.FinishedJob;
 import dev.corrosion.internal.MemberQuery;
 import dev.corrosion.internal.NodeInternals;
 import dev.corrosion.internal.QueryReport;
@@ -48,7 +50,8 @@ public final class CorrosionEndpoint {
     /** Returns the current state of the node. */
     @ReadOperation
     public CorrosionReport report() {
-        return CorrosionReport.of(corrosion.status());
+        NodeStatus status = corrosion.status();
+        return CorrosionReport.of(status, FinishedJob.list(corrosion, status));
     }
 
     /**

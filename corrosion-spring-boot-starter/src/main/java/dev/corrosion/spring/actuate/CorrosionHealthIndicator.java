@@ -9,6 +9,7 @@ import dev.corrosion.NodeStatus;
 import dev.corrosion.SyncState;
 import dev.corrosion.client.diagnosis.Diagnosis;
 import dev.corrosion.client.diagnosis.Finding;
+import dev.corrosion.delivery.OneTimeRun;
 import dev.corrosion.internal.NodeInternals;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -32,17 +33,23 @@ public final class CorrosionHealthIndicator extends AbstractHealthIndicator {
     private final Corrosion corrosion;
     private final Diagnosis diagnosis;
     private final Supplier<List<String>> otherProblems;
+    private final Supplier<List<OneTimeRun.Delay>> delays;
 
     public CorrosionHealthIndicator(Corrosion corrosion) {
-        this(corrosion, List::of);
+        this(corrosion, List::of, List::of);
     }
 
-    /** @param otherProblems problems of what runs on the node, such as its listeners */
+    /**
+     * @param otherProblems problems of what runs on the node, such as its listeners
+     * @param delays what its one-time jobs wait for
+     */
     @Internal
-    public CorrosionHealthIndicator(Corrosion corrosion, Supplier<List<String>> otherProblems) {
+    public CorrosionHealthIndicator(
+            Corrosion corrosion, Supplier<List<String>> otherProblems, Supplier<List<OneTimeRun.Delay>> delays) {
         super("Failed to read the state of the Corrosion node");
         this.corrosion = corrosion;
         this.otherProblems = otherProblems;
+        this.delays = delays;
         this.diagnosis = Diagnosis.forHealth(corrosion);
     }
 
@@ -74,7 +81,15 @@ public final class CorrosionHealthIndicator extends AbstractHealthIndicator {
         builder.withDetail("transport", transport(status));
         builder.withDetail("stalls", status.activity().stalls());
         builder.withDetail("problems", problems);
-        builder.withDetail("warnings", status.warnings());
+        List<OneTimeRun.Delay> waiting = delays.get();
+        Stream<String> troubles =
+                waiting.stream().filter(OneTimeRun.Delay::isTrouble).map(OneTimeRun.Delay::text);
+        builder.withDetail(
+                "warnings", Stream.concat(status.warnings().stream(), troubles).toList());
+        if (!waiting.isEmpty()) {
+            builder.withDetail(
+                    "waiting", waiting.stream().map(OneTimeRun.Delay::text).toList());
+        }
         builder.withDetail(
                 "diagnosis",
                 diagnosis.findings(status).stream().map(Finding::details).toList());

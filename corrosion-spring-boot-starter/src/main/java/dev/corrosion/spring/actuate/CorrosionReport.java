@@ -4,6 +4,7 @@ import dev.corrosion.ActorId;
 import dev.corrosion.Member;
 import dev.corrosion.NodeActivity;
 import dev.corrosion.NodeStatus;
+import dev.corrosion.delivery.FinishedJob;
 import dev.corrosion.internal.AddressText;
 import java.time.Instant;
 import java.util.List;
@@ -25,6 +26,7 @@ import org.jspecify.annotations.Nullable;
  * @param verifications latest verification of each table
  * @param activity anti-entropy, storage, queues and latencies
  * @param software how many present members run each version of Corrosion
+ * @param jobs runners and one-time jobs that have run in the cluster, the latest first
  */
 public record CorrosionReport(
         Node node,
@@ -37,7 +39,8 @@ public record CorrosionReport(
         List<String> warnings,
         List<VerificationView> verifications,
         ActivityView activity,
-        Map<String, Long> software) {
+        Map<String, Long> software,
+        List<JobView> jobs) {
 
     /**
      * This node.
@@ -85,7 +88,20 @@ public record CorrosionReport(
     public record VerificationView(
             String table, String peer, Instant at, long rows, long diverged, long repaired, String note) {}
 
-    static CorrosionReport of(NodeStatus status) {
+    /**
+     * Run of a runner or one-time job. The application and the node are null if they were not recorded.
+     *
+     * @param node name of the node that has run it
+     */
+    public record JobView(
+            String name,
+            @Nullable String application,
+            Instant at,
+            @Nullable String node,
+            @Nullable String nodeId,
+            @Nullable String address) {}
+
+    static CorrosionReport of(NodeStatus status, List<FinishedJob> jobs) {
         Map<String, VersionsView> versions = new TreeMap<>();
         status.versions().forEach((ActorId actor, NodeStatus.Versions v) -> versions.put(actor.toString(), view(v)));
         return new CorrosionReport(
@@ -108,7 +124,11 @@ public record CorrosionReport(
                 status.warnings(),
                 status.verifications().stream().map(CorrosionReport::view).toList(),
                 ActivityView.of(status.activity()),
-                status.membersBySoftware());
+                status.membersBySoftware(),
+                jobs.stream()
+                        .map(job -> new JobView(
+                                job.name(), job.application(), job.at(), job.node(), job.nodeId(), job.address()))
+                        .toList());
     }
 
     /** Returns a section by its name, or null if there is no such section. */
@@ -117,6 +137,7 @@ public record CorrosionReport(
             case "node" -> node;
             case "members" -> members;
             case "software" -> software;
+            case "jobs" -> jobs;
             case "versions" -> versions;
             case "subscriptions" -> subscriptions;
             case "counters" -> counters;

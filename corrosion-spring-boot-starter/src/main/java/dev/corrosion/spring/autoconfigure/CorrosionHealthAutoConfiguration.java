@@ -34,9 +34,12 @@ public final class CorrosionHealthAutoConfiguration {
             Corrosion corrosion,
             ObjectProvider<CorrosionDatabases> databases,
             ObjectProvider<CorrosionListeners> listeners) {
-        return new CorrosionHealthIndicator(Databases.global(corrosion, databases), () -> listeners.stream()
-                .flatMap(all -> all.sharedCalls().refusals().stream())
-                .toList());
+        return new CorrosionHealthIndicator(
+                Databases.global(corrosion, databases),
+                () -> listeners.stream()
+                        .flatMap(all -> all.sharedCalls().refusals().stream())
+                        .toList(),
+                () -> listeners.stream().flatMap(all -> all.delays().stream()).toList());
     }
 
     @Bean

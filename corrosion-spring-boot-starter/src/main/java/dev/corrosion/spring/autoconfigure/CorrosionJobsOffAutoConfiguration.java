@@ -3,11 +3,13 @@ package dev.corrosion.spring.autoconfigure;
 import dev.corrosion.Internal;
 import dev.corrosion.spring.CorrosionTemplate;
 import dev.corrosion.spring.listener.CorrosionListenerPostProcessor;
+import dev.corrosion.spring.listener.OneTimePostProcessor;
 import dev.corrosion.spring.listener.ScheduledJobPostProcessor;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.BeanFactoryUtils;
 import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.SearchStrategy;
@@ -23,6 +25,11 @@ import org.springframework.scheduling.config.TaskManagementConfigUtils;
 public final class CorrosionJobsOffAutoConfiguration {
 
     private static final Logger log = LoggerFactory.getLogger(CorrosionJobsOffAutoConfiguration.class);
+
+    @Bean
+    static OneTimePostProcessor corrosionRunnersOff(ConfigurableListableBeanFactory beans) {
+        return new OneTimePostProcessor(beans);
+    }
 
     @Bean
     static BeanFactoryPostProcessor corrosionJobsOff() {

@@ -9,6 +9,7 @@ import dev.corrosion.spring.autoconfigure.opening.DefaultOpener;
 import dev.corrosion.spring.autoconfigure.settings.CorrosionProperties;
 import dev.corrosion.spring.listener.CorrosionListenerPostProcessor;
 import dev.corrosion.spring.listener.CorrosionListeners;
+import dev.corrosion.spring.listener.OneTimePostProcessor;
 import dev.corrosion.spring.listener.ScheduledJobPostProcessor;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
@@ -67,5 +68,11 @@ public final class CorrosionListenerAutoConfiguration {
     @ConditionalOnMissingBean(search = SearchStrategy.CURRENT)
     static CorrosionListenerPostProcessor corrosionListenerPostProcessor(ConfigurableListableBeanFactory beans) {
         return new CorrosionListenerPostProcessor(beans);
+    }
+
+    @Bean
+    @ConditionalOnMissingBean(search = SearchStrategy.CURRENT)
+    static OneTimePostProcessor corrosionOneTimePostProcessor(ConfigurableListableBeanFactory beans) {
+        return new OneTimePostProcessor(beans);
     }
 }

@@ -5,6 +5,7 @@ import dev.corrosion.Statement;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -143,6 +144,13 @@ public final class CorrosionListenerPostProcessor implements BeanPostProcessor, 
             Class<?> type,
             Method method,
             CorrosionListener annotation) {
+        if (AnnotatedElementUtils.hasAnnotation(method, OncePerCluster.class)
+                && OneTimePostProcessor.isRunner(type, method)) {
+            if (factory != beans) {
+                throw inParent(ListenerMethod.name(type, method));
+            }
+            return;
+        }
         ListenerMethod listener = ListenerMethod.of(bean, type, method);
         if (factory.containsBeanDefinition(beanName) && !factory.isSingleton(beanName)) {
             throw notASingleton(listener.name(), beanName);
@@ -165,6 +173,24 @@ public final class CorrosionListenerPostProcessor implements BeanPostProcessor, 
         return new InvalidListenerException(method, "its bean " + beanName + " is not a singleton", null);
     }
 
+    private static InvalidListenerException inParent(String method) {
+        return new InvalidListenerException(
+                method,
+                "@OncePerCluster would run it on every instance: move its bean from the parent context to that of Corrosion",
+                null);
+    }
+
+    /** Returns the scheduled methods with {@link OncePerCluster}, and their names in the cluster. */
+    Map<Method, String> jobMethods(Class<?> type) {
+        Map<Method, String> names = new LinkedHashMap<>();
+        methods(type).forEach((method, annotation) -> {
+            if (ScheduledJobPostProcessor.isJob(method) && !OneTimePostProcessor.isRunner(type, method)) {
+                names.put(method, Objects.requireNonNull(beans.resolveEmbeddedValue(annotation.name())));
+            }
+        });
+        return names;
+    }
+
     /** Returns the job of a method, which is the same for all beans behind a scoped proxy. */
     ScheduledJob job(String beanName, Method method) {
         String bean =
@@ -182,10 +208,7 @@ public final class CorrosionListenerPostProcessor implements BeanPostProcessor, 
                     "@OncePerCluster method {} does not run, since Spring ignores @Scheduled on a method that is overridden: repeat it",
                     listener);
         } else if (factory != beans) {
-            throw new InvalidListenerException(
-                    listener.name(),
-                    "@OncePerCluster would run it on every instance: move its bean from the parent context to that of Corrosion",
-                    null);
+            throw inParent(listener.name());
         } else if (!ScheduledJobPostProcessor.isInstalled(beans)) {
             throw new InvalidListenerException(
                     listener.name(),
@@ -198,7 +221,7 @@ public final class CorrosionListenerPostProcessor implements BeanPostProcessor, 
         withListeners(listeners -> listeners.add(listener, settings(listener, annotation)));
     }
 
-    private void withListeners(Consumer<CorrosionListeners> action) {
+    void withListeners(Consumer<CorrosionListeners> action) {
         Runnable add = () -> action.accept(beans.getBean(CorrosionListeners.class));
         if (!keep(add)) {
             add.run();
@@ -305,13 +328,16 @@ public final class CorrosionListenerPostProcessor implements BeanPostProcessor, 
                 annotation.delivery(),
                 List.of(annotation.key()),
                 annotation.concurrency(),
-                group(annotation),
+                annotation.delivery() == Delivery.ONE_INSTANCE
+                        ? group(annotation.group())
+                        : Objects.requireNonNull(beans.resolveEmbeddedValue(annotation.group())),
                 annotation.startFrom());
     }
 
-    private String group(CorrosionListener annotation) {
-        String group = Objects.requireNonNull(beans.resolveEmbeddedValue(annotation.group()));
-        return group.isEmpty() && annotation.delivery() == Delivery.ONE_INSTANCE
+    /** Returns the application to which the name of a shared listener, job or runner belongs. */
+    String group(String attribute) {
+        String group = Objects.requireNonNull(beans.resolveEmbeddedValue(attribute));
+        return group.isEmpty()
                 ? Objects.requireNonNullElse(beans.resolveEmbeddedValue("${spring.application.name:}"), "")
                 : group;
     }

@@ -10,6 +10,7 @@ import dev.corrosion.delivery.CorrosionDeliveryNode;
 import dev.corrosion.delivery.DeliveryOptions;
 import dev.corrosion.delivery.DeliveryTables;
 import dev.corrosion.delivery.OldRowsException;
+import dev.corrosion.delivery.OneTimeRun;
 import dev.corrosion.delivery.QueryKey;
 import dev.corrosion.internal.BackOff;
 import dev.corrosion.internal.DiskWait;
@@ -21,7 +22,10 @@ import dev.corrosion.spring.CorrosionTemplate;
 import dev.corrosion.spring.internal.NodeFollower;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletionException;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -71,6 +75,11 @@ public final class CorrosionListeners implements NodeFollower, AutoCloseable {
     private List<Running> ending = List.of();
 
     private final SharedCalls calls = new SharedCalls();
+    private final OneTimeRuns oneTimeRuns = new OneTimeRuns(this::corrosion);
+
+    /** The methods of listeners, jobs and runners by their names. */
+    private final Map<String, String> names = new HashMap<>();
+
     private @Nullable Scheduler decisions;
     private boolean started;
 
@@ -116,10 +125,10 @@ public final class CorrosionListeners implements NodeFollower, AutoCloseable {
      */
     synchronized void add(ListenerMethod method, ListenerSettings settings) {
         settings.check(method);
-        requireUnique(method, settings.name());
+        requireUnique(method.name(), settings.name());
         Listener listener;
         try {
-            requireNode(settings);
+            requireNode(settings.name());
             Statement query = template.convertParameters(settings.query());
             SubscriptionPlan plan = corrosion().explain(query);
             template.requireMappable(method.rowType(), plan.columns());
@@ -132,27 +141,56 @@ public final class CorrosionListeners implements NodeFollower, AutoCloseable {
         } catch (CorrosionException | IllegalArgumentException e) {
             throw new InvalidListenerException(method.name(), String.valueOf(e.getMessage()), e);
         }
-        requireConsent(method, settings);
+        if (settings.delivery() == Delivery.ONE_INSTANCE) {
+            requireConsent(method.name());
+        }
+        names.put(settings.name(), method.name());
         listeners.add(listener);
         if (started) {
             run(listener);
         }
     }
 
-    private void requireUnique(ListenerMethod method, String name) {
-        listeners.stream()
-                .filter(other -> !name.isEmpty() && other.settings().name().equals(name))
-                .findFirst()
-                .ifPresent(other -> {
-                    throw new InvalidListenerException(
-                            method.name(), "its name '" + name + "' is also that of " + other.method(), null);
-                });
+    /**
+     * Checks a runner with {@link OncePerCluster}. A scope may create its bean again.
+     *
+     * @throws InvalidListenerException if it cannot run
+     */
+    synchronized void addRunner(String method, String name) {
+        if (method.equals(names.get(name))) {
+            return;
+        }
+        ListenerSettings.checkName(method, name);
+        requireUnique(method, name);
+        if (!NodeInternals.of(corrosion()).isLocal()) {
+            throw new InvalidListenerException(
+                    method,
+                    "@OncePerCluster needs a node in the application: remove corrosion.agent to run one, or set"
+                            + " corrosion.listener.enabled=false to leave the runner to instances that have one",
+                    null);
+        }
+        if (!hasTables()) {
+            throw new InvalidListenerException(
+                    method,
+                    "the class of its bean was not known when the node was opened: declare it as the return type of the @Bean"
+                            + " method, or move @OncePerCluster to that method",
+                    null);
+        }
+        requireConsent(method);
+        names.put(name, method);
     }
 
-    private void requireConsent(ListenerMethod method, ListenerSettings settings) {
-        if (settings.delivery() == Delivery.ONE_INSTANCE && isUndecided.getAsBoolean()) {
+    private void requireUnique(String method, String name) {
+        if (!name.isEmpty() && names.containsKey(name)) {
             throw new InvalidListenerException(
-                    method.name(),
+                    method, "its name '" + name + "' is also that of " + names.get(name), null);
+        }
+    }
+
+    private void requireConsent(String method) {
+        if (isUndecided.getAsBoolean()) {
+            throw new InvalidListenerException(
+                    method,
                     "it would take a share of the cluster's work, although corrosion.discovery.register is false, as on a laptop: set"
                             + " corrosion.listener.enabled=false to leave listeners and jobs to the other instances, or"
                             + " corrosion.listener.enabled=true to take part",
@@ -160,8 +198,8 @@ public final class CorrosionListeners implements NodeFollower, AutoCloseable {
         }
     }
 
-    private void requireNode(ListenerSettings settings) {
-        if (!settings.name().isEmpty() && NodeInternals.of(corrosion()).agent().isPresent()) {
+    private void requireNode(String name) {
+        if (!name.isEmpty() && NodeInternals.of(corrosion()).agent().isPresent()) {
             throw new CorrosionException("a listener with a name needs a node in the application, which uses an agent"
                     + " (corrosion.agent): remove the name, or remove corrosion.agent to run a node");
         }
@@ -171,12 +209,16 @@ public final class CorrosionListeners implements NodeFollower, AutoCloseable {
         if (settings.delivery() == Delivery.EVERY_INSTANCE) {
             return List.of();
         }
-        if (!corrosion().status().tables().contains(DeliveryTables.FAILED)) {
+        if (!hasTables()) {
             throw new CorrosionException(
                     "the tables for delivery = ONE_INSTANCE are missing, since the class of its bean was"
                             + " not known when the node was opened: declare the class as the return type of the @Bean method");
         }
         return QueryKey.of(corrosion(), plan, settings.key());
+    }
+
+    private boolean hasTables() {
+        return corrosion().status().tables().contains(DeliveryTables.FAILED);
     }
 
     private void run(Listener listener) {
@@ -227,12 +269,28 @@ public final class CorrosionListeners implements NodeFollower, AutoCloseable {
                 template,
                 listener.method().rowType(),
                 workers,
-                calls);
+                calls,
+                Mono.defer(() -> oneTimeRuns.abandon(settings.name())));
     }
 
     /** Returns what can be measured of the listeners with {@link Delivery#ONE_INSTANCE}. */
     public SharedCalls sharedCalls() {
         return calls;
+    }
+
+    /** Returns what the runners and one-time jobs of this instance wait for. */
+    public List<OneTimeRun.Delay> delays() {
+        return oneTimeRuns.delays();
+    }
+
+    OneTimeRuns oneTimeRuns() {
+        return oneTimeRuns;
+    }
+
+    /** Returns the call of a one-time job, which does nothing if the job has run. */
+    Mono<Void> once(ListenerMethod method, Mono<Void> call) {
+        ListenerSettings settings = Objects.requireNonNull(settings(method));
+        return oneTimeRuns.job(settings.name(), settings.group(), call);
     }
 
     /** Returns the name under which the cluster knows a shared listener; null while it is not running. */
@@ -247,10 +305,15 @@ public final class CorrosionListeners implements NodeFollower, AutoCloseable {
         return name != null && calls.waiting(name) > 0;
     }
 
-    private synchronized @Nullable String name(ListenerMethod method) {
+    private @Nullable String name(ListenerMethod method) {
+        ListenerSettings settings = settings(method);
+        return settings == null ? null : settings.name();
+    }
+
+    private synchronized @Nullable ListenerSettings settings(ListenerMethod method) {
         return listeners.stream()
                 .filter(listener -> listener.method().equals(method))
-                .map(listener -> listener.settings().name())
+                .map(Listener::settings)
                 .findFirst()
                 .orElse(null);
     }
@@ -373,6 +436,7 @@ public final class CorrosionListeners implements NodeFollower, AutoCloseable {
         started = false;
         running.forEach(Running::dispose);
         running.clear();
+        oneTimeRuns.close();
         workers.dispose();
         if (decisions != null) {
             decisions.dispose();

@@ -35,7 +35,7 @@ final class JobSchedule implements Runnable {
     private final ScheduledJob job;
     private final Task task;
     private final JobScheduler scheduler;
-    private final String suffix;
+    private final boolean isOnly;
 
     private volatile boolean hasJoined;
     private @Nullable Future<?> alarm;
@@ -54,17 +54,25 @@ final class JobSchedule implements Runnable {
         this.job = job;
         this.task = task;
         this.scheduler = scheduler;
-        this.suffix = isOnly && !(task instanceof OneTimeTask) ? "" : "#" + describe(task);
+        this.isOnly = isOnly;
     }
 
-    private static String describe(Task task) {
+    boolean repeats() {
+        return !(task instanceof OneTimeTask);
+    }
+
+    private @Nullable ScheduledRuns runs() {
+        return job.runs(isOnly && repeats() ? "" : "#" + describe());
+    }
+
+    private String describe() {
         if (task instanceof IntervalTask periodic) {
             return (task instanceof FixedRateTask ? "rate " : "delay ") + periodic.getIntervalDuration() + " "
                     + periodic.getInitialDelayDuration();
         }
         return task instanceof CronTask cron
                 ? cron.getExpression()
-                : "once " + ((OneTimeTask) task).getInitialDelayDuration();
+                : (job.isOneTime() ? "once " : "start ") + ((OneTimeTask) task).getInitialDelayDuration();
     }
 
     JobScheduler scheduler() {
@@ -74,7 +82,7 @@ final class JobSchedule implements Runnable {
     @Override
     public void run() {
         Instant now = scheduler.now();
-        ScheduledRuns runs = job.runs(suffix);
+        ScheduledRuns runs = runs();
         if (runs == null || !(hasJoined || runs.hasJoined())) {
             setAlarm(now.plus(CHECK_OF_JOIN), this);
             return;
@@ -93,8 +101,11 @@ final class JobSchedule implements Runnable {
             if (due != null) {
                 setAlarm(due, () -> requestIfDue(period, Collections.max(List.of(due, scheduler.now())), false));
             }
-        } else {
-            requestOnce(runs);
+        } else if (!job.isOneTime()) {
+            requestAtStart(runs);
+        } else if (!runs.wasRequested()) {
+            Instant time = Instant.now();
+            job.write(runs.request(null, time, null, time)).block();
         }
     }
 
@@ -115,7 +126,7 @@ final class JobSchedule implements Runnable {
 
     /** Returns the time of the next run; null if it is not known yet. */
     private @Nullable Instant requestIfDue(Duration period, Instant now, boolean isFirst) {
-        ScheduledRuns runs = job.runs(suffix);
+        ScheduledRuns runs = runs();
         if (runs == null) {
             return null;
         }
@@ -134,8 +145,8 @@ final class JobSchedule implements Runnable {
         return time.plus(period);
     }
 
-    /** Requests a run when no instance is left that was running at the last one. Uses the clock of the nodes. */
-    private void requestOnce(ScheduledRuns runs) {
+    /** Requests a run of a repeating job when no instance is left that was running at the last one. Uses the clock of the nodes. */
+    private void requestAtStart(ScheduledRuns runs) {
         Instant now = Instant.now();
         Instant last = runs.last(now);
         if (last == null || !runs.hasInstanceSince(last)) {
@@ -150,13 +161,13 @@ final class JobSchedule implements Runnable {
     }
 
     boolean hasRequestedLatestRun() {
-        ScheduledRuns runs = job.runs(suffix);
+        ScheduledRuns runs = runs();
         return runs != null && runs.isLatest();
     }
 
     /** Stores the end of a run: a delay counts from it, and times of a cron expression before it are left out. */
     Mono<Void> ended() {
-        ScheduledRuns runs = job.runs(suffix);
+        ScheduledRuns runs = runs();
         return runs != null && (task instanceof FixedDelayTask || task instanceof CronTask)
                 ? job.write(List.of(runs.ended(scheduler.now())))
                 : Mono.empty();

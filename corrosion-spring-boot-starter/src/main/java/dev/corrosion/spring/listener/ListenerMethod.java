@@ -51,7 +51,9 @@ record ListenerMethod(
         }
         if (isScheduled && (!KotlinFunctions.isCallableWith(declared, 0) || !isScheduled(declared))) {
             throw new InvalidListenerException(
-                    name, "@OncePerCluster needs a @Scheduled method without parameters", null);
+                    name,
+                    "@OncePerCluster needs a @Scheduled method without parameters, or the method run of an ApplicationRunner or CommandLineRunner",
+                    null);
         }
         RowParameter parameter =
                 isScheduled ? new RowParameter(true, Row.class) : RowParameter.of(declared, targetType);

@@ -62,7 +62,7 @@ final class ListenerResults {
                                         && SIGNS_OF_WORK.contains(method.getName())));
     }
 
-    private static boolean isAwaited(Class<?> type) {
+    static boolean isAwaited(Class<?> type) {
         return Future.class.isAssignableFrom(type)
                 || adapter(type) != null
                 || (HAS_COROUTINES && Coroutines.isWork(type));

@@ -44,9 +44,8 @@ record ListenerSettings(
             throw invalid(
                     method, "delivery = ONE_INSTANCE needs a name, under which the cluster remembers what was handled");
         }
-        if (!name.isEmpty() && !NAME.matcher(name).matches()) {
-            throw invalid(
-                    method, "its name '" + name + "' must have 1 to 64 letters, digits, dots, hyphens or underscores");
+        if (!name.isEmpty()) {
+            checkName(method.name(), name);
         }
         if (!name.isEmpty() && !method.takesChanges()) {
             throw invalid(method, "with a name, its parameter must be Change<T>");
@@ -59,6 +58,15 @@ record ListenerSettings(
         }
         if (concurrency < 1) {
             throw invalid(method, "its concurrency must be at least 1");
+        }
+    }
+
+    static void checkName(String method, String name) {
+        if (!NAME.matcher(name).matches()) {
+            throw new InvalidListenerException(
+                    method,
+                    "its name '" + name + "' must have 1 to 64 letters, digits, dots, hyphens or underscores",
+                    null);
         }
     }
 

@@ -20,7 +20,21 @@ import org.springframework.core.annotation.AliasFor;
  * <p>If that instance dies during a run, another one repeats it. Runs of a method never overlap. A run that throws is not
  * repeated, and is stored in the table {@code corrosion_failed_deliveries} until a later one succeeds.
  *
- * <p>Other callers of the method run it at once, wherever they are. The method and its class may be final or private, and
+ * <p>A job with only {@code initialDelay} runs once for its name in the life of the cluster. So does an {@link
+ * org.springframework.boot.ApplicationRunner} or {@link org.springframework.boot.CommandLineRunner} with this annotation on
+ * its method {@code run}, or on its {@code @Bean} method:
+ *
+ * <pre>{@code
+ * @OncePerCluster("prices-in-cents")
+ * @Transactional
+ * public void run(ApplicationArguments arguments) { ... }
+ * }</pre>
+ *
+ * <p>On the other instances, {@code run} returns when their nodes have its writes. If it throws, the start fails, and the next
+ * start tries again. With {@code @Transactional} on the node's {@code DataSource}, the record of such a run commits with its
+ * writes, and any exception rolls both back.
+ *
+ * <p>Other callers of a scheduled method run it at once, wherever they are. The method and its class may be final or private, and
  * the annotation may be part of another one.
  *
  * <p>These cases differ from a plain scheduled method:
@@ -31,7 +45,7 @@ import org.springframework.core.annotation.AliasFor;
  *       scheduled one.
  *   <li>If instances have different cron expressions or time zones, the job runs at the times of all of them.
  *   <li>The first run waits for the data of the cluster.
- *   <li>A job with only {@code initialDelay} runs once, and again when all instances that were running then have
+ *   <li>Beside a repeating schedule, one with only {@code initialDelay} runs the job once, and again when all instances that were running then have
  *       stopped.
  *   <li>Each job has a thread of its own, unless it names a {@code scheduler}.
  *   <li>A method with a reactive result is called for each run. It may also return {@code CompletableFuture} or {@code

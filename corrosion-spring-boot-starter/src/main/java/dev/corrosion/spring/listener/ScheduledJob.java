@@ -26,6 +26,7 @@ final class ScheduledJob {
     private final List<JobSchedule> schedules = new CopyOnWriteArrayList<>();
     private final AtomicReference<@Nullable Runnable> registration = new AtomicReference<>();
     private volatile @Nullable ListenerMethod listener;
+    private volatile boolean isOneTime;
 
     ScheduledJob(BeanFactory beans, String name) {
         this.listeners = SingletonSupplier.of(() -> beans.getBean(CorrosionListeners.class));
@@ -42,6 +43,7 @@ final class ScheduledJob {
 
     void add(JobSchedule schedule) {
         schedules.add(schedule);
+        isOneTime = schedules.stream().noneMatch(JobSchedule::repeats);
         registerIfScheduled();
     }
 
@@ -57,7 +59,16 @@ final class ScheduledJob {
         }
     }
 
+    /** Returns whether no schedule repeats, so that the job runs once in the life of the cluster. */
+    boolean isOneTime() {
+        return isOneTime;
+    }
+
     private Mono<Void> run(Mono<Void> call) {
+        return isOneTime ? listeners.get().once(listener(), Mono.defer(() -> onScheduler(call))) : onScheduler(call);
+    }
+
+    private Mono<Void> onScheduler(Mono<Void> call) {
         List<JobSchedule> all = List.copyOf(schedules);
         if (all.isEmpty()) { // its bean is being refreshed
             return call;

@@ -3,6 +3,7 @@ package dev.corrosion.spring.listener;
 import dev.corrosion.Corrosion;
 import dev.corrosion.Row;
 import dev.corrosion.Statement;
+import dev.corrosion.delivery.DeliveryTables;
 import dev.corrosion.internal.ModuleSql;
 import java.time.Duration;
 import java.time.Instant;
@@ -37,6 +38,11 @@ record ScheduledRuns(Corrosion node, String task, String gate) {
     /** Returns whether an instance of the job has been running since that time. */
     boolean hasInstanceSince(Instant time) {
         return exists(INSTANCES + "AND l.started <= ?", task, time.toEpochMilli());
+    }
+
+    /** Returns whether a one-time job has been requested, with whichever delay. */
+    boolean wasRequested() {
+        return exists("SELECT 1 FROM corrosion_scheduled_runs WHERE " + DeliveryTables.isOneTimeSchedule("?1"), task);
     }
 
     /** Returns whether this schedule has requested the latest run. */

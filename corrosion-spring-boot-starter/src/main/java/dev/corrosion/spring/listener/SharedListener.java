@@ -26,7 +26,9 @@ final class SharedListener<T> implements Running {
     private final DeliveryNode node;
     private final String name;
     private final ApplicationDelivery delivery;
+    private final Mono<Void> abandon;
 
+    /** @param abandon completes at a stop if the running call is only waiting, and leaves its work to another instance */
     SharedListener(
             ListenerMethod method,
             DeliveryOptions options,
@@ -35,7 +37,9 @@ final class SharedListener<T> implements Running {
             CorrosionTemplate template,
             Class<T> rowType,
             Scheduler workers,
-            SharedCalls calls) {
+            SharedCalls calls,
+            Mono<Void> abandon) {
+        this.abandon = abandon;
         this.method = method;
         this.mapper = template.mapper(rowType);
         this.keyMapper = template.keyMapper(rowType);
@@ -86,7 +90,7 @@ final class SharedListener<T> implements Running {
 
     @Override
     public Mono<Void> stop() {
-        return Mono.defer(() -> Mono.fromCompletionStage(delivery.stop()));
+        return Mono.defer(() -> Mono.fromCompletionStage(delivery.stop())).or(abandon);
     }
 
     @Override

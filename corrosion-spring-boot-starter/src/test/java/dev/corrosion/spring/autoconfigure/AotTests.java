@@ -12,6 +12,8 @@ import dev.corrosion.spring.listener.CorrosionListener;
 import dev.corrosion.spring.listener.OncePerCluster;
 import java.nio.file.Path;
 import java.sql.Connection;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -24,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.springframework.aot.hint.RuntimeHints;
 import org.springframework.aot.hint.predicate.RuntimeHintsPredicates;
 import org.springframework.aot.test.generate.TestGenerationContext;
+import org.springframework.boot.CommandLineRunner;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.context.ApplicationContextInitializer;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
@@ -65,6 +68,21 @@ class AotTests {
         }
     }
 
+    public static class Migration implements CommandLineRunner {
+
+        private final List<String> runs = new ArrayList<>();
+
+        public List<String> runs() {
+            return runs;
+        }
+
+        @Override
+        @OncePerCluster("migration")
+        public void run(String... arguments) {
+            runs.add("migration");
+        }
+    }
+
     @Configuration(proxyBeanMethods = false)
     @EnableScheduling
     @ImportAutoConfiguration({
@@ -77,6 +95,17 @@ class AotTests {
         @Bean
         CorrosionSchema schema() {
             return new CorrosionSchema("todos", "CREATE TABLE todos (id TEXT NOT NULL PRIMARY KEY, title TEXT);");
+        }
+
+        @Bean
+        Migration migration() {
+            return new Migration();
+        }
+
+        @Bean
+        @OncePerCluster("lambda")
+        CommandLineRunner lambda(Migration migration) {
+            return arguments -> migration.runs().add("lambda");
         }
 
         @Bean
@@ -134,7 +163,11 @@ class AotTests {
                 assertThat(context.getBean(Corrosion.class)
                                 .query(Statement.of("SELECT 1 FROM corrosion_scheduled_runs WHERE run = 1")))
                         .isNotEmpty();
-            } catch (InterruptedException e) {
+                for (String runner : List.of("migration", "lambda", "migration", "lambda")) {
+                    context.getBean(runner, CommandLineRunner.class).run();
+                }
+                assertThat(context.getBean(Migration.class).runs()).containsExactly("migration", "lambda");
+            } catch (Exception e) {
                 throw new IllegalStateException(e);
             }
         });

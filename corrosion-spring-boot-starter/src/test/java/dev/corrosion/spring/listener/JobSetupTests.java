@@ -176,7 +176,7 @@ class JobSetupTests {
 
     @Test
     @Tag("medium")
-    void rollingUpdateKeepsARateAndRepeatsAOneTimeJobAtItsEnd() {
+    void rollingUpdateKeepsARateAndDoesNotRepeatAOneTimeJob() {
         instance("old", Scheduling.class, Deployed.class).run(old -> {
             cluster.join(old, 2);
             cluster.advanceTo(4);
@@ -188,8 +188,7 @@ class JobSetupTests {
                 await().until(() ->
                         !once.hasInstanceSince(once.node().status().startedAt().minusMillis(1)));
                 cluster.advanceTo(30);
-                assertThat(cluster.runs)
-                        .isEqualTo(Map.of("once", List.of(1.0, 11.0), "rate", List.of(0.0, 15.0, 30.0)));
+                assertThat(cluster.runs).isEqualTo(Map.of("once", List.of(1.0), "rate", List.of(0.0, 15.0, 30.0)));
             });
         });
     }

@@ -206,6 +206,23 @@ public final class DeliveryTables {
                 KeyText.decode(String.valueOf(row.get("parameters"))).toArray());
     }
 
+    /** Returns the condition for the rows of {@code corrosion_scheduled_runs} that show that a one-time job has been requested. */
+    public static String isOneTimeSchedule(String job) {
+        return "task >= " + job + " || '#once ' AND task < " + job + " || '#once!'";
+    }
+
+    /**
+     * Returns a statement that moves the request of a one-time job behind the start of all running instances. Those of the last release
+     * request it again when no instance is left that has started before it.
+     */
+    Statement renewRequest(long millis) {
+        return Statement.of(
+                "UPDATE corrosion_scheduled_runs SET requested_at = ?2 WHERE requested_at < ?2 AND "
+                        + isOneTimeSchedule("?1"),
+                listener,
+                millis);
+    }
+
     Statement leave(ActorId node) {
         return Statement.of(
                 "DELETE FROM corrosion_listeners WHERE listener = ? AND node = ?", listener, node.toString());

@@ -70,7 +70,11 @@ final class FirstDeployment {
         if (Note.exists(notes, options.name(), Note.SIDE, query)) {
             tables.tagRequests();
         }
-        if (options.kind() == DeliveryOptions.Kind.RUNS || Note.hasRun(notes, options.name(), query)) {
+        if (options.kind() == DeliveryOptions.Kind.RUNS) {
+            return node.write(List.of(addQuery(), tables.renewRequest(node.millis())))
+                    .thenApply(done -> true);
+        }
+        if (Note.hasRun(notes, options.name(), query)) {
             return node.write(List.of(addQuery())).thenApply(done -> true);
         }
         if (options.kind() == DeliveryOptions.Kind.ALL_ROWS) {

@@ -9,7 +9,7 @@ import java.util.Optional;
 
 /**
  * Row of {@code corrosion_listener_queries}. With a positive number it is a query that the listener has used. With a
- * negative number it records a fact for {@link Names}, {@link FirstDeployment} or {@link Sides}. Except for {@link #STOPS}, such
+ * negative number it records a fact for {@link Names}, {@link FirstDeployment}, {@link Sides} or {@link Claim}. Except for {@link #STOPS}, such
  * notes have random numbers and never change, so concurrent ones do not overwrite each other.
  *
  * @param kind one of the constants
@@ -41,6 +41,12 @@ record Note(String listener, String kind, String author, long query, String rank
 
     /** This query has run beside one with other parameters. */
     static final String SIDE = "side";
+
+    /** An instance claims a one-time job; see {@link RunRecord}. */
+    static final String RUNS = "runs";
+
+    /** An instance has run a one-time job. */
+    static final String RAN = "ran";
 
     static final Comparator<Note> ORDER = Comparator.comparing(Note::rank).thenComparing(Note::author);
 

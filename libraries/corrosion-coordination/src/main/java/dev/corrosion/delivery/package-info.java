@@ -34,6 +34,9 @@
  * accepted and which rows they are still handling. A new instance begins when all others have accepted it or have not
  * answered for long. Members that are down do not count, so each side of a partition handles all rows. Delivery is
  * therefore at least once.
+ *
+ * <p>A data migration must not be repeated. So a runner, and the call of a job without a repeating schedule, go through
+ * {@link dev.corrosion.delivery.OneTimeRun}, which keeps a claim and a record among the notes of the listener.
  */
 @Internal
 @NullMarked

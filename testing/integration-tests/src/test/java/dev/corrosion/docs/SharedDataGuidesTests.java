@@ -71,6 +71,30 @@ class SharedDataGuidesTests {
     }
 
     @Test
+    void initialDataAndBackfillRunOnceInTheirOrder() throws Exception {
+        MarkdownPage page = compile("docs/guides/data-migrations.md");
+        write("example.properties", block(page, "properties", "primary") + "\n" + block(page, "properties", "never"));
+        write("schema/products.sql", block(page, "sql", "CREATE TABLE"));
+        write("data.sql", block(page, "sql", "INSERT"));
+        String products = "SELECT id || ' ' || coalesce(cents, '?') FROM products ORDER BY id";
+        ClassLoader loader = Thread.currentThread().getContextClassLoader();
+        Thread.currentThread().setContextClassLoader(examples);
+        try {
+            start("FillCents", "--spring.main.sources=InitialData");
+            assertThat(texts(products)).containsExactly("coffee 700", "tea 450");
+            execute("DELETE FROM products WHERE id = 'tea'");
+            execute("UPDATE products SET cents = NULL");
+            Objects.requireNonNull(context).close();
+
+            start("FillCents", "--spring.main.sources=InitialData");
+
+            assertThat(texts(products)).containsExactly("coffee ?");
+        } finally {
+            Thread.currentThread().setContextClassLoader(loader);
+        }
+    }
+
+    @Test
     void rowChangesTheBeanUnlessItIsRejected() throws Exception {
         MarkdownPage page = compile("docs/guides/config.md");
         write("example.properties", block(page, "properties", "import"));

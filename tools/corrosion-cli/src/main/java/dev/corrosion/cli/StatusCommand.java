@@ -13,16 +13,19 @@ import dev.corrosion.client.CorrosionClient;
 import dev.corrosion.client.diagnosis.Diagnosis;
 import dev.corrosion.client.diagnosis.Finding;
 import dev.corrosion.client.diagnosis.Finding.Subject;
+import dev.corrosion.delivery.FinishedJob;
 import dev.corrosion.internal.AddressText;
 import dev.corrosion.internal.DatabaseNames;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -36,6 +39,7 @@ import picocli.CommandLine.Option;
 final class StatusCommand extends AgentCommand {
 
     private static final List<String> COLUMNS = List.of("node", "address", "status", "details");
+    private static final int SHOWN_JOBS = 20;
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
     @Option(
@@ -58,8 +62,9 @@ final class StatusCommand extends AgentCommand {
      * What is known about a node.
      *
      * @param databases a line for each named database that it holds
+     * @param jobs a line for each run of a one-time job, the latest first
      */
-    private record Report(NodeStatus status, SyncState state, List<String> databases, List<Finding> findings) {
+    private record Report(NodeStatus status, SyncState state, List<String> databases, List<String> jobs, List<Finding> findings) {
         /** Troubles of other members and of services do not change the exit code. */
         boolean works() {
             return findings.stream().noneMatch(finding -> finding.problem() && finding.subject() == Subject.NODE);
@@ -71,7 +76,9 @@ final class StatusCommand extends AgentCommand {
         if (output.isForPeople()) {
             describe(report, client);
         } else {
-            output.print(COLUMNS, List.of(row(report)));
+            List<String> columns = Stream.concat(COLUMNS.stream(), Stream.of("jobs")).toList();
+            Object[] values = Stream.concat(row(report).values().stream(), Stream.of(String.join("; ", report.jobs()))).toArray();
+            output.print(columns, List.of(Row.of(columns, values)));
         }
         return report.works() ? SUCCESS : CorrosionCommand.PROBLEM;
     }
@@ -79,12 +86,14 @@ final class StatusCommand extends AgentCommand {
     private Report report(CorrosionClient client, NodeStatus status) {
         List<Finding> findings = findings(client, status);
         List<String> databases = new ArrayList<>();
+        List<FinishedJob> jobs = new ArrayList<>(FinishedJob.list(client, status));
         List<String> address = List.of(client.connection().agent().orElseThrow().toString());
         for (String name : held(client, status)) {
             String prefix = "database " + name + ": ";
             try (CorrosionClient named = agent.connect(address, name, TIMEOUT)) {
                 NodeStatus its = named.status();
                 databases.add(name + ": " + nodes(its) + "; " + data(its, named.syncState()));
+                jobs.addAll(FinishedJob.list(named, its));
                 Diagnosis.current(named).findings(its).stream()
                         .map(found -> new Finding(found.subject(), found.problem(), prefix + found.text(), null))
                         .forEach(findings::add);
@@ -96,7 +105,18 @@ final class StatusCommand extends AgentCommand {
             }
         }
         findings.sort(Comparator.comparing(finding -> !finding.problem()));
-        return new Report(status, client.syncState(), databases, findings);
+        List<String> runs = jobs.stream()
+                .distinct() // a move of tables copies the records
+                .sorted(Comparator.comparing(FinishedJob::at).reversed())
+                .map(StatusCommand::describe)
+                .toList();
+        return new Report(status, client.syncState(), databases, runs, findings);
+    }
+
+    private static String describe(FinishedJob job) {
+        return job.name() + (job.application() == null ? "" : " of " + job.application()) + " ran at "
+                + job.at().truncatedTo(ChronoUnit.SECONDS)
+                + (job.node() == null ? "" : " on " + job.node() + " (" + job.address() + ")");
     }
 
     private List<String> held(CorrosionClient client, NodeStatus status) {
@@ -136,6 +156,10 @@ final class StatusCommand extends AgentCommand {
         }
         print("data", data(status, report.state()));
         report.databases().forEach(database -> print("database", database));
+        report.jobs().stream().limit(SHOWN_JOBS).forEach(job -> print("job", job));
+        if (report.jobs().size() > SHOWN_JOBS) {
+            print("job", (report.jobs().size() - SHOWN_JOBS) + " earlier ones, which --json lists");
+        }
         report.findings().forEach(finding -> print(finding.problem() ? "PROBLEM" : "warning", finding.text()));
         output.out().println(verdict(report));
     }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.corrosion.cli.TestAgent.Result;
 import dev.corrosion.delivery.DeliveryTables;
+import dev.corrosion.delivery.OneTimeRun;
 import java.nio.file.Path;
 import org.jspecify.annotations.NullUnmarked;
 import org.junit.jupiter.api.AfterEach;
@@ -65,6 +66,19 @@ class ListenersTests {
         assertThat(agent.run("listeners", "--json").out())
                 .startsWith(
                         "{\"listener\":\"mailer\",\"instances\":1,\"failed\":2,\"handled\":2,\"nodes\":\"first (now)\"}");
+    }
+
+    @Test
+    void statusListsOneTimeJobs() {
+        OneTimeRun run = new OneTimeRun(agent.node, "to-cents", "shop", false);
+        assertThat(run.begin(() -> false)).isTrue();
+        assertThat(agent.run("status").out()).doesNotContain("to-cents");
+        run.finish(() -> false);
+        agent.write("INSERT INTO corrosion_scheduled_runs VALUES ('report', 1, 1000), ('report#once PT1S', 1, 1000)");
+
+        assertThat(agent.run("status").out())
+                .containsPattern("job +to-cents of shop ran at \\S+Z on first \\(127.0.0.1:\\d+\\)\\Rjob +report ran at 1970-01-01T00:00:01Z");
+        assertThat(agent.run("status", "--json").out()).contains("\"jobs\":\"to-cents of shop ran at ");
     }
 
     @Test
