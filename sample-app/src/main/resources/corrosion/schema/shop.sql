@@ -1,10 +1,12 @@
 -- One row for each event, with a unique key. Two nodes never write the same row, so no update is lost and sums are correct.
 CREATE TABLE deliveries (
+    -- @corrosion shared
     id TEXT NOT NULL PRIMARY KEY,
     item TEXT NOT NULL DEFAULT '',
     quantity INTEGER NOT NULL DEFAULT 0
 );
 CREATE TABLE orders (
+    -- @corrosion shared
     id TEXT NOT NULL PRIMARY KEY,
     item TEXT NOT NULL DEFAULT '',
     quantity INTEGER NOT NULL DEFAULT 0,
@@ -12,6 +14,7 @@ CREATE TABLE orders (
     placed_at INTEGER NOT NULL DEFAULT 0
 );
 CREATE TABLE shipments (
+    -- @corrosion shared
     order_id TEXT NOT NULL PRIMARY KEY,
     item TEXT NOT NULL DEFAULT '',
     quantity INTEGER NOT NULL DEFAULT 0,
@@ -24,6 +27,7 @@ CREATE VIEW stock AS
 
 -- One row for each item, written by all stock nodes. After concurrent writes all nodes keep the latest count.
 CREATE TABLE counts (
+    -- @corrosion shared
     -- @corrosion latest-write-wins
     item TEXT NOT NULL PRIMARY KEY,
     quantity INTEGER NOT NULL DEFAULT 0,

@@ -17,7 +17,7 @@ import java.util.stream.IntStream;
  * <ol>
  *   <li>Add a constant to this class, with the next free number, and let {@link #SUPPORTED} end with it:
  *       <pre>{@code
- * public static final Feature ROW_COUNTS = new Feature(22);
+ * public static final Feature ROW_COUNTS = new Feature(30);
  * }</pre>
  *   <li>For a new message, add its type with this feature to {@code protocol.MessageType}, and its encoding to the
  *       codec:
@@ -82,8 +82,11 @@ public record Feature(int number) {
     /** Adds to the exchange of table declarations what is needed to refuse a schema that contradicts the cluster. */
     public static final Feature ADMISSION = new Feature(19);
 
+    /** Adds to an inquiry which of its tables have no rows. */
+    public static final Feature EMPTY_TABLES = new Feature(22);
+
     /** Features that this release supports. */
-    public static final Set<Feature> SUPPORTED = upTo(21);
+    public static final Set<Feature> SUPPORTED = upTo(22);
 
     /** Highest feature number. */
     public static final int MAX_NUMBER = 0xFFFF;

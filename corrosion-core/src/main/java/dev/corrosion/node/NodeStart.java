@@ -113,8 +113,7 @@ final class NodeStart {
         try {
             ProposedSchema schema = new ProposedSchema(
                     options.schema(), options.application(), host.clock().instant());
-            Optional<Admission> undecided =
-                    check.damage().isPresent() ? Optional.empty() : schemaCheck.run(schema, database, replica);
+            Optional<Admission> undecided = schemaCheck.run(schema, database, replica);
             StartupState state = Futures.join(database.writeInternal(connection -> StartupState.load(
                     connection, replica, options, host.clock(), seeds.listsHolders(), check, schema, undecided)));
             if (state.damage().isPresent() && (state.joining() || state.healing())) {
@@ -152,8 +151,10 @@ final class NodeStart {
         Subscriptions subscriptions = NodeSubscriptions.open(context);
         try {
             CorrosionNode node = new CorrosionNode(context, seeds, subscriptions, state, policy);
-            state.undecided()
-                    .ifPresent(admission -> node.parts().antiEntropy().tables().admitLate(admission, () -> {
+            state.undecided().ifPresent(admission -> node.parts()
+                    .antiEntropy()
+                    .tables()
+                    .admitLate(admission, state.confirmed() && !state.joining(), () -> {
                         var unused = node.leave(); // the node stays open, to tell the reason
                     }));
             node.start(state);

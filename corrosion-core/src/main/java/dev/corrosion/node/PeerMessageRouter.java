@@ -16,7 +16,9 @@ import dev.corrosion.protocol.message.Message;
 import dev.corrosion.protocol.sync.FetchNotice;
 import dev.corrosion.protocol.sync.HandOverRequest;
 import dev.corrosion.protocol.sync.LookupMessage;
+import dev.corrosion.protocol.sync.SyncDigest;
 import dev.corrosion.protocol.sync.SyncMessage;
+import dev.corrosion.protocol.sync.SyncRequest;
 import dev.corrosion.protocol.sync.VerifyMessage;
 import dev.corrosion.transport.ExchangeResponder;
 import dev.corrosion.transport.Peer;
@@ -81,6 +83,9 @@ final class PeerMessageRouter implements TransportListener {
                 parts.clocks().answer(from, responder);
             } else if (parts.damage().isDamaged()) {
                 responder.fail(); // its rows may be wrong, and its versions incomplete
+            } else if (!(message instanceof SyncDigest || message instanceof SyncRequest)
+                    && !parts.antiEntropy().tables().mayExchangeWith(from.actorId())) {
+                responder.fail(); // a comparison shows no rows, and leads the peer to tell its tables
             } else if (message instanceof LookupMessage.Request lookup) {
                 parts.lookups().serve(from, lookup, responder);
             } else if (message instanceof VerifyMessage question) {

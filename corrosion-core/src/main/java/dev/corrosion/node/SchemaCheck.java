@@ -19,7 +19,7 @@ import dev.corrosion.protocol.TableDeclaration;
 import dev.corrosion.protocol.membership.MemberRecord;
 import dev.corrosion.schema.Admission;
 import dev.corrosion.schema.ClusterTables;
-import dev.corrosion.schema.DoubtfulConstraints;
+import dev.corrosion.schema.EmptyTables;
 import dev.corrosion.schema.ProposedSchema;
 import dev.corrosion.schema.UnadmittedTables;
 import dev.corrosion.sql.InsertStatement;
@@ -29,9 +29,11 @@ import java.net.InetSocketAddress;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -49,65 +51,71 @@ record SchemaCheck(
     /** Members of the last run that are asked besides the seed nodes. */
     private static final int MAX_REMEMBERED = 8;
 
-    /**
-     * What the database knows of its cluster.
-     *
-     * @param isNew whether it has yet to join one, so that its own declarations prove nothing
-     */
-    private record Stored(
-            boolean isNew, ClusterTables tables, List<MemberRecord> members, List<TableDeclaration> leftovers) {}
+    /** What the database has to say about a schema. */
+    private record Local(Admission admission, SchemaInquiry.Stored tables, List<MemberRecord> members) {}
 
     /**
-     * Returns the admission if it is left to the running node, because the database is new and no member has answered.
+     * Returns the admission if it is left to the running node, because no member has answered.
      *
      * @throws SchemaException if the schema is refused
      */
     Optional<Admission> run(ProposedSchema schema, Database database, Replica replica) {
-        Stored stored = Futures.join(database.writeInternal(connection -> read(connection, schema, replica)));
-        List<TableDeclaration> previous = stored.tables().ownDeclarations();
-        Admission admission =
-                new Admission(schema, previous, stored.leftovers(), database.read(schema::doubtfulConstraints));
+        Local local = Futures.join(database.writeInternal(connection -> read(connection, schema, replica)));
+        Admission admission = local.admission();
         if (!admission.needsDecision()) {
             return Optional.empty();
         }
         if (registry != null) {
             registry.awaitTurn();
         }
-        SchemaInquiry inquiry = new SchemaInquiry(host, admission, stored.tables());
-        List<InetSocketAddress> addresses = host.canAwait() ? addresses(stored.members()) : List.of();
+        SchemaInquiry inquiry = new SchemaInquiry(host, admission, local.tables());
+        List<InetSocketAddress> addresses = host.canAwait() ? addresses(local.members()) : List.of();
         boolean decided = false;
         if (addresses.isEmpty()) {
             inquiry.decideAlone();
         } else {
+            // A node with data serves before it could be refused later, so it is worth waiting for a doubtful change.
+            Duration patience = local.members().stream().anyMatch(MemberRecord::isPresent)
+                            && !admission.isCertain(local.tables().admitted())
+                    ? SchemaInquiry.LONG_PATIENCE
+                    : SchemaInquiry.SHORT_PATIENCE;
             // The node gets a transport of its own, since a long migration may come in between.
             try (Transport transport =
                     host.openTransport(options, binding, replica.own().id())) {
-                decided = inquiry.ask(transport, guard(transport, replica), addresses);
+                decided = inquiry.ask(transport, guard(transport, replica), addresses, patience);
             }
         }
-        // The foreign keys have passed, but the running node would judge them before it has heard of their parents.
-        return decided || !stored.isNew()
+        return decided || (admission.news().isEmpty() && !admission.hasLeftovers())
                 ? Optional.empty()
-                : Optional.of(new Admission(schema, previous, stored.leftovers(), DoubtfulConstraints.NONE));
+                : Optional.of(admission.later(local.tables().admitted()));
     }
 
-    private Stored read(Connection connection, ProposedSchema schema, Replica replica) throws SQLException {
-        if (!InsertStatement.isClustered(connection)) {
-            return new Stored(
-                    true,
-                    ClusterTables.NONE,
-                    List.of(),
-                    schema.leftovers(connection, options.allowDestructiveSchema()));
-        } else if (schema.ofApplication().isEmpty()) {
-            return new Stored(false, ClusterTables.NONE, List.of(), List.of());
+    private Local read(Connection connection, ProposedSchema schema, Replica replica) throws SQLException {
+        boolean clustered = InsertStatement.isClustered(connection);
+        ClusterTables all = ClusterTables.readIfPresent(connection);
+        List<TableDeclaration> unadmitted = clustered ? UnadmittedTables.declarations(connection) : all.all();
+        List<TableDeclaration> unbinding =
+                clustered ? UnadmittedTables.unbinding(connection, SyncMarks.isJoining(connection)) : all.all();
+        List<TableDeclaration> written = new ArrayList<>(unadmitted);
+        if (clustered) {
+            written.removeAll(unbinding);
         }
-        MemberStore.createTable(connection);
-        List<MemberRecord> members = MemberStore.load(connection).stream()
-                .filter(member -> !member.id().equals(replica.own().id()))
-                .toList();
-        return SyncMarks.isJoining(connection) || UnadmittedTables.exist(connection)
-                ? new Stored(true, ClusterTables.NONE, members, List.of())
-                : new Stored(false, ClusterTables.readIfPresent(connection), members, List.of());
+        ClusterTables admitted = all.without(unadmitted);
+        Admission admission = new Admission(
+                schema,
+                admitted,
+                schema.leftovers(connection, written, options.allowDestructiveSchema() && !clustered),
+                schema.doubtfulConstraints(connection),
+                options.allowDestructiveSchema());
+        List<MemberRecord> members = List.of();
+        if (clustered && admission.needsDecision()) {
+            MemberStore.createTable(connection);
+            members = MemberStore.load(connection).stream()
+                    .filter(member -> !member.id().equals(replica.own().id()))
+                    .toList();
+        }
+        Set<String> empty = clustered ? EmptyTables.among(connection, admission.tables()) : Set.of();
+        return new Local(admission, new SchemaInquiry.Stored(admitted, all.without(unbinding), empty), members);
     }
 
     private List<InetSocketAddress> addresses(List<MemberRecord> remembered) {

@@ -4,8 +4,10 @@ import dev.corrosion.CorrosionOptions.SchemaSource;
 import dev.corrosion.SchemaPlan;
 import dev.corrosion.crdt.ReplicatedTable;
 import dev.corrosion.node.runtime.NodeContext;
+import dev.corrosion.schema.Admission;
 import dev.corrosion.schema.ProposedSchema;
 import dev.corrosion.schema.SchemaMigration;
+import dev.corrosion.schema.UnadmittedTables;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -31,19 +33,23 @@ final class SchemaReload {
     CompletableFuture<SchemaPlan> submit(List<SchemaSource> schema, boolean allowDestructive) {
         ProposedSchema proposed = new ProposedSchema(
                 schema, context.options().application(), context.clock().instant());
-        parts.antiEntropy().tables().requireAdmission(proposed);
+        Admission admission = parts.antiEntropy().tables().requireAdmission(proposed, allowDestructive);
         AtomicReference<SchemaPlan> plan = new AtomicReference<>();
         return parts.replication()
                 .writer()
                 .writeAlone(
-                        connection -> plan.set(SchemaMigration.reload(
-                                connection, context.replica().schema(), proposed, allowDestructive)),
-                        () -> committed(schema),
+                        connection -> {
+                            plan.set(SchemaMigration.reload(
+                                    connection, context.replica().schema(), proposed, allowDestructive));
+                            UnadmittedTables.markFurther(connection, admission.news());
+                        },
+                        () -> committed(schema, admission),
                         TIMEOUT)
                 .thenApply(written -> Objects.requireNonNull(plan.get()));
     }
 
-    private void committed(List<SchemaSource> schema) {
+    private void committed(List<SchemaSource> schema, Admission admission) {
+        parts.antiEntropy().tables().reloaded(admission);
         context.schema().set(List.copyOf(schema));
         parts.subscriptions()
                 .schemaChanged(context.replica().tables().stream()

@@ -84,9 +84,10 @@ record StartupState(
         MemberStore.remember(connection, check.members(), clock.millis());
         // Rows of a table that becomes replicated are changes of this actor, so this is a recorded transaction.
         replica.recorder().begin(clock.instant());
-        UnadmittedTables.withdraw(connection, replica.schema(), schema);
+        UnadmittedTables.withdraw(connection, replica.schema(), schema, SyncMarks.isJoining(connection));
         boolean expectsPeers = healing || !options.cluster().bootstrap().isEmpty();
-        Optional<Admission> undecided = unanswered.filter(admission -> expectsPeers);
+        Optional<Admission> undecided =
+                expectsPeers || InsertStatement.isClustered(connection) ? unanswered : Optional.empty();
         if (undecided.isPresent()) {
             UnadmittedTables.mark(connection, undecided.get().news());
         } else {

@@ -23,17 +23,30 @@ public record KnownTables(List<Long> own, long digest, List<TableDeclaration> de
      * @param isInquiry whether the sender asks for the members. It then does not tell its present schema
      * @param proposed declarations of the sender that the cluster has not admitted yet. Nobody stores them
      * @param members the present members, in the answer to an inquiry
+     * @param tables in an inquiry, the tables in question; in its answer, those of them that have no rows
      */
     public record Joining(
-            boolean isNew, boolean isInquiry, List<TableDeclaration> proposed, List<InetSocketAddress> members) {
+            boolean isNew,
+            boolean isInquiry,
+            List<TableDeclaration> proposed,
+            List<InetSocketAddress> members,
+            List<String> tables) {
 
-        public static final Joining NONE = new Joining(false, false, List.of(), List.of());
+        public static final Joining NONE = new Joining(false, false, List.of(), List.of(), List.of());
 
-        public static final Joining INQUIRY = new Joining(false, true, List.of(), List.of());
+        public static Joining inquiry(List<String> tables) {
+            return new Joining(
+                    false,
+                    true,
+                    List.of(),
+                    List.of(),
+                    tables.stream().limit(MAX_DECLARATIONS).toList());
+        }
 
         public Joining {
             proposed = List.copyOf(proposed);
             members = List.copyOf(members);
+            tables = List.copyOf(tables);
         }
     }
 
@@ -61,6 +74,9 @@ public record KnownTables(List<Long> own, long digest, List<TableDeclaration> de
                 field.list(joining.members(), field::address);
             });
         }
+        if (!joining.tables().isEmpty()) {
+            out.field(Feature.EMPTY_TABLES, field -> field.list(joining.tables(), field::text));
+        }
     }
 
     private static void write(ByteWriter out, List<TableDeclaration> declarations) {
@@ -72,13 +88,17 @@ public record KnownTables(List<Long> own, long digest, List<TableDeclaration> de
         long digest = in.fixed64();
         List<TableDeclaration> declarations = declarations(in);
         ByteReader field = in.field(Feature.ADMISSION);
+        ByteReader tables = in.field(Feature.EMPTY_TABLES);
         Joining joining = field == null
                 ? Joining.NONE
                 : new Joining(
                         field.bool(),
                         field.bool(),
                         declarations(field),
-                        field.repeat(within(field.count(1), MAX_MEMBERS), field::address));
+                        field.repeat(within(field.count(1), MAX_MEMBERS), field::address),
+                        tables == null
+                                ? List.of()
+                                : tables.repeat(within(tables.count(1), MAX_DECLARATIONS), tables::text));
         return new KnownTables(own, digest, declarations, joining);
     }
 

@@ -9,16 +9,27 @@ import java.util.List;
  *
  * @param application empty if it has no name
  * @param since when it was first declared so, in milliseconds since 1970. Orders declarations; no row depends on it
+ * @param shared whether other applications may declare the table too
  */
-public record TableDeclaration(String application, TableShape shape, long since) {
+public record TableDeclaration(String application, TableShape shape, long since, boolean shared) {
+
+    /**
+     * Follows the constraints of the first key column if the table is shared. Nodes of each release pass that text on unchanged, and
+     * those that do not know the mark ignore white space when they compare.
+     */
+    private static final String SHARED = "\n";
 
     public TableDeclaration {
         TableShape.requireText(application);
     }
 
-    /** Returns a hash of application and shape. */
+    public TableDeclaration(String application, TableShape shape, long since) {
+        this(application, shape, since, false);
+    }
+
+    /** Returns a hash of all but the time. */
     public long id() {
-        return Fingerprint.of(ByteBuffer.wrap(new TableDeclaration(application, shape, 0).bytes()))
+        return Fingerprint.of(ByteBuffer.wrap(new TableDeclaration(application, shape, 0, shared).bytes()))
                 .high();
     }
 
@@ -33,11 +44,32 @@ public record TableDeclaration(String application, TableShape shape, long since)
             out.u8(column.key());
             out.text(column.defaultValue());
             out.text(column.collation());
-            out.text(column.constraints());
+            out.text(shared && column.key() == 1 ? marked(column.constraints()) : column.constraints());
         });
         out.bool(shape.withoutRowid());
         out.varint(since);
         return out.toBytes();
+    }
+
+    private static String marked(String constraints) {
+        return constraints.substring(0, Math.min(constraints.length(), TableShape.MAX_TEXT - 1)) + SHARED;
+    }
+
+    private static boolean isMarked(TableShape.Column column) {
+        return column.key() == 1 && column.constraints().endsWith(SHARED);
+    }
+
+    private static TableShape.Column unmarked(TableShape.Column column) {
+        String constraints = column.constraints();
+        return isMarked(column)
+                ? new TableShape.Column(
+                        column.name(),
+                        column.type(),
+                        column.key(),
+                        column.defaultValue(),
+                        column.collation(),
+                        constraints.substring(0, constraints.length() - 1))
+                : column;
     }
 
     /** Reads {@link #bytes}. */
@@ -51,6 +83,9 @@ public record TableDeclaration(String application, TableShape shape, long since)
         }
         List<TableShape.Column> columns = in.repeat(
                 count, () -> new TableShape.Column(in.text(), in.text(), in.u8(), in.text(), in.text(), in.text()));
-        return new TableDeclaration(application, new TableShape(table, columns, in.bool()), in.number());
+        TableShape shape = new TableShape(
+                table, columns.stream().map(TableDeclaration::unmarked).toList(), in.bool());
+        return new TableDeclaration(
+                application, shape, in.number(), columns.stream().anyMatch(TableDeclaration::isMarked));
     }
 }

@@ -7,6 +7,7 @@ import dev.corrosion.crdt.ForeignKey;
 import dev.corrosion.crdt.TableOptions;
 import dev.corrosion.internal.ReservedTables;
 import dev.corrosion.sql.SqlNames;
+import dev.corrosion.sql.TableColumn;
 import dev.corrosion.sql.WireNames;
 import dev.corrosion.store.sqlite.SqlErrors;
 import java.sql.Connection;
@@ -33,7 +34,15 @@ record DeclaredSchema(List<Table> tables, List<Other> others, List<InexactCheck>
             TableBody body,
             TableOptions options,
             List<ForeignKey> foreignKeys,
-            WireNames names) {}
+            WireNames names) {
+
+        /** Returns a column as it is declared. A shape leaves out generated columns, and defaults that are not constant. */
+        Optional<TableColumn> column(String wireName) {
+            return columns.columns().stream()
+                    .filter(column -> names.wire(column.name()).equals(wireName))
+                    .findFirst();
+        }
+    }
 
     /**
      * Declared index, view or trigger.

@@ -4,6 +4,7 @@ import dev.corrosion.CorrosionOptions.SchemaSource;
 import dev.corrosion.SchemaException;
 import dev.corrosion.crdt.ForeignKey;
 import dev.corrosion.crdt.replica.ClockTables;
+import dev.corrosion.internal.DatabaseNames;
 import dev.corrosion.internal.ReservedTables;
 import dev.corrosion.protocol.TableDeclaration;
 import dev.corrosion.sql.PlainSql;
@@ -37,18 +38,16 @@ public final class ProposedSchema {
         this.since = Math.max(now.toEpochMilli(), 1);
         Map<String, TableOrigin> origins = TableOrigin.read(sources);
         this.declarations = declared.tables().stream()
-                .flatMap(table -> TableShapes.of(table).stream())
-                .map(shape -> new TableDeclaration(
-                        application
-                                + origins.getOrDefault(SqlNames.lower(shape.name()), TableOrigin.APPLICATION).suffix,
-                        shape,
-                        since))
+                .flatMap(table -> TableShapes.of(table)
+                        .map(shape -> new TableDeclaration(
+                                application
+                                        + origins.getOrDefault(SqlNames.lower(shape.name()), TableOrigin.APPLICATION)
+                                                .suffix,
+                                shape,
+                                since,
+                                TableAnnotations.isShared(table.statement())))
+                        .stream())
                 .toList();
-    }
-
-    /** Returns the name that this schema gives to a column of a declaration, for messages. */
-    public String localName(String table, String wireName) {
-        return declared.table(table).map(one -> one.names().local(wireName)).orElse(wireName);
     }
 
     /** Returns the declarations without those of libraries, whose tables all applications share on purpose. */
@@ -57,18 +56,22 @@ public final class ProposedSchema {
     }
 
     /**
-     * Returns the tables of a database that has run alone which have changes, and which this schema would leave there without declaring
-     * them. They are replicated like the declared ones.
+     * Returns the tables which have changes, and which this schema would leave in a database without declaring them. They are replicated
+     * like the declared ones.
+     *
+     * @param unadmitted the declarations in that database which no cluster has admitted
+     * @param discards whether the start deletes such tables
      */
-    public List<TableDeclaration> leftovers(Connection connection, boolean allowDestructive) throws SQLException {
+    public List<TableDeclaration> leftovers(Connection connection, List<TableDeclaration> unadmitted, boolean discards)
+            throws SQLException {
         List<TableDeclaration> leftovers = new ArrayList<>();
-        if (allowDestructive && declared.hasOwnTables()) {
+        if (discards && declared.hasOwnTables()) {
             return leftovers;
         }
-        for (TableDeclaration one : ClusterTables.readIfPresent(connection).all()) {
+        for (TableDeclaration one : unadmitted) {
             String table = one.shape().name();
             if (isOfApplication(one) && declared.table(table).isEmpty() && hasChanges(connection, table)) {
-                leftovers.add(new TableDeclaration(application, one.shape(), since));
+                leftovers.add(new TableDeclaration(application, one.shape(), since, one.shared()));
             }
         }
         return leftovers;
@@ -105,22 +108,14 @@ public final class ProposedSchema {
         return unresolved;
     }
 
-    private static boolean hasChanges(Connection connection, String table) throws SQLException {
+    static boolean hasChanges(Connection connection, String table) throws SQLException {
         Long id = PlainSql.numberOrNull(connection, "SELECT id FROM __corrosion_table WHERE name = ?", table);
         return id != null && PlainSql.number(connection, "SELECT 1 FROM " + ClockTables.rows(id) + " LIMIT 1") == 1;
     }
 
-    private static boolean isOfApplication(TableDeclaration declaration) {
+    static boolean isOfApplication(TableDeclaration declaration) {
         return TableOrigin.of(declaration) == TableOrigin.APPLICATION
-                && !ReservedTables.contains(declaration.shape().name());
-    }
-
-    /** A shape cannot tell this, since it leaves out a default that is not constant. */
-    List<String> requiredColumns(String table) {
-        return declared.table(table).stream()
-                .flatMap(one -> one.columns().columns().stream()
-                        .filter(TableColumn::isRequired)
-                        .map(column -> one.names().wire(column.name())))
-                .toList();
+                && !ReservedTables.contains(declaration.shape().name())
+                && !DatabaseNames.TABLES.contains(declaration.shape().name());
     }
 }

@@ -133,7 +133,7 @@ public final class SchemaMigration {
                             connection, declared, present, memory, replicated, allowDestructive, faults)
                     .plan(mayHide);
             if (!allowDestructive) {
-                refuseDestructive(steps, faults);
+                refuseDestructive(withoutAdmitted(connection, steps), faults);
             }
             faults.requireNone();
             logDifferences(declared, present, memory, replicated, allowDestructive);
@@ -175,6 +175,25 @@ public final class SchemaMigration {
 
     private static SchemaPlan asPlan(List<PlannedStep> steps) {
         return new SchemaPlan(steps.stream().map(PlannedStep::step).toList());
+    }
+
+    /**
+     * Leaves out the changes that {@link Admission} has judged. That is so if the cluster knows the table as this database has it, since
+     * the declaration was then compared with it or with a later one.
+     */
+    private static List<PlannedStep> withoutAdmitted(Connection connection, List<PlannedStep> steps)
+            throws SQLException {
+        if (steps.isEmpty() || !InsertStatement.isClustered(connection)) {
+            return steps;
+        }
+        Set<String> judged = ClusterTables.readIfPresent(connection).ownDeclarations().stream()
+                .filter(ProposedSchema::isOfApplication)
+                .map(one -> one.shape().name())
+                .collect(Collectors.toSet());
+        return steps.stream()
+                .filter(planned -> !(planned.step() instanceof SchemaPlan.RebuildTable rebuild
+                        && judged.contains(rebuild.table())))
+                .toList();
     }
 
     private static void refuseDestructive(List<PlannedStep> steps, SchemaFaults faults) {

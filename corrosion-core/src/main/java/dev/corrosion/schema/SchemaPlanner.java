@@ -15,7 +15,6 @@ import dev.corrosion.SchemaPlan.RebuildTable;
 import dev.corrosion.SchemaPlan.RenameColumn;
 import dev.corrosion.SchemaPlan.Step;
 import dev.corrosion.internal.ReservedTables;
-import dev.corrosion.protocol.TableShape;
 import dev.corrosion.schema.DeclaredSchema.Other;
 import dev.corrosion.schema.DeclaredSchema.Table;
 import dev.corrosion.schema.PlannedStep.Keeping;
@@ -36,6 +35,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -228,6 +228,15 @@ final class SchemaPlanner {
         TableColumns columns = renamed.containsKey(table.name())
                 ? renamed.get(table.name())
                 : TableColumns.read(connection, table.name());
+        Optional<TableChange> change = changeInCluster(table, there);
+        boolean keepsValues = change.filter(one -> one.keepsValues(table)).isPresent();
+        Optional<String> replaced = change.flatMap(one -> one.reasonToReplace(table));
+        if (replaced.isPresent()) {
+            dropped.addAll(present.dependents(table.name()));
+            Step step = new RebuildTable(table.name(), List.of(replaced.get()), !keepsValues, List.of(table.sql()));
+            steps.add(new PlannedStep(step, table.statement(), null, Keeping.EVERYTHING));
+            return;
+        }
         int before = faults.count();
         TableDifference difference =
                 TableDifference.of(table, columns, TableBody.of(SqlTokenizer.tokenizeStored(there.sql())), faults);
@@ -235,7 +244,7 @@ final class SchemaPlanner {
         if (difference.isEmpty() || faults.count() > before) {
             return;
         }
-        boolean changesValues = !difference.changes().isEmpty() && !keepsValues(table, there, columns);
+        boolean changesValues = !difference.changes().isEmpty() && !keepsValues;
         List<TableColumn> required =
                 difference.added().stream().filter(TableColumn::isRequired).toList();
         if (!required.isEmpty() && exists("SELECT 1 FROM " + quote(table.name()))) {
@@ -268,29 +277,12 @@ final class SchemaPlanner {
         removals.forEach((column, sql) -> add(new DropColumn(table.name(), column, List.of(sql)), table.statement()));
     }
 
-    /** In a cluster, other constraints destroy nothing. Other types convert values, and other defaults replace some. */
-    private boolean keepsValues(Table table, Item there, TableColumns present) throws SQLException {
-        TableShape before = TableShapes.of(connection, there).orElse(null);
-        TableShape after = TableShapes.of(table).orElse(null);
-        if (!clustered || !replicated.contains(table.name()) || before == null || after == null) {
-            return false;
-        }
-        for (TableShape.Column old : before.columns()) {
-            TableColumn declaredColumn = table.columns().find(old.name()).orElse(null);
-            if (declaredColumn == null) {
-                continue;
-            }
-            TableColumn presentColumn = present.find(old.name()).orElseThrow();
-            if (after.column(old.name())
-                            .filter(column -> column.affinity().equals(old.affinity()))
-                            .isEmpty()
-                    || !(TableRebuild.sameDefault(declaredColumn, presentColumn)
-                            || declaredColumn.isRequired()
-                            || presentColumn.isRequired())) {
-                return false;
-            }
-        }
-        return true;
+    /** Returns nothing for a table whose changes no cluster judges. */
+    private Optional<TableChange> changeInCluster(Table table, Item there) throws SQLException {
+        return clustered && replicated.contains(table.name())
+                ? TableShapes.of(connection, there)
+                        .flatMap(before -> TableShapes.of(table).map(after -> new TableChange(before, after)))
+                : Optional.empty();
     }
 
     /** Rows can get a required column only with the values that were kept when it was removed, as in a rollback. */

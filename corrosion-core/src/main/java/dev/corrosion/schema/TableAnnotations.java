@@ -28,7 +28,13 @@ final class TableAnnotations {
     private static final Pattern EXPIRES_AT = Pattern.compile("(?i)expires-at +(.+)");
     private static final String LATEST_WRITE_WINS = "latest-write-wins";
 
+    static final String SHARED = "shared";
+
     private TableAnnotations() {}
+
+    static boolean isShared(SchemaStatement table) {
+        return texts(table).stream().anyMatch(SHARED::equalsIgnoreCase);
+    }
 
     /** Returns the texts of the annotations of a statement. */
     static List<String> texts(SchemaStatement statement) {
@@ -39,7 +45,7 @@ final class TableAnnotations {
     static TableOptions options(SchemaStatement table, TableColumns columns, SchemaFaults faults) {
         TableOptions options = TableOptions.NONE;
         for (SqlToken annotation : inside(table)) {
-            if (RenamedColumns.isComment(annotation)) {
+            if (RenamedColumns.isComment(annotation) || annotation.text().equalsIgnoreCase(SHARED)) {
                 continue;
             }
             Matcher expiry = EXPIRES_AT.matcher(annotation.text());
@@ -50,7 +56,8 @@ final class TableAnnotations {
                         table,
                         annotation,
                         "'@corrosion " + annotation.text() + "' is not an option of a table. Write '@corrosion "
-                                + LATEST_WRITE_WINS + "' or '@corrosion expires-at COLUMN', each on a line of its own");
+                                + LATEST_WRITE_WINS + "', '@corrosion expires-at COLUMN' or '@corrosion " + SHARED
+                                + "', each on a line of its own");
             } else if (options.expiresAt() != null) {
                 faults.add(table, annotation, "rows can expire at only one column; remove one of the options");
             } else {

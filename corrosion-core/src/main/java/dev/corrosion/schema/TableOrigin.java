@@ -59,6 +59,12 @@ public enum TableOrigin {
         return name.endsWith(PRIORITY.suffix) ? PRIORITY : name.endsWith(LIBRARY.suffix) ? LIBRARY : APPLICATION;
     }
 
+    /** Returns the declaring application for a message. */
+    static String nameOf(TableDeclaration declaration) {
+        String application = application(declaration);
+        return application.isEmpty() ? "an agent or application without a name" : "application " + application;
+    }
+
     /** Returns the name of the declaring application without the suffix; empty if it has none. */
     public static String application(TableDeclaration declaration) {
         String name = declaration.application();

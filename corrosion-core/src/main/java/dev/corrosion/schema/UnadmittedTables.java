@@ -5,13 +5,15 @@ import dev.corrosion.protocol.TableDeclaration;
 import dev.corrosion.sql.PlainSql;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Marks the tables that a node has created before it could ask its cluster. Until the {@link Admission}, they bind no later schema: the
- * one that corrects them may have another key. On the writer thread, inside the caller's transaction.
+ * Marks the declarations that a node has applied before it could ask its cluster, until the {@link Admission}. It also marks the tables
+ * that they have created, which bind no later schema while nobody has used them: the one that corrects them may have another key. On the
+ * writer thread, inside the caller's transaction.
  */
 public final class UnadmittedTables {
 
@@ -21,22 +23,68 @@ public final class UnadmittedTables {
 
     private UnadmittedTables() {}
 
-    /** Marks the tables that do not exist yet. Call it before the schema is applied. */
+    /** Call it before the schema is applied. */
     public static void mark(Connection connection, List<TableDeclaration> declarations) throws SQLException {
         PresentSchema present = PresentSchema.read(connection);
         for (TableDeclaration one : declarations) {
+            put(connection, ofDeclaration(one));
             if (present.table(one.shape().name()).isEmpty()) {
-                put(connection, PREFIX + one.shape().name());
+                put(connection, ofTable(one));
             }
         }
+    }
+
+    /** Marks the declarations of a reload, if earlier ones are still marked. */
+    public static void markFurther(Connection connection, List<TableDeclaration> declarations) throws SQLException {
+        if (!marks(connection).isEmpty()) {
+            mark(connection, declarations);
+        }
+    }
+
+    private static String ofDeclaration(TableDeclaration declaration) {
+        return PREFIX + "#" + declaration.id();
+    }
+
+    private static String ofTable(TableDeclaration declaration) {
+        return PREFIX + declaration.shape().name();
     }
 
     private static void put(Connection connection, String mark) throws SQLException {
         PlainSql.update(connection, "REPLACE INTO __corrosion_meta (name, value) VALUES (?, 1)", mark);
     }
 
-    public static boolean exist(Connection connection) throws SQLException {
-        return PlainSql.number(connection, "SELECT count(*)" + MARKS) > 0;
+    private static Set<String> marks(Connection connection) throws SQLException {
+        return Set.copyOf(PlainSql.texts(connection, "SELECT name" + MARKS));
+    }
+
+    /** Returns the marked declarations, oldest first. The mark of a table also stands for the node's declaration of it. */
+    public static List<TableDeclaration> declarations(Connection connection) throws SQLException {
+        Set<String> marks = marks(connection);
+        ClusterTables known = marks.isEmpty() ? ClusterTables.NONE : ClusterTables.readIfPresent(connection);
+        Set<Long> own = Set.copyOf(known.own());
+        return known.all().stream()
+                .filter(one ->
+                        marks.contains(ofDeclaration(one)) || (own.contains(one.id()) && marks.contains(ofTable(one))))
+                .toList();
+    }
+
+    /**
+     * Returns those of them that bind no later schema.
+     *
+     * @param joining whether the node has never answered clients
+     */
+    public static List<TableDeclaration> unbinding(Connection connection, boolean joining) throws SQLException {
+        Set<String> marks = marks(connection);
+        List<TableDeclaration> unbinding = new ArrayList<>();
+        for (TableDeclaration one : declarations(connection)) {
+            if (marks.contains(ofTable(one))
+                    && (joining
+                            || !ProposedSchema.hasChanges(
+                                    connection, one.shape().name()))) {
+                unbinding.add(one);
+            }
+        }
+        return unbinding;
     }
 
     /** Removes the marks, and returns whether there were any. */
@@ -47,33 +95,41 @@ public final class UnadmittedTables {
     /** Replaces the marks of a peer's snapshot with those of the database whose content it is going to replace. */
     public static void copy(Connection database, Connection snapshot) throws SQLException {
         admit(snapshot);
-        for (String mark : PlainSql.texts(database, "SELECT name" + MARKS)) {
+        for (String mark : marks(database)) {
             put(snapshot, mark);
         }
     }
 
-    /** Forgets the marked tables that the next schema does not declare alike. Their rows stay, as parked changes. */
-    public static void withdraw(Connection connection, SchemaChanges replication, ProposedSchema next)
+    /**
+     * Forgets the marked declarations that the next schema replaces, and the tables that bind nothing and that it does not declare alike.
+     * The rows of these stay, as parked changes.
+     */
+    public static void withdraw(Connection connection, SchemaChanges replication, ProposedSchema next, boolean joining)
             throws SQLException {
-        List<String> marks = PlainSql.texts(connection, "SELECT name" + MARKS);
-        if (marks.isEmpty()) {
-            return;
-        }
         Set<Long> staying = next.declarations.stream().map(TableDeclaration::id).collect(Collectors.toSet());
-        ClusterTables known = ClusterTables.read(connection);
-        List<TableDeclaration> withdrawn = known.ownDeclarations().stream()
-                .filter(one -> marks.contains(PREFIX + one.shape().name()) && !staying.contains(one.id()))
+        List<TableDeclaration> unbinding = unbinding(connection, joining);
+        List<TableDeclaration> withdrawn = declarations(connection).stream()
+                .filter(one -> !staying.contains(one.id())
+                        && (unbinding.contains(one)
+                                || next.declared.table(one.shape().name()).isPresent()))
                 .toList();
         if (withdrawn.isEmpty()) {
             return;
         }
+        ClusterTables known = ClusterTables.read(connection);
         replication.begin(connection);
         for (TableDeclaration one : withdrawn) {
-            String table = one.shape().name();
-            TableReplacement.remove(connection, replication, table);
-            PlainSql.update(connection, "DELETE FROM __corrosion_meta WHERE name = ?", PREFIX + table);
+            remove(connection, ofDeclaration(one));
+            if (unbinding.contains(one) && known.own().contains(one.id())) {
+                TableReplacement.remove(connection, replication, one.shape().name());
+                remove(connection, ofTable(one));
+            }
         }
         replication.end(connection);
         known.without(withdrawn).write(connection);
+    }
+
+    private static void remove(Connection connection, String mark) throws SQLException {
+        PlainSql.update(connection, "DELETE FROM __corrosion_meta WHERE name = ?", mark);
     }
 }

@@ -33,6 +33,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class SchemaAdmissionTest {
 
     private static final String SHOP = "CREATE TABLE orders (id TEXT PRIMARY KEY, item TEXT);";
+    private static final String SHARED = SHOP.replace(");", " /* @corrosion shared */);");
     private static final String BILLING = "CREATE TABLE orders (id TEXT PRIMARY KEY, cents INTEGER);";
     private static final String OTHER_KEY = "CREATE TABLE orders (id INTEGER PRIMARY KEY, item TEXT);";
     private static final String WITH_OWNER = "CREATE TABLE orders (id TEXT PRIMARY KEY, item TEXT, owner TEXT%s);";
@@ -98,7 +99,7 @@ class SchemaAdmissionTest {
 
         assertThat(shop.status().members()).isEmpty();
         awaitDeclarations(shop, 1);
-        awaitRows(start("billing", SHOP), "SELECT * FROM orders", "[o, tea]");
+        awaitRows(start("billing", SHARED), "SELECT * FROM orders", "[o, tea]");
     }
 
     @Test
@@ -308,7 +309,8 @@ class SchemaAdmissionTest {
                 BILLING,
                 OTHER_KEY + "CREATE INDEX i ON orders (item); CREATE VIEW v AS SELECT id FROM orders;"
                         + "CREATE TRIGGER t AFTER INSERT ON orders BEGIN SELECT 1; END;",
-                "CREATE TABLE orders (id TEXT PRIMARY KEY, item TEXT, owner TEXT NOT NULL);"
+                "CREATE TABLE orders (id TEXT PRIMARY KEY, item TEXT, owner TEXT NOT NULL /* @corrosion shared */);",
+                SHOP
             })
     void nodeThatMeetsItsClusterLaterIsRejected(String schema) {
         List<Corrosion> nodes = meetLate("billing", schema);
@@ -326,14 +328,14 @@ class SchemaAdmissionTest {
         cluster.stop(billing);
         awaitDeclarations(shop, 1);
         assertRefused("billing", schema, "application shop");
-        Corrosion corrected = start("billing", SHOP + "CREATE VIEW v AS SELECT id FROM orders;");
+        Corrosion corrected = start("billing", SHARED + "CREATE VIEW v AS SELECT id FROM orders;");
         awaitRows(corrected, "SELECT * FROM orders", "[o, tea]");
         awaitDeclarations(shop, 2);
     }
 
     @Test
     void nodeThatMeetsItsClusterLaterTellsItsTables() {
-        List<Corrosion> nodes = meetLate("billing", SHOP + BILLING.replace("orders", "bills"));
+        List<Corrosion> nodes = meetLate("billing", SHARED + BILLING.replace("orders", "bills"));
         await().until(() -> nodes.get(0).syncState().synced());
 
         nodes.get(0).write(Statement.of("INSERT INTO bills VALUES ('b', 7)"));

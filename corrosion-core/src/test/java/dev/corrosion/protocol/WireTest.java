@@ -220,8 +220,9 @@ class WireTest {
         KnownTables.Joining joining = new KnownTables.Joining(
                 true,
                 false,
-                List.of(new TableDeclaration("shop", shape, 1)),
-                List.of(new InetSocketAddress(InetAddress.getLoopbackAddress(), 8787)));
+                List.of(new TableDeclaration("shop", shape, 1), new TableDeclaration("mail", shape, 2, true)),
+                List.of(new InetSocketAddress(InetAddress.getLoopbackAddress(), 8787)),
+                List.of("t"));
         KnownTables tables = new KnownTables(List.of(1L), 7, List.of(), joining);
 
         assertThat(Wire.decode(Wire.payload(tables).complete())).isEqualTo(tables);

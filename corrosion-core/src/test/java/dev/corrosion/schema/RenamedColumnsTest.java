@@ -36,7 +36,8 @@ class RenamedColumnsTest {
         ProposedSchema schema = read(columns);
 
         assertThat(schema.declared.tables().get(0).names().asMap()).isEqualTo(Map.of("phone", "telephone"));
-        assertThat(schema.localName("owners", "telephone")).isEqualTo("phone");
+        assertThat(schema.declared.table("owners").orElseThrow().names().local("telephone"))
+                .isEqualTo("phone");
     }
 
     @ParameterizedTest

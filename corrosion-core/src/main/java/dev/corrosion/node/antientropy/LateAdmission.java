@@ -1,6 +1,7 @@
 package dev.corrosion.node.antientropy;
 
 import dev.corrosion.ActorId;
+import dev.corrosion.SyncState;
 import dev.corrosion.protocol.TableDeclaration;
 import dev.corrosion.schema.Admission;
 import dev.corrosion.schema.ClusterTables;
@@ -9,11 +10,15 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The admission of the tables of a new node that has reached no member before it applied its schema. Until that node has its first copy,
- * it only proposes its declarations, because a cluster that had stored them would admit them at the next start. Not thread-safe.
+ * The admission of the tables of a node that has reached no member before it applied its schema. Until then the node only proposes its
+ * declarations, because a cluster that had stored them would admit them at the next start. And it exchanges rows only with peers whose
+ * declarations it has compared with its own, because it might convert their values. Not thread-safe.
  */
 final class LateAdmission {
 
@@ -21,28 +26,50 @@ final class LateAdmission {
     private static final Comparator<TableDeclaration> ORDER =
             Comparator.comparingLong(TableDeclaration::since).thenComparing(TableDeclaration::application);
 
+    /** Has an entry for each member that has told its declarations. */
     private final Map<ActorId, List<TableDeclaration>> proposals = new HashMap<>();
+
+    private final boolean hasCopy;
 
     /** Null when there is nothing left to decide. */
     private @Nullable Admission admission;
 
     private List<TableDeclaration> withheld;
-    private @Nullable Map<Long, String> running;
+
+    /** What the write rules do not accept from its sender is still a reason to ask the others. */
+    private ClusterTables told = ClusterTables.NONE;
+
+    private boolean heardAny;
+    private boolean heardCluster;
+    private Admission.Members members = Admission.Members.UNKNOWN;
+
+    /** The digest of the declarations about which the members were last asked, or need not be. */
+    private @Nullable Long examined;
+
     private boolean surveying;
     private Optional<String> refusal = Optional.empty();
 
-    /** @param known has the times at which an earlier start has first declared the tables */
-    LateAdmission(@Nullable Admission admission, ClusterTables known) {
+    /**
+     * @param withheld the node's unadmitted declarations, oldest first
+     * @param hasCopy whether the node has had the data of its cluster before
+     */
+    LateAdmission(@Nullable Admission admission, List<TableDeclaration> withheld, boolean hasCopy) {
         this.admission = admission;
-        this.withheld = admission == null
-                ? List.of()
-                : admission.news().stream()
-                        .flatMap(one -> known.find(one.id()).stream())
-                        .toList();
+        this.withheld = List.copyOf(withheld);
+        this.hasCopy = hasCopy;
     }
 
     boolean isOpen() {
         return admission != null;
+    }
+
+    /** Returns whether the node may not know the tables of its cluster. */
+    boolean isNew() {
+        return isOpen() && !hasCopy;
+    }
+
+    List<String> tables() {
+        return admission == null ? List.of() : admission.tables();
     }
 
     /** Returns the own declarations that no peer may store yet. */
@@ -50,41 +77,72 @@ final class LateAdmission {
         return withheld;
     }
 
-    /** Records what a peer has told. An own declaration that it has stored needs no admission. */
-    void heard(ActorId peer, List<TableDeclaration> stored, List<TableDeclaration> proposed) {
-        if (admission != null && refusal.isEmpty()) {
-            proposals.put(peer, proposed);
-            List<Long> ids = stored.stream().map(TableDeclaration::id).toList();
-            withheld = withheld.stream().filter(one -> !ids.contains(one.id())).toList();
+    List<TableDeclaration> proposed() {
+        return refusal.isPresent() ? List.of() : withheld;
+    }
+
+    /** Goes on with the schema that a reload has applied. */
+    void revise(Admission next) {
+        if (admission != null) {
+            admission = next;
+            withheld = Stream.concat(withheld.stream(), next.news().stream()).toList();
+            examined = null;
         }
+    }
+
+    /**
+     * Records the declarations of a peer. An own declaration that it has stored needs no admission.
+     *
+     * @param member null if the peer is not known as a member, so that nobody would tell when it is gone
+     */
+    void heard(
+            @Nullable ActorId member, boolean isNew, List<TableDeclaration> stored, List<TableDeclaration> proposed) {
+        if (admission == null || refusal.isPresent() || (member == null && isNew)) {
+            return;
+        }
+        if (member != null) {
+            proposals.put(member, proposed);
+        }
+        heardAny = true;
+        heardCluster |= !isNew;
+        told = told.plus(stored);
+        Set<Long> ids = stored.stream().map(TableDeclaration::id).collect(Collectors.toSet());
+        withheld = withheld.stream().filter(one -> !ids.contains(one.id())).toList();
     }
 
     void gone(ActorId peer) {
         proposals.remove(peer);
     }
 
-    /** Returns true once if the members must be asked for their releases. The answer goes to {@link #surveyed}. */
-    boolean beginsSurvey(ClusterTables cluster) {
-        boolean begins = admission != null
-                && refusal.isEmpty()
-                && running == null
-                && !surveying
-                && admission.dependsOnMembers(cluster, Map.of());
-        surveying |= begins;
-        return begins;
+    private boolean isDeciding() {
+        return heardAny && !surveying && refusal.isEmpty();
     }
 
-    void surveyed(Map<Long, String> found) {
-        running = found;
+    /** Returns whether the members must be asked now for their releases. Their answer goes to {@link #surveyed}. */
+    boolean beginsSurvey(ClusterTables cluster) {
+        if (admission == null || !isDeciding()) {
+            return false;
+        }
+        ClusterTables all = cluster.plus(told.all());
+        if (examined == null || examined != all.digest()) {
+            examined = all.digest();
+            surveying = !admission.isCertain(all) || !admission.isCertain(cluster);
+        }
+        return surveying;
+    }
+
+    void surveyed(Admission.Members found, List<TableDeclaration> declarations) {
+        members = found;
+        told = told.plus(declarations);
         surveying = false;
     }
 
     /** Returns whether the schema is refused from now on. */
     boolean refuses(ClusterTables cluster) {
-        if (admission == null || refusal.isPresent()) {
+        if (admission == null || !isDeciding()) {
             return false;
         }
-        refusal = admission.objection(cluster, running == null ? Map.of() : running);
+        refusal = admission.objection(cluster, members);
         return refusal.isPresent();
     }
 
@@ -101,26 +159,43 @@ final class LateAdmission {
             return Optional.empty();
         }
         if (surveying) {
-            return Optional.of("this node is asking the members whether they have its required columns");
+            return Optional.of("this node is asking the members which releases they run");
         }
         List<TableDeclaration> earlier = proposals.values().stream()
                 .flatMap(List::stream)
                 .filter(theirs -> ORDER.compare(theirs, withheld.get(0)) < 0)
                 .toList();
-        Map<Long, String> all = new HashMap<>(running == null ? Map.of() : running);
-        earlier.forEach(one -> all.put(one.id(), "another new node"));
+        if (earlier.isEmpty()) {
+            return Optional.empty();
+        }
+        Map<Long, String> running = new HashMap<>(members.running());
+        earlier.forEach(one -> running.put(one.id(), "another new node"));
         return admission
-                .objection(cluster.plus(earlier), all)
+                .objection(cluster.plus(earlier), new Admission.Members(running, members.emptyTables()))
                 .map(objection -> "this node waits for another new node to join, since " + objection);
     }
 
-    /** Admits the tables unless they are refused, and returns whether that has happened now. */
-    boolean close() {
-        if (admission == null || refusal.isPresent()) {
+    private boolean isBlocked(ClusterTables cluster) {
+        return surveying || refusal.isPresent() || delay(cluster).isPresent();
+    }
+
+    /** Returns the peers with which the node may exchange rows; null for all. */
+    @Nullable Set<ActorId> partners(ClusterTables cluster) {
+        if (admission == null) {
+            return null;
+        }
+        return isBlocked(cluster) ? Set.of() : heardCluster ? null : Set.copyOf(proposals.keySet());
+    }
+
+    /** Admits the tables if nothing can object any more, and returns whether that has happened now. */
+    boolean admits(ClusterTables cluster, SyncState state) {
+        boolean isDue = heardAny ? hasCopy || state.may(SyncState.Permission.ANSWER) : state.hasCaughtUp();
+        if (admission == null || !isDue || isBlocked(cluster)) {
             return false;
         }
         admission = null;
         withheld = List.of();
+        told = ClusterTables.NONE;
         proposals.clear();
         return true;
     }

@@ -10,9 +10,10 @@ import dev.corrosion.transport.Peer;
 import dev.corrosion.transport.Transport;
 import dev.corrosion.transport.TransportListener;
 import java.net.InetSocketAddress;
-import java.util.ArrayList;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -22,12 +23,25 @@ import java.util.concurrent.CompletionStage;
  */
 public final class SchemaInquiry {
 
+    /** How long silent seed nodes delay a start. A node that hears nobody decides later, while it joins. */
+    public static final Duration SHORT_PATIENCE = Duration.ofSeconds(1);
+
+    public static final Duration LONG_PATIENCE = Duration.ofSeconds(10);
+
+    /**
+     * What a database knows.
+     *
+     * @param admitted the declarations that the cluster has admitted
+     * @param binding these, and those under which the node has written rows without that
+     * @param emptyTables the tables of the schema that have no rows here
+     */
+    public record Stored(ClusterTables admitted, ClusterTables binding, Set<String> emptyTables) {}
+
     private final Host host;
     private final Admission admission;
-    private final ClusterTables stored;
+    private final Stored stored;
 
-    /** @param stored what the database knows of its cluster */
-    public SchemaInquiry(Host host, Admission admission, ClusterTables stored) {
+    public SchemaInquiry(Host host, Admission admission, Stored stored) {
         this.host = host;
         this.admission = admission;
         this.stored = stored;
@@ -37,26 +51,27 @@ public final class SchemaInquiry {
      * Decides with the answers of the nodes at these addresses.
      *
      * @param transport is started here, and is of no further use
+     * @param patience how long all of them may stay silent
      * @return whether the answers were enough for a final decision
      * @throws SchemaException if the schema is refused
      */
-    public boolean ask(Transport transport, WriteGuard guard, List<InetSocketAddress> addresses) {
+    public boolean ask(Transport transport, WriteGuard guard, List<InetSocketAddress> addresses, Duration patience) {
         transport.start(new Deaf());
-        TableSurvey survey = new TableSurvey(transport, guard, stored.digest());
-        host.await(
-                CompletableFuture.anyOf(survey.ask(addresses, () -> false), survey.firstOfMember()),
-                TableSurvey.PATIENCE);
+        TableSurvey survey = new TableSurvey(transport, guard, stored.admitted().digest(), admission.tables());
+        CompletableFuture<Void> seeds =
+                survey.ask(addresses, patience, () -> survey.firstOfMember().isDone());
+        host.await(CompletableFuture.anyOf(seeds, survey.firstOfMember()), TableSurvey.PATIENCE);
+        boolean answered = survey.firstOfMember().isDone();
+        ClusterTables known = answered ? stored.admitted() : stored.binding();
         // What the write rules do not accept from this sender is still a reason to ask the others.
-        ClusterTables told = stored.plus(survey.answers().stream()
+        ClusterTables told = known.plus(survey.answers().stream()
                 .flatMap(answer -> answer.tables().declarations().stream())
                 .toList());
-        if (!isAdmitted(admission, told, survey) || !isAdmitted(admission, stored.plus(survey.accepted()), survey)) {
-            List<InetSocketAddress> all = new ArrayList<>(addresses);
-            survey.answers().forEach(one -> all.addAll(one.tables().joining().members()));
-            host.await(survey.ask(all, () -> isAdmitted(admission, told, survey)), TableSurvey.PATIENCE);
-            require(admission, stored.plus(survey.accepted()), survey.running());
+        if (!admission.isCertain(told) || !admission.isCertain(known.plus(survey.accepted()))) {
+            host.await(survey.askMembers(survey.named()), TableSurvey.PATIENCE);
+            require(admission, known.plus(survey.accepted()), survey.members(stored.emptyTables()));
         }
-        return survey.answers().stream().anyMatch(one -> !one.tables().joining().isNew());
+        return answered;
     }
 
     /**
@@ -65,18 +80,11 @@ public final class SchemaInquiry {
      * @throws SchemaException if the schema is refused
      */
     public void decideAlone() {
-        require(admission, stored, Map.of());
+        require(admission, stored.binding(), new Admission.Members(Map.of(), stored.emptyTables()));
     }
 
-    /** Returns whether the schema is admitted, whatever the members would answer that have not been asked. */
-    static boolean isAdmitted(Admission admission, ClusterTables known, TableSurvey survey) {
-        Map<Long, String> running = survey.running();
-        return !admission.dependsOnMembers(known, running)
-                && admission.objection(known, running).isEmpty();
-    }
-
-    static void require(Admission admission, ClusterTables known, Map<Long, String> running) {
-        admission.objection(known, running).ifPresent(objection -> {
+    static void require(Admission admission, ClusterTables known, Admission.Members members) {
+        admission.objection(known, members).ifPresent(objection -> {
             throw new SchemaException(objection);
         });
     }

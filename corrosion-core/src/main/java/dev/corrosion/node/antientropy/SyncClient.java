@@ -339,7 +339,17 @@ public final class SyncClient {
             LedgerComparison.@Nullable Found found,
             @Nullable Throwable failure) {
         Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
-        if (found != null) {
+        if ((found != null || cause instanceof LedgerComparison.OtherHorizon)
+                && !tables.mayExchangeWith(compare.peer())) {
+            tables.meet(compare.peer(), compare.address())
+                    .thenRun(() -> loop.execute(() -> {
+                        if (tables.mayExchangeWith(compare.peer())) {
+                            compared(compare, begun, found, failure);
+                        } else {
+                            end(compare.task(), new SyncEvent.Compared(compare.task(), compare.peer(), Map.of()));
+                        }
+                    }));
+        } else if (found != null) {
             counters.timings.since(Timing.SYNC_ROUND, begun);
             tables.meet(compare.peer(), compare.address())
                     .thenCompose(

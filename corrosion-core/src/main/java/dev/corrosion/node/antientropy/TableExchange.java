@@ -17,12 +17,10 @@ import dev.corrosion.protocol.Wire;
 import dev.corrosion.protocol.membership.MemberRecord;
 import dev.corrosion.schema.Admission;
 import dev.corrosion.schema.ClusterTables;
+import dev.corrosion.schema.EmptyTables;
 import dev.corrosion.schema.KeptTables;
 import dev.corrosion.schema.ProposedSchema;
-import dev.corrosion.schema.TableConflict;
-import dev.corrosion.schema.TableOrigin;
 import dev.corrosion.schema.UnadmittedTables;
-import dev.corrosion.sql.SqlNames;
 import dev.corrosion.store.WriteTask;
 import dev.corrosion.store.sqlite.DatabaseClosedException;
 import dev.corrosion.subscription.Subscriptions;
@@ -32,17 +30,15 @@ import java.net.InetSocketAddress;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -62,7 +58,7 @@ public final class TableExchange {
     /** Time between two offers if the first has failed: the peer may still be storing it. */
     private static final Duration STORING = Duration.ofMinutes(1);
 
-    private static final int MAX_CONFLICTS = 10;
+    private static final Duration READING = Duration.ofSeconds(2);
 
     private final NodeContext context;
     private final MemberView members;
@@ -71,6 +67,7 @@ public final class TableExchange {
     private final PriorityTables priority;
     private final RateLimitedLog warnings;
     private final SyncProgress progress;
+    private final Executor readers;
     private volatile ClusterTables known;
 
     /** What peers are told: {@link #known} without the own declarations that are not admitted yet. */
@@ -91,12 +88,13 @@ public final class TableExchange {
     /** Grows when all peers are to be asked again. */
     private long state;
 
-    /** Ids of the declarations in the present schema of each peer. */
-    private final Map<ActorId, List<Long>> schemas = new TreeMap<>();
+    private final TableWarnings tableWarnings;
 
-    private List<String> logged = List.of();
+    private LateAdmission late = new LateAdmission(null, List.of(), false);
 
-    private LateAdmission late = new LateAdmission(null, ClusterTables.NONE);
+    /** Completes when the members have answered what {@link #late} needs to know. */
+    private CompletableFuture<?> surveying = CompletableFuture.completedFuture(null);
+
     private Runnable leave = () -> {};
 
     TableExchange(
@@ -105,7 +103,10 @@ public final class TableExchange {
             WriteGuard guard,
             Subscriptions subscriptions,
             PriorityTables priority,
-            SyncProgress progress) {
+            SyncProgress progress,
+            Executor readers) {
+        this.readers = readers;
+        this.tableWarnings = new TableWarnings(context, members);
         this.progress = progress;
         this.context = context;
         this.members = members;
@@ -123,7 +124,7 @@ public final class TableExchange {
     private synchronized void memberChanged(@Nullable MemberRecord before, MemberRecord after) {
         if (!after.isPresent() || (before != null && before.startedAt() != after.startedAt())) {
             told.remove(after.id());
-            schemas.remove(after.id());
+            tableWarnings.forget(after.id());
             late.gone(after.id());
             decide(List.of());
         }
@@ -132,53 +133,56 @@ public final class TableExchange {
     /**
      * Decides the admission of this node's tables while it joins. Call it before the node starts.
      *
+     * @param hasCopy whether the node has had the data of its cluster before
      * @param onRefusal leaves the cluster
      */
-    public synchronized void admitLate(Admission admission, Runnable onRefusal) {
-        late = new LateAdmission(admission, known);
+    public synchronized void admitLate(Admission admission, boolean hasCopy, Runnable onRefusal) {
+        late = new LateAdmission(admission, context.database().read(UnadmittedTables::declarations), hasCopy);
         leave = onRefusal;
-        shared = known.without(late.withheld());
-        progress.states()
-                .filter(state -> state.may(SyncState.Permission.ANSWER))
-                .next()
-                .subscribe(state -> admitOwn());
+        decide(List.of());
+        progress.states().takeUntil(state -> !isOpen()).subscribe(state -> decide(List.of()));
     }
 
-    @SuppressWarnings("FutureReturnValueIgnored") // a mark that stays only makes the next start ask again
-    private synchronized void admitOwn() {
-        if (late.close()) {
-            shared = known;
-            state++;
-            context.database().writeInternal(UnadmittedTables::admit);
-            context.loop().execute(this::meetNeighbours);
-        }
+    private synchronized boolean isOpen() {
+        return late.isOpen();
+    }
+
+    /** See {@link WriteGuard#exchangeOnlyWith}. */
+    public boolean mayExchangeWith(ActorId peer) {
+        return guard.mayExchangeWith(peer);
     }
 
     /** Returns false if the schema of this node is refused. */
-    @SuppressWarnings("FutureReturnValueIgnored") // a survey does not fail
+    @SuppressWarnings("FutureReturnValueIgnored") // a mark that stays only makes the next start ask again
     private synchronized boolean decide(List<TableDeclaration> news) {
-        if (late.isOpen() && progress.state().may(SyncState.Permission.ANSWER)) {
-            admitOwn();
-        }
         if (!late.isOpen()) {
             return true;
         }
         shared = known.without(late.withheld());
         ClusterTables cluster = shared.plus(news);
-        if (late.refuses(cluster)) {
+        if (late.beginsSurvey(cluster)) {
+            TableSurvey survey = new TableSurvey(context.transport(), guard, shared.digest(), late.tables());
+            surveying =
+                    survey.askMembers(presentMembers()).thenRunAsync(() -> surveyed(survey), context.loop()::execute);
+        } else if (late.refuses(cluster)) {
             guard.refuseOwn(late.refusal().orElseThrow());
             leave.run();
-        } else if (late.beginsSurvey(cluster)) {
-            TableSurvey survey = new TableSurvey(context.transport(), guard, cluster.digest());
-            survey.ask(presentMembers(), () -> false)
-                    .thenRun(() -> context.loop().execute(() -> surveyed(survey)));
+        } else if (late.admits(cluster, progress.state())) {
+            shared = known;
+            state++;
+            context.database().writeInternal(UnadmittedTables::admit);
+            context.loop().execute(this::meetNeighbours);
+            logConflicts();
         }
-        progress.admission(late.refusal(), late.delay(cluster));
+        guard.exchangeOnlyWith(late.partners(cluster));
+        // A node that serves already goes on with the rows that it has.
+        progress.admission(late.refusal(), late.delay(cluster).filter(delay -> !progress.state()
+                .may(SyncState.Permission.ANSWER)));
         return late.refusal().isEmpty();
     }
 
     private synchronized void surveyed(TableSurvey survey) {
-        late.surveyed(survey.running());
+        late.surveyed(survey.members(Set.of()), survey.accepted());
         decide(survey.accepted());
     }
 
@@ -195,18 +199,23 @@ public final class TableExchange {
      *
      * @throws SchemaException if it is refused
      */
-    public void requireAdmission(ProposedSchema schema) {
-        ClusterTables cluster = shared;
+    public Admission requireAdmission(ProposedSchema schema, boolean allowDestructive) {
+        ClusterTables cluster = known;
         Admission admission = new Admission(
-                schema, cluster.ownDeclarations(), List.of(), context.database().read(schema::doubtfulConstraints));
-        TableSurvey survey = new TableSurvey(context.transport(), guard, cluster.digest());
-        if (!SchemaInquiry.isAdmitted(admission, cluster, survey)) {
-            context.host()
-                    .await(
-                            survey.ask(presentMembers(), () -> SchemaInquiry.isAdmitted(admission, cluster, survey)),
-                            TableSurvey.PATIENCE);
-            SchemaInquiry.require(admission, cluster.plus(survey.accepted()), survey.running());
+                schema, cluster, List.of(), context.database().read(schema::doubtfulConstraints), allowDestructive);
+        if (!admission.isCertain(cluster)) {
+            TableSurvey survey = new TableSurvey(context.transport(), guard, shared.digest(), admission.tables());
+            context.host().await(survey.askMembers(presentMembers()), TableSurvey.PATIENCE);
+            Set<String> empty =
+                    context.database().read(connection -> EmptyTables.among(connection, admission.tables()));
+            SchemaInquiry.require(admission, cluster.plus(survey.accepted()), survey.members(empty));
         }
+        return admission;
+    }
+
+    /** Withholds a schema that was applied while the node runs, if its cluster has yet to admit the earlier one. */
+    public synchronized void reloaded(Admission admission) {
+        late.revise(admission.later(shared));
     }
 
     /**
@@ -228,12 +237,18 @@ public final class TableExchange {
             return CompletableFuture.completedFuture(null);
         }
         return ask(address, false)
-                .thenAccept(theirs -> {
-                    if (theirs.digest() == shared.digest()) {
+                .thenCompose(theirs -> {
+                    // A peer that awaits its admission serves no rows until it has seen the declarations of this node.
+                    boolean awaits = !theirs.joining().proposed().isEmpty();
+                    if (theirs.digest() == shared.digest() && !awaits) {
                         met(peer, before);
                     } else {
-                        offer(peer, address);
+                        CompletableFuture<Void> stored = offer(peer, address);
+                        if (awaits) {
+                            return stored;
+                        }
                     }
+                    return CompletableFuture.<Void>completedFuture(null);
                 })
                 .exceptionally(failure -> {
                     failed(peer, failure);
@@ -246,16 +261,15 @@ public final class TableExchange {
     }
 
     /** After a failure, the next comparison with the peer leads here again. */
-    @SuppressWarnings("FutureReturnValueIgnored") // both outcomes are handled
-    private void offer(ActorId peer, InetSocketAddress address) {
+    private CompletableFuture<Void> offer(ActorId peer, InetSocketAddress address) {
         long before;
         synchronized (this) {
             if (!offered.add(peer)) {
-                return;
+                return CompletableFuture.completedFuture(null);
             }
             before = state;
         }
-        ask(address, true).whenComplete((theirs, failure) -> {
+        return ask(address, true).handle((theirs, failure) -> {
             if (failure == null) {
                 met(peer, before);
             } else {
@@ -263,9 +277,10 @@ public final class TableExchange {
             }
             context.loop().schedule(failure == null ? Duration.ZERO : STORING, () -> {
                 if (endOffer(peer, before)) {
-                    meet(peer, address);
+                    var unused = meet(peer, address);
                 }
             });
+            return null;
         });
     }
 
@@ -276,20 +291,21 @@ public final class TableExchange {
     }
 
     private synchronized void met(ActorId peer, long before) {
-        if (schemas.containsKey(peer)) {
+        if (tableWarnings.knows(peer)) {
             told.put(peer, before);
         }
     }
 
     /** Completes with the answer of the peer, when its declarations are stored. */
     private CompletableFuture<KnownTables> ask(InetSocketAddress address, boolean withDeclarations) {
-        return SingleReplyExchange.ask(context.transport(), address, message(withDeclarations, false))
+        return SingleReplyExchange.ask(context.transport(), address, message(withDeclarations, null))
                 .thenCompose(answer -> {
                     if (!(answer.message() instanceof KnownTables theirs)) {
                         throw new ProtocolException(
                                 "not a reply: " + answer.message().getClass().getSimpleName());
                     }
                     return take(answer.from(), theirs)
+                            .thenCompose(done -> survey())
                             .thenCompose(done -> isRefused()
                                     ? new CompletableFuture<KnownTables>()
                                     : CompletableFuture.completedFuture(theirs));
@@ -300,22 +316,34 @@ public final class TableExchange {
         return late.refusal().isPresent();
     }
 
-    private synchronized KnownTables message(boolean withDeclarations, boolean withMembers) {
+    private synchronized CompletableFuture<?> survey() {
+        return surveying;
+    }
+
+    /** @param emptyTables the answer to an inquiry; null in other messages */
+    private synchronized KnownTables message(boolean withDeclarations, @Nullable List<String> emptyTables) {
         ClusterTables now = shared;
         return new KnownTables(
                 now.own(),
                 now.digest(),
                 withDeclarations ? now.all() : List.of(),
                 new KnownTables.Joining(
-                        late.isOpen() || progress.state().phase() == SyncState.Phase.JOINING,
+                        late.isNew() || progress.state().phase() == SyncState.Phase.JOINING,
                         false,
-                        isRefused() ? List.of() : late.withheld(),
-                        withMembers ? presentMembers() : List.of()));
+                        late.proposed(),
+                        emptyTables == null ? List.of() : presentMembers(),
+                        emptyTables == null ? List.of() : emptyTables));
     }
 
     /** Answers a request, and an offer once it is stored. Does not block. */
     @SuppressWarnings("FutureReturnValueIgnored") // both outcomes are handled
     public void serve(Peer from, KnownTables theirs, ExchangeResponder responder) {
+        if (theirs.joining().isInquiry()) {
+            emptyTables(theirs.joining().tables())
+                    .thenAccept(empty -> responder.sendLast(
+                            Wire.encode(message(theirs.digest() != shared.digest(), empty), from.software())));
+            return;
+        }
         boolean isOffer = !theirs.declarations().isEmpty();
         if (isOffer && !admit(from.actorId())) {
             context.counters().messagesTurnedAway.increment();
@@ -326,10 +354,28 @@ public final class TableExchange {
             if (isOffer) {
                 release(from.actorId());
             }
-            KnownTables answer =
-                    message(theirs.digest() != shared.digest(), theirs.joining().isInquiry());
+            KnownTables answer = message(theirs.digest() != shared.digest(), null);
             responder.sendLast(Wire.encode(answer, from.software()));
         });
+    }
+
+    /** Does not fail or wait long: a table that cannot be read now counts as one with rows. */
+    private CompletableFuture<List<String>> emptyTables(List<String> tables) {
+        CompletableFuture<List<String>> empty = new CompletableFuture<>();
+        context.loop().schedule(READING, () -> empty.complete(List.of()));
+        try {
+            readers.execute(() -> {
+                try {
+                    empty.complete(
+                            List.copyOf(context.database().read(connection -> EmptyTables.among(connection, tables))));
+                } catch (RuntimeException e) {
+                    empty.complete(List.of());
+                }
+            });
+        } catch (RejectedExecutionException e) {
+            empty.complete(List.of());
+        }
+        return empty;
     }
 
     /** Bounds the offers that wait for the writer. A peer repeats one that is turned away. */
@@ -342,9 +388,6 @@ public final class TableExchange {
     }
 
     private CompletableFuture<?> take(Peer from, KnownTables theirs) {
-        if (theirs.joining().isInquiry()) {
-            return CompletableFuture.completedFuture(null);
-        }
         boolean isMember =
                 members.find(from.actorId()).filter(MemberRecord::isPresent).isPresent();
         if (isMember && note(from.actorId(), theirs.own())) {
@@ -354,10 +397,15 @@ public final class TableExchange {
                 .filter(one -> !known.has(one))
                 .toList();
         synchronized (this) {
-            late.heard(
-                    from.actorId(),
-                    theirs.declarations(),
-                    isMember ? accepted(from, theirs.joining().proposed()) : List.of());
+            // A request has no declarations, so it shows them only if they are those of this node, or if there are
+            // none.
+            if (!theirs.declarations().isEmpty() || theirs.digest() == shared.digest() || theirs.digest() == 0) {
+                late.heard(
+                        isMember ? from.actorId() : null,
+                        theirs.joining().isNew(),
+                        theirs.declarations(),
+                        accepted(from, theirs.joining().proposed()));
+            }
             if (!decide(news)) {
                 return CompletableFuture.completedFuture(null);
             }
@@ -371,12 +419,8 @@ public final class TableExchange {
                 .toList();
     }
 
-    /** Returns whether no other peer has this schema. */
     private synchronized boolean note(ActorId peer, List<Long> schema) {
-        Optional<List<Long>> same =
-                schemas.values().stream().filter(schema::equals).findFirst();
-        schemas.put(peer, same.orElse(schema));
-        return same.isEmpty();
+        return tableWarnings.note(peer, schema);
     }
 
     private record Learned(Set<String> changed, ClusterTables known) {}
@@ -487,54 +531,11 @@ public final class TableExchange {
     }
 
     private synchronized void logConflicts() {
-        List<String> conflicts = conflicts();
-        conflicts.stream()
-                .filter(conflict -> !logged.contains(conflict))
-                .forEach(conflict -> warnings.warn("{}", conflict));
-        logged = conflicts;
+        tableWarnings.log(shared);
     }
-
-    private record Declarer(TableDeclaration declaration, ActorId node) {}
 
     /** Returns a line for each table that applications with present members declare differently. */
     public synchronized List<String> conflicts() {
-        Map<Long, ActorId> nodes = new TreeMap<>();
-        known.own().forEach(id -> nodes.put(id, context.self()));
-        schemas.forEach((peer, schema) -> schema.forEach(id -> nodes.putIfAbsent(id, peer)));
-        Map<String, List<Declarer>> byTable = new TreeMap<>();
-        nodes.forEach((id, node) -> known.find(id).ifPresent(one -> byTable.computeIfAbsent(
-                        SqlNames.lower(one.shape().name()), name -> new ArrayList<>())
-                .add(new Declarer(one, node))));
-        return byTable.values().stream()
-                .flatMap(all -> conflict(all).stream())
-                .limit(MAX_CONFLICTS)
-                .toList();
-    }
-
-    private Optional<String> conflict(List<Declarer> all) {
-        all.sort(Comparator.comparing(one -> !one.node().equals(context.self())));
-        for (Declarer a : all) {
-            for (Declarer b : all) {
-                if (TableConflict.exists(a.declaration(), b.declaration())) {
-                    return Optional.of(TableConflict.describe(
-                            name(a),
-                            a.declaration().shape(),
-                            name(b),
-                            b.declaration().shape()));
-                }
-            }
-        }
-        return Optional.empty();
-    }
-
-    private String name(Declarer one) {
-        String application = TableOrigin.application(one.declaration());
-        if (!application.isEmpty()) {
-            return "application " + application;
-        }
-        String name = one.node().equals(context.self())
-                ? context.options().name()
-                : members.find(one.node()).map(MemberRecord::name).orElse("");
-        return "node " + name + " (" + one.node().shortId() + ")";
+        return tableWarnings.conflicts(known);
     }
 }

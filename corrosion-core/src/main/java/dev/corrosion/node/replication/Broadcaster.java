@@ -127,6 +127,10 @@ public final class Broadcaster {
                     "Dropped an unexpected {} from {}", from, message.getClass().getSimpleName());
             return CompletableFuture.completedFuture(null);
         }
+        if (!guard.mayExchangeWith(from.actorId())) {
+            loop.execute(() -> scheduler.accept(new SyncEvent.LackNoticed(from.actorId())));
+            return CompletableFuture.completedFuture(null);
+        }
         CompletableFuture<Void> room = new CompletableFuture<>();
         long bytes = ApplyQueue.bytes(message);
         // Holding back the transport for every frame would cost an additional turn of its thread.
@@ -233,7 +237,7 @@ public final class Broadcaster {
             handle(new BroadcastEvent.HorizonMoved());
         }
         for (BroadcastEffect effect : broadcast.on(event, loop.now())) {
-            if (effect instanceof BroadcastEffect.Send send) {
+            if (effect instanceof BroadcastEffect.Send send && guard.mayBroadcast()) {
                 Payload frame = Wire.payload(send.message());
                 send.to().forEach(address -> transport.sendFrame(address, frame));
             } else if (effect instanceof BroadcastEffect.Deliver deliver) {

@@ -18,6 +18,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -48,6 +49,9 @@ public final class WriteGuard {
     private final NodeCounters counters;
     private final LongSupplier nanoTime;
     private volatile @Nullable String refusal;
+
+    /** Null if there is no such restriction. */
+    private volatile @Nullable Set<ActorId> partners;
 
     /** Time of the last report. Guarded by itself. */
     private final Map<Offence, Long> reported = BoundedMap.fifo(MAX_REPORTED);
@@ -167,6 +171,26 @@ public final class WriteGuard {
     /** Makes all further writes of this node fail, because its schema was refused. */
     public void refuseOwn(String reason) {
         refusal = reason;
+    }
+
+    /**
+     * Lets rows pass only between this node and these peers, because its schema is not admitted yet, and might convert their values.
+     *
+     * @param peers null for all
+     */
+    public void exchangeOnlyWith(@Nullable Set<ActorId> peers) {
+        partners = peers;
+    }
+
+    public boolean mayExchangeWith(ActorId peer) {
+        Set<ActorId> peers = partners;
+        return peers == null || peers.contains(peer);
+    }
+
+    /** Returns whether the node may send versions unasked. Otherwise peers find them later, by comparing. */
+    public boolean mayBroadcast() {
+        Set<ActorId> peers = partners;
+        return peers == null || !peers.isEmpty();
     }
 
     /**

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.corrosion.ActorId;
 import dev.corrosion.CorrosionOptions.SchemaSource;
+import dev.corrosion.SyncState;
+import dev.corrosion.SyncState.Phase;
 import dev.corrosion.protocol.TableDeclaration;
 import dev.corrosion.schema.Admission;
 import dev.corrosion.schema.ClusterTables;
@@ -28,29 +30,53 @@ class LateAdmissionTest {
                 application,
                 Instant.ofEpochSecond(second));
         return new LateAdmission(
-                new Admission(schema, List.of(), List.of(), DoubtfulConstraints.NONE),
-                ClusterTables.NONE.plus(schema.ofApplication()));
+                new Admission(schema, ClusterTables.NONE, List.of(), DoubtfulConstraints.NONE, false),
+                schema.ofApplication(),
+                false);
+    }
+
+    private static SyncState in(Phase phase) {
+        return new SyncState(phase, false, false, "", false, false, false);
+    }
+
+    @Test
+    void nodeThatHasStoppedWaitingExchangesNoRowsUntilItHasCompared() {
+        assertThat(billing.admits(ClusterTables.NONE, in(Phase.UNCONNECTED))).isFalse();
+        assertThat(billing.partners(ClusterTables.NONE)).isEmpty();
+
+        billing.heard(PEER, true, List.of(), List.of());
+        assertThat(billing.partners(ClusterTables.NONE)).containsExactly(PEER);
+
+        ClusterTables cluster = ClusterTables.NONE.plus(shop.withheld());
+        billing.heard(PEER, false, cluster.all(), List.of());
+        assertThat(billing.beginsSurvey(cluster)).isTrue();
+        assertThat(billing.partners(cluster)).isEmpty();
+        assertThat(billing.admits(cluster, in(Phase.UNCONNECTED))).isFalse();
+
+        billing.surveyed(Admission.Members.UNKNOWN, List.of());
+        assertThat(billing.refuses(cluster)).isTrue();
+        assertThat(billing.partners(cluster)).isEmpty();
     }
 
     @Test
     void laterNodeWaitsForEarlierOneAndIsRefused() {
         List<TableDeclaration> ofShop = shop.withheld();
-        shop.heard(PEER, List.of(), billing.withheld());
-        billing.heard(PEER, List.of(), ofShop);
+        shop.heard(PEER, true, List.of(), billing.withheld());
+        billing.heard(PEER, true, List.of(), ofShop);
 
         assertThat(shop.delay(ClusterTables.NONE)).isEmpty();
         assertThat(billing.delay(ClusterTables.NONE)).isPresent();
         assertThat(billing.refuses(ClusterTables.NONE)).isFalse();
 
-        assertThat(shop.close()).isTrue();
+        assertThat(shop.admits(ClusterTables.NONE, in(Phase.CURRENT))).isTrue();
         assertThat(billing.refuses(ClusterTables.NONE.plus(ofShop))).isTrue();
-        assertThat(billing.close()).isFalse();
+        assertThat(billing.admits(ClusterTables.NONE, in(Phase.CURRENT))).isFalse();
         assertThat(billing.withheld()).isNotEmpty();
     }
 
     @Test
     void waitEndsWhenTheOtherNodeIsGone() {
-        billing.heard(PEER, List.of(), shop.withheld());
+        billing.heard(PEER, true, List.of(), shop.withheld());
         billing.gone(PEER);
 
         assertThat(billing.delay(ClusterTables.NONE)).isEmpty();
@@ -60,7 +86,7 @@ class LateAdmissionTest {
     void waitEndsWhenTheClusterKnowsBoth() {
         List<TableDeclaration> both =
                 List.of(shop.withheld().get(0), billing.withheld().get(0));
-        billing.heard(PEER, both, shop.withheld());
+        billing.heard(PEER, true, both, shop.withheld());
 
         assertThat(billing.delay(ClusterTables.NONE.plus(both))).isEmpty();
         assertThat(billing.refuses(ClusterTables.NONE.plus(both))).isFalse();

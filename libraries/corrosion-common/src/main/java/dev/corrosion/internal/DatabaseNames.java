@@ -2,6 +2,7 @@ package dev.corrosion.internal;
 
 import java.nio.file.Path;
 import java.util.Collection;
+import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -24,6 +25,9 @@ public final class DatabaseNames {
 
     /** Table of the global database that lists the holders of the named ones. */
     public static final String HOLDERS = "named_database_holders";
+
+    /** The tables that all applications with named databases share. */
+    public static final Set<String> TABLES = Set.of(HOLDERS, "named_database_moves");
 
     /** Beginning of the paths of the HTTP API for a database, which is followed by its name. */
     public static final String PATH = "/v1/databases/";
