@@ -44,7 +44,7 @@ public record SyncState(
         CURRENT,
         /** It has evidence that no other node has its database. */
         STANDALONE,
-        /** Its schema has turned out to contradict the cluster while it joined. It has left, and refuses clients and writes for good. */
+        /** Its schema has turned out to contradict the cluster when it met a member. It has left, and refuses clients and writes for good. */
         REJECTED
     }
 

@@ -73,7 +73,7 @@ class TableExamplesTests {
                     .execute("INSERT INTO todos (id, title) VALUES ('1', 'Order tea')")
                     .block();
         }
-        try (var second = start(sql(page, "priority"))) {
+        try (var second = start(sql(page("docs/guides/changing-tables.md"), "priority"))) {
             assertThat(second.getBean(CorrosionTemplate.class)
                             .queryOne(Long.class, "SELECT priority FROM todos")
                             .block())
