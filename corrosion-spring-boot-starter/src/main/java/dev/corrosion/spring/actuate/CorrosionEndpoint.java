@@ -2,6 +2,7 @@ package dev.corrosion.spring.actuate;
 
 import dev.corrosion.ActorId;
 import dev.corrosion.Corrosion;
+import dev.corrosion.CorrosionException;
 import dev.corrosion.NodeStatus;
 import dev.corrosion.Operations;
 import dev.corrosion.delivery.FinishedJob;
@@ -51,7 +52,15 @@ public final class CorrosionEndpoint {
     @ReadOperation
     public CorrosionReport report() {
         NodeStatus status = corrosion.status();
-        return CorrosionReport.of(status, FinishedJob.list(corrosion, status));
+        List<FinishedJob> jobs;
+        try {
+            jobs = FinishedJob.list(corrosion, status);
+        } catch (
+                CorrosionException
+                        e) { // the rest is needed most when the node has a fault; the part alone shows the error
+            jobs = List.of();
+        }
+        return CorrosionReport.of(status, jobs);
     }
 
     /**
@@ -65,6 +74,11 @@ public final class CorrosionEndpoint {
         }
         if (part.equals("backups")) {
             return backups == null ? null : backups.report();
+        }
+        if (part.equals("jobs")) {
+            NodeStatus status = corrosion.status();
+            return CorrosionReport.of(status, FinishedJob.list(corrosion, status))
+                    .jobs();
         }
         if (part.equals("queries")) {
             return NodeInternals.of(corrosion).subscribedQueries();

@@ -137,7 +137,6 @@ public record CorrosionReport(
             case "node" -> node;
             case "members" -> members;
             case "software" -> software;
-            case "jobs" -> jobs;
             case "versions" -> versions;
             case "subscriptions" -> subscriptions;
             case "counters" -> counters;

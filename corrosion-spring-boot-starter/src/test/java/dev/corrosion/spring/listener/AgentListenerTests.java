@@ -9,6 +9,7 @@ import dev.corrosion.spring.CorrosionTemplate;
 import dev.corrosion.spring.LiveStreams;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -17,6 +18,17 @@ class AgentListenerTests {
 
     static class Mailer {
         void mail(Change<Long> order) {}
+    }
+
+    @Test
+    void aRunnerNeedsANodeInTheApplication() {
+        CorrosionTemplate template = new CorrosionTemplate(CorrosionClient.unconnected(), new LiveStreams());
+        try (CorrosionListeners listeners = new CorrosionListeners(
+                template, Duration.ofSeconds(1), Duration.ofSeconds(1), 10, Duration.ZERO, () -> false)) {
+            assertThatExceptionOfType(InvalidListenerException.class)
+                    .isThrownBy(() -> listeners.addRunner("Migration.run", "to-cents"))
+                    .withMessageContaining("remove corrosion.agent");
+        }
     }
 
     @ParameterizedTest

@@ -38,6 +38,8 @@ import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.ApplicationArguments;
 import org.springframework.boot.ApplicationRunner;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Import;
 import org.springframework.core.annotation.Order;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.orm.jpa.JpaTransactionManager;
@@ -125,12 +127,10 @@ class DataMigrationTests {
         long n;
     }
 
-    static class WithJpa extends Migration implements ApplicationRunner {
-        @PersistenceContext
-        EntityManager entities;
-
+    @Configuration(proxyBeanMethods = false)
+    static class Jpa {
         @Bean
-        static LocalContainerEntityManagerFactoryBean entityManagerFactory(DataSource source) {
+        LocalContainerEntityManagerFactoryBean entityManagerFactory(DataSource source) {
             LocalContainerEntityManagerFactoryBean factory = new LocalContainerEntityManagerFactoryBean();
             factory.setDataSource(source);
             factory.setJpaVendorAdapter(new HibernateJpaVendorAdapter());
@@ -139,9 +139,15 @@ class DataMigrationTests {
         }
 
         @Bean
-        static JpaTransactionManager transactionManager(EntityManagerFactory factory) {
+        JpaTransactionManager transactionManager(EntityManagerFactory factory) {
             return new JpaTransactionManager(factory);
         }
+    }
+
+    @Import(Jpa.class)
+    static class WithJpa extends Migration implements ApplicationRunner {
+        @PersistenceContext
+        EntityManager entities;
 
         @Override
         @Transactional

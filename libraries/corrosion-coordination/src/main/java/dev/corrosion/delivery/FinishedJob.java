@@ -42,23 +42,16 @@ public record FinishedJob(
             + "SELECT 1 FROM corrosion_scheduled_runs WHERE " + DeliveryTables.isOneTimeSchedule("t.task") + ") AND "
             + IS_MARKED + " AND NOT " + HAS_FAILED + " LIMIT " + MAX_LISTED;
 
-    /** Returns the runs that a node knows, the latest first. None if it has no tables of jobs, or cannot read them. */
+    /**
+     * Returns the runs that a node knows, the latest first. None if it has no tables of jobs, or still waits for its data.
+     *
+     * @throws CorrosionException if the tables cannot be read, as with a restricted token
+     */
     public static List<FinishedJob> list(Corrosion node, NodeStatus status) {
         if (!status.tables().contains(DeliveryTables.FAILED)
                 || status.unavailable().isPresent()) {
             return List.of();
         }
-        try {
-            return list(node);
-        } catch (CorrosionException e) {
-            if (status.problems().isEmpty()) {
-                throw e;
-            }
-            return List.of(); // the caller is about to report the problem
-        }
-    }
-
-    private static List<FinishedJob> list(Corrosion node) {
         List<FinishedJob> jobs = new ArrayList<>();
         Set<String> recorded = new HashSet<>();
         for (Row row : ModuleSql.query(node, Statement.of(RECORDS))) {

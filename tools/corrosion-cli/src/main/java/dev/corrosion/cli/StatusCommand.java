@@ -64,7 +64,8 @@ final class StatusCommand extends AgentCommand {
      * @param databases a line for each named database that it holds
      * @param jobs a line for each run of a one-time job, the latest first
      */
-    private record Report(NodeStatus status, SyncState state, List<String> databases, List<String> jobs, List<Finding> findings) {
+    private record Report(
+            NodeStatus status, SyncState state, List<String> databases, List<String> jobs, List<Finding> findings) {
         /** Troubles of other members and of services do not change the exit code. */
         boolean works() {
             return findings.stream().noneMatch(finding -> finding.problem() && finding.subject() == Subject.NODE);
@@ -76,8 +77,10 @@ final class StatusCommand extends AgentCommand {
         if (output.isForPeople()) {
             describe(report, client);
         } else {
-            List<String> columns = Stream.concat(COLUMNS.stream(), Stream.of("jobs")).toList();
-            Object[] values = Stream.concat(row(report).values().stream(), Stream.of(String.join("; ", report.jobs()))).toArray();
+            List<String> columns =
+                    Stream.concat(COLUMNS.stream(), Stream.of("jobs")).toList();
+            Object[] values = Stream.concat(row(report).values().stream(), Stream.of(String.join("; ", report.jobs())))
+                    .toArray();
             output.print(columns, List.of(Row.of(columns, values)));
         }
         return report.works() ? SUCCESS : CorrosionCommand.PROBLEM;
@@ -86,14 +89,15 @@ final class StatusCommand extends AgentCommand {
     private Report report(CorrosionClient client, NodeStatus status) {
         List<Finding> findings = findings(client, status);
         List<String> databases = new ArrayList<>();
-        List<FinishedJob> jobs = new ArrayList<>(FinishedJob.list(client, status));
+        List<String> runs = new ArrayList<>();
+        List<FinishedJob> jobs = new ArrayList<>(jobs(client, status, runs));
         List<String> address = List.of(client.connection().agent().orElseThrow().toString());
         for (String name : held(client, status)) {
             String prefix = "database " + name + ": ";
             try (CorrosionClient named = agent.connect(address, name, TIMEOUT)) {
                 NodeStatus its = named.status();
                 databases.add(name + ": " + nodes(its) + "; " + data(its, named.syncState()));
-                jobs.addAll(FinishedJob.list(named, its));
+                jobs.addAll(jobs(named, its, runs));
                 Diagnosis.current(named).findings(its).stream()
                         .map(found -> new Finding(found.subject(), found.problem(), prefix + found.text(), null))
                         .forEach(findings::add);
@@ -105,12 +109,22 @@ final class StatusCommand extends AgentCommand {
             }
         }
         findings.sort(Comparator.comparing(finding -> !finding.problem()));
-        List<String> runs = jobs.stream()
+        jobs.stream()
                 .distinct() // a move of tables copies the records
                 .sorted(Comparator.comparing(FinishedJob::at).reversed())
                 .map(StatusCommand::describe)
-                .toList();
+                .forEach(runs::add);
         return new Report(status, client.syncState(), databases, runs, findings);
+    }
+
+    /** A token that may not read the records, or a damaged table, must not hide the rest of the status. */
+    private static List<FinishedJob> jobs(CorrosionClient client, NodeStatus status, List<String> failures) {
+        try {
+            return FinishedJob.list(client, status);
+        } catch (CorrosionException e) {
+            failures.add("the runs cannot be listed: " + e.getMessage());
+            return List.of();
+        }
     }
 
     private static String describe(FinishedJob job) {

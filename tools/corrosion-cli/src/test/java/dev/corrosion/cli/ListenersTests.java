@@ -77,7 +77,8 @@ class ListenersTests {
         agent.write("INSERT INTO corrosion_scheduled_runs VALUES ('report', 1, 1000), ('report#once PT1S', 1, 1000)");
 
         assertThat(agent.run("status").out())
-                .containsPattern("job +to-cents of shop ran at \\S+Z on first \\(127.0.0.1:\\d+\\)\\Rjob +report ran at 1970-01-01T00:00:01Z");
+                .containsPattern(
+                        "job +to-cents of shop ran at \\S+Z on first \\(127.0.0.1:\\d+\\)\\Rjob +report ran at 1970-01-01T00:00:01Z");
         assertThat(agent.run("status", "--json").out()).contains("\"jobs\":\"to-cents of shop ran at ");
     }
 

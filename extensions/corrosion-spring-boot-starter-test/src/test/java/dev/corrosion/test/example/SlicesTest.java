@@ -3,7 +3,9 @@ package dev.corrosion.test.example;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.corrosion.Corrosion;
+import dev.corrosion.Statement;
 import dev.corrosion.spring.CorrosionTemplate;
+import dev.corrosion.spring.listener.OncePerCluster;
 import dev.corrosion.test.TestCluster;
 import dev.corrosion.test.autoconfigure.AutoConfigureCorrosion;
 import dev.corrosion.test.autoconfigure.CorrosionTest;
@@ -14,6 +16,7 @@ import javax.sql.DataSource;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;
+import org.springframework.boot.CommandLineRunner;
 import org.springframework.boot.webflux.test.autoconfigure.WebFluxTest;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Import;
@@ -55,6 +58,40 @@ class SlicesTest {
                     .expectBody()
                     .jsonPath("$.amount")
                     .isEqualTo(5);
+        }
+    }
+
+    static class InitialStock implements CommandLineRunner {
+
+        private final Stock stock;
+
+        InitialStock(Stock stock) {
+            this.stock = stock;
+        }
+
+        @Override
+        @OncePerCluster("initial-stock")
+        public void run(String... arguments) {
+            stock.put(new Stock.Entry("figs", 3, List.of())).block();
+        }
+    }
+
+    @Nested
+    @CorrosionTest(nodes = 2)
+    @Import({Stock.class, InitialStock.class})
+    class WithAMigration {
+
+        @Test
+        void runnerHasRunAndDoesNotRunAgain(@Autowired CorrosionTemplate template, @Autowired InitialStock runner) {
+            assertThat(template.corrosion()
+                            .write(Statement.of("DELETE FROM stock"))
+                            .rowsAffected())
+                    .isOne();
+
+            runner.run();
+
+            assertThat(template.corrosion().query(Statement.of("SELECT 1 FROM stock")))
+                    .isEmpty();
         }
     }
 
