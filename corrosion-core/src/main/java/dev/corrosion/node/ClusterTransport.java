@@ -12,6 +12,7 @@ import dev.corrosion.node.members.UncachedLookup;
 import dev.corrosion.node.runtime.ClusterBinding;
 import dev.corrosion.node.security.DevelopmentSecret;
 import dev.corrosion.node.security.RevocationList;
+import dev.corrosion.transport.identity.ActorUri;
 import dev.corrosion.transport.identity.CertificateIdentity;
 import dev.corrosion.transport.identity.ClusterAuthority;
 import dev.corrosion.transport.identity.NodeIdentity;
@@ -23,11 +24,14 @@ import java.net.BindException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.security.cert.CertificateException;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Opens the transport with the identity that the options configure. */
 final class ClusterTransport {
@@ -43,8 +47,28 @@ final class ClusterTransport {
     private ClusterTransport() {}
 
     static QuicTransport open(CorrosionOptions options, ClusterBinding binding, ActorId actorId, Clock clock) {
-        NodeIdentity identity = identity(options, actorId, clock);
-        Revocations revoked = RevocationList.read(options, actorId);
+        return open(options, binding, identity(options, actorId, keyFile(options), clock), clock);
+    }
+
+    /** Opens a transport that writes no file. It takes the actor ID that its certificate names, if any, since peers demand that. */
+    static QuicTransport openVisitor(CorrosionOptions options, ClusterBinding binding, ActorId unused, Clock clock) {
+        CertificateSource certificates = options.certificates();
+        ActorId actorId =
+                certificates == null ? unused : certifiedActor(certificates).orElse(unused);
+        return open(options, binding, identity(options, actorId, null, clock), clock);
+    }
+
+    private static Optional<ActorId> certifiedActor(CertificateSource certificates) {
+        try {
+            return ActorUri.find(certificates.load().chain().get(0));
+        } catch (CertificateException | CorrosionException e) {
+            return Optional.empty(); // creating the identity reports it
+        }
+    }
+
+    private static QuicTransport open(
+            CorrosionOptions options, ClusterBinding binding, NodeIdentity identity, Clock clock) {
+        Revocations revoked = RevocationList.read(options, identity.actorId());
         AdvertisedHost advertised = advertised(options, binding);
         String cluster = options.cluster().id();
         QuicOptions quic = QuicOptions.of(binding.address(), advertised, identity, revoked, cluster);
@@ -81,7 +105,8 @@ final class ClusterTransport {
     /** Opens a transport on loopback and closes it, which loads native libraries and ciphers. */
     static void preload(CorrosionOptions options, ActorId actorId, Clock clock) {
         // Leaves no file with a secret, since this may be the build of an image.
-        NodeIdentity identity = issue(authorities(options, DevelopmentSecret::unshared), actorId, clock);
+        NodeIdentity identity =
+                issue(authorities(options, keyFile(options), DevelopmentSecret::unshared), actorId, clock);
         InetSocketAddress loopback = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
         QuicTransport.open(QuicOptions.of(loopback, AdvertisedHost.of(null), identity, Revocations.NONE, ""))
                 .close();
@@ -92,12 +117,13 @@ final class ClusterTransport {
         return database.resolveSibling(database.getFileName() + ".key");
     }
 
-    private static NodeIdentity identity(CorrosionOptions options, ActorId actorId, Clock clock) {
+    private static NodeIdentity identity(
+            CorrosionOptions options, ActorId actorId, @Nullable Path keyFile, Clock clock) {
         CertificateSource certificates = options.certificates();
         if (certificates == null) {
             Supplier<ClusterAuthority> ofUser =
                     () -> DevelopmentSecret.ofThisUser().read().authority();
-            return issue(authorities(options, ofUser), actorId, clock);
+            return issue(authorities(options, keyFile, ofUser), actorId, clock);
         }
         try {
             return CertificateIdentity.of(certificates.load(), actorId, clock);
@@ -115,10 +141,9 @@ final class ClusterTransport {
 
     /** Returns the authority of this cluster, and then others whose certificates are accepted. Slow if secrets are new. */
     private static List<ClusterAuthority> authorities(
-            CorrosionOptions options, Supplier<ClusterAuthority> withoutSecret) {
+            CorrosionOptions options, @Nullable Path keyFile, Supplier<ClusterAuthority> withoutSecret) {
         String secret = options.secret();
-        ClusterAuthority own =
-                secret == null ? withoutSecret.get() : ClusterAuthority.fromSecret(secret, keyFile(options));
+        ClusterAuthority own = secret == null ? withoutSecret.get() : ClusterAuthority.fromSecret(secret, keyFile);
         return Stream.concat(Stream.of(own), options.acceptedSecrets().stream().map(ClusterAuthority::fromSecret))
                 .toList();
     }

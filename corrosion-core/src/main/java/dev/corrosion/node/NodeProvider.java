@@ -2,13 +2,15 @@ package dev.corrosion.node;
 
 import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionOptions;
+import dev.corrosion.Row;
 import dev.corrosion.SchemaPlan;
+import dev.corrosion.Statement;
+import dev.corrosion.internal.SchemaVerdict;
 import dev.corrosion.internal.SeedRegistry;
+import dev.corrosion.node.antientropy.SchemaInquiry;
 import dev.corrosion.node.damage.StartCheck;
-import dev.corrosion.node.runtime.Host;
 import dev.corrosion.node.snapshot.BackupAncestry;
 import dev.corrosion.node.snapshot.SnapshotPolicy;
-import dev.corrosion.schema.SchemaMigration;
 import dev.corrosion.schema.StoredSchema;
 import dev.corrosion.spi.CorrosionProvider;
 import dev.corrosion.store.Database;
@@ -17,11 +19,12 @@ import dev.corrosion.store.sqlite.SqlErrors;
 import dev.corrosion.transport.TransportFactory;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 
 /** Opens {@link CorrosionNode}s. */
 public final class NodeProvider implements CorrosionProvider {
 
-    private final Host host;
+    private final ProcessHost host;
 
     /** Creates nodes that communicate over QUIC; for {@link java.util.ServiceLoader}. */
     public NodeProvider() {
@@ -33,7 +36,7 @@ public final class NodeProvider implements CorrosionProvider {
         this(new ProcessHost(transports));
     }
 
-    private NodeProvider(Host host) {
+    private NodeProvider(ProcessHost host) {
         this.host = host;
     }
 
@@ -92,6 +95,25 @@ public final class NodeProvider implements CorrosionProvider {
 
     @Override
     public SchemaPlan plan(CorrosionOptions options) {
-        return SchemaMigration.plan(options.database(), options.schema(), options.allowDestructiveSchema());
+        return dryRunOf(options).plan();
+    }
+
+    /** See {@link DryRun#verdict}. */
+    public SchemaVerdict dryRun(CorrosionOptions options, boolean asksRemembered) {
+        return dryRunOf(options).verdict(asksRemembered);
+    }
+
+    /** See {@link DryRun#query}. */
+    public Optional<List<Row>> queryCluster(CorrosionOptions options, String table, Statement query) {
+        return dryRunOf(options).query(table, query);
+    }
+
+    /** See {@link DryRun#withRows}. */
+    public List<String> tablesWithRows(CorrosionOptions options, List<String> tables) {
+        return dryRunOf(options).withRows(tables);
+    }
+
+    private DryRun dryRunOf(CorrosionOptions options) {
+        return new DryRun(host, options, SchemaInquiry.LONG_PATIENCE);
     }
 }

@@ -196,4 +196,18 @@ public final class ProcessHost implements Host {
                 ? ClusterTransport.open(options, binding, self, clock())
                 : transports.open(options, self);
     }
+
+    /**
+     * Opens a transport for questions to the cluster. It has neither the port nor the advertised address of the options: a node
+     * may be running there, and peers would close their links to it.
+     */
+    Transport openVisitor(CorrosionOptions options) {
+        CorrosionOptions visitor =
+                options.withoutSchema().port(0).advertisedHost(null).build();
+        ClusterBinding binding =
+                ClusterBinding.of(visitor, () -> ClusterTransport.seeds(visitor).get());
+        return transports == null
+                ? ClusterTransport.openVisitor(visitor, binding, newActorId(), clock())
+                : transports.open(visitor, newActorId());
+    }
 }

@@ -1,5 +1,6 @@
 package dev.corrosion.node;
 
+import dev.corrosion.ActorId;
 import dev.corrosion.CorrosionOptions;
 import dev.corrosion.Member;
 import dev.corrosion.SchemaException;
@@ -52,7 +53,7 @@ record SchemaCheck(
     private static final int MAX_REMEMBERED = 8;
 
     /** What the database has to say about a schema. */
-    private record Local(Admission admission, SchemaInquiry.Stored tables, List<MemberRecord> members) {}
+    record Local(Admission admission, SchemaInquiry.Stored tables, List<MemberRecord> members) {}
 
     /**
      * Returns the admission if it is left to the running node, because no member has answered.
@@ -60,7 +61,11 @@ record SchemaCheck(
      * @throws SchemaException if the schema is refused
      */
     Optional<Admission> run(ProposedSchema schema, Database database, Replica replica) {
-        Local local = Futures.join(database.writeInternal(connection -> read(connection, schema, replica)));
+        Local local = Futures.join(database.writeInternal(connection -> read(
+                connection,
+                schema,
+                options.allowDestructiveSchema(),
+                replica.own().id())));
         Admission admission = local.admission();
         if (!admission.needsDecision()) {
             return Optional.empty();
@@ -69,20 +74,17 @@ record SchemaCheck(
             registry.awaitTurn();
         }
         SchemaInquiry inquiry = new SchemaInquiry(host, admission, local.tables());
-        List<InetSocketAddress> addresses = host.canAwait() ? addresses(local.members()) : List.of();
+        List<InetSocketAddress> addresses =
+                host.canAwait() ? addresses(host, seeds, NAMES_PATIENCE, local.members()) : List.of();
         boolean decided = false;
         if (addresses.isEmpty()) {
-            inquiry.decideAlone();
+            inquiry.require(inquiry.alone());
         } else {
-            // A node with data serves before it could be refused later, so it is worth waiting for a doubtful change.
-            Duration patience = local.members().stream().anyMatch(MemberRecord::isPresent)
-                            && !admission.isCertain(local.tables().admitted())
-                    ? SchemaInquiry.LONG_PATIENCE
-                    : SchemaInquiry.SHORT_PATIENCE;
             // The node gets a transport of its own, since a long migration may come in between.
             try (Transport transport =
                     host.openTransport(options, binding, replica.own().id())) {
-                decided = inquiry.ask(transport, guard(transport, replica), addresses, patience);
+                decided = inquiry.ask(
+                        transport, guard(options, transport, replica.own().id()), addresses, patience(local));
             }
         }
         return decided || (admission.news().isEmpty() && !admission.hasLeftovers())
@@ -90,7 +92,17 @@ record SchemaCheck(
                 : Optional.of(admission.later(local.tables().admitted()));
     }
 
-    private Local read(Connection connection, ProposedSchema schema, Replica replica) throws SQLException {
+    /** A node with data serves before it could be refused later, so it is worth waiting for a doubtful change. */
+    static Duration patience(Local local) {
+        return local.members().stream().anyMatch(MemberRecord::isPresent)
+                        && !local.admission().isCertain(local.tables().admitted())
+                ? SchemaInquiry.LONG_PATIENCE
+                : SchemaInquiry.SHORT_PATIENCE;
+    }
+
+    /** Only reads. */
+    static Local read(Connection connection, ProposedSchema schema, boolean allowDestructive, @Nullable ActorId self)
+            throws SQLException {
         boolean clustered = InsertStatement.isClustered(connection);
         ClusterTables all = ClusterTables.readIfPresent(connection);
         List<TableDeclaration> unadmitted = clustered ? UnadmittedTables.declarations(connection) : all.all();
@@ -104,24 +116,24 @@ record SchemaCheck(
         Admission admission = new Admission(
                 schema,
                 admitted,
-                schema.leftovers(connection, written, options.allowDestructiveSchema() && !clustered),
+                schema.leftovers(connection, written, allowDestructive && !clustered),
                 schema.doubtfulConstraints(connection),
-                options.allowDestructiveSchema());
+                allowDestructive);
         List<MemberRecord> members = List.of();
-        if (clustered && admission.needsDecision()) {
-            MemberStore.createTable(connection);
+        if (clustered && admission.needsDecision() && MemberStore.exists(connection)) {
             members = MemberStore.load(connection).stream()
-                    .filter(member -> !member.id().equals(replica.own().id()))
+                    .filter(member -> !member.id().equals(self))
                     .toList();
         }
         Set<String> empty = clustered ? EmptyTables.among(connection, admission.tables()) : Set.of();
         return new Local(admission, new SchemaInquiry.Stored(admitted, all.without(unbinding), empty), members);
     }
 
-    private List<InetSocketAddress> addresses(List<MemberRecord> remembered) {
+    static List<InetSocketAddress> addresses(
+            Host host, SeedResolver seeds, Duration patience, List<MemberRecord> remembered) {
         CompletableFuture<List<InetSocketAddress>> found = new CompletableFuture<>();
         if (seeds.resolve(found::complete)) {
-            host.await(found, NAMES_PATIENCE);
+            host.await(found, patience);
         }
         return Stream.concat(
                         found.getNow(List.of()).stream(),
@@ -134,10 +146,10 @@ record SchemaCheck(
                 .toList();
     }
 
-    private WriteGuard guard(Transport transport, Replica replica) {
+    static WriteGuard guard(CorrosionOptions options, Transport transport, ActorId self) {
         return new WriteGuard(
                 options.writeRules(),
-                () -> NodeSecurity.credentials(transport, replica.own().id()),
+                () -> NodeSecurity.credentials(transport, self),
                 new NodeCounters(() -> 0),
                 () -> 0);
     }

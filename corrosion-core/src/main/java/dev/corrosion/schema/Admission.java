@@ -119,6 +119,27 @@ public final class Admission {
                 .reduce((one, other) -> one + ". Also, " + other);
     }
 
+    /** Describes what the schema changes against the declarations that the application has in the cluster. */
+    public List<String> changes(ClusterTables cluster, Members members) {
+        Map<String, List<TableDeclaration>> byName = cluster.byName();
+        Stream<String> ofDeclared = schema.ofApplication().stream().flatMap(own -> {
+            String name = own.shape().name();
+            return table(own, byName, cluster.own(), members)
+                    .baseline()
+                    .map(baseline -> new TableChange(baseline.shape(), own.shape())
+                            .describe(schema.declared.table(name).orElseThrow()))
+                    .orElseGet(() -> Stream.of("declare the table " + name + " for the first time"));
+        });
+        Stream<String> ofRemoved = cluster.all().stream()
+                .filter(one -> one.application().equals(schema.application) && ProposedSchema.isOfApplication(one))
+                .filter(one -> members.running().containsKey(one.id()))
+                .map(one -> one.shape().name())
+                .filter(name -> schema.declared.table(name).isEmpty())
+                .distinct()
+                .map(name -> "no longer declare the table " + name);
+        return Stream.concat(ofDeclared, ofRemoved).map(Texts::oneLine).toList();
+    }
+
     private TableAdmission table(
             TableDeclaration own, Map<String, List<TableDeclaration>> byName, List<Long> previous, Members members) {
         return new TableAdmission(

@@ -10,8 +10,10 @@ import dev.corrosion.crdt.replica.SchemaChanges;
 import dev.corrosion.internal.NodeLog;
 import dev.corrosion.internal.ReservedTables;
 import dev.corrosion.internal.WalFile;
+import dev.corrosion.schema.UnadmittedTables.Withdrawal;
 import dev.corrosion.sql.InsertStatement;
 import dev.corrosion.sql.PlainSql;
+import dev.corrosion.store.ReadTask;
 import dev.corrosion.store.sqlite.NativeLibrary;
 import dev.corrosion.store.sqlite.SqlErrors;
 import java.nio.file.Path;
@@ -46,17 +48,55 @@ public final class SchemaMigration {
      */
     public static SchemaPlan plan(Path database, List<SchemaSource> sources, boolean allowDestructive) {
         DeclaredSchema declared = DeclaredSchema.read(sources);
+        return read(
+                database, connection -> plan(connection, declared, sources, allowDestructive, Withdrawal.NONE, false));
+    }
+
+    /**
+     * Like {@link #plan}, for a start, which first withdraws {@link UnadmittedTables}.
+     *
+     * @param joining see {@link UnadmittedTables#unbinding}
+     * @param refuses whether destructive steps are refused as {@link #apply} refuses them
+     */
+    public static SchemaPlan planStart(
+            Connection connection, ProposedSchema schema, boolean allowDestructive, boolean joining, boolean refuses)
+            throws SQLException {
+        Withdrawal withdrawal = InsertStatement.isClustered(connection)
+                ? UnadmittedTables.withdrawal(connection, schema, joining)
+                : Withdrawal.NONE;
+        return plan(connection, schema.declared, schema.sources, allowDestructive, withdrawal, refuses);
+    }
+
+    private static SchemaPlan plan(
+            Connection connection,
+            DeclaredSchema declared,
+            List<SchemaSource> sources,
+            boolean allowDestructive,
+            Withdrawal withdrawal,
+            boolean refuses)
+            throws SQLException {
+        SchemaMemory memory = SchemaMemory.read(connection);
+        Set<String> replicated = PresentSchema.replicated(connection);
+        replicated.removeIf(withdrawal::removes);
+        PresentSchema present = new PresentSchema(PresentSchema.read(connection).items().stream()
+                .filter(item -> !withdrawal.removes(item.target()))
+                .toList());
+        SchemaFaults faults = new SchemaFaults(sources);
+        List<PlannedStep> steps = new SchemaPlanner(
+                        connection, declared, present, memory, replicated, allowDestructive, faults)
+                .plan(InsertStatement.isClustered(connection));
+        if (refuses && !allowDestructive) {
+            refuseDestructive(withoutAdmitted(connection, steps, withdrawal), faults);
+        }
+        faults.requireNone();
+        return asPlan(steps);
+    }
+
+    /** Reads a database file in one transaction, whether or not it exists or a node is using it. */
+    public static <T> T read(Path database, ReadTask<T> task) {
         try (Connection connection = openToRead(database)) {
             connection.setAutoCommit(false);
-            SchemaMemory memory = SchemaMemory.read(connection);
-            Set<String> replicated = PresentSchema.replicated(connection);
-            PresentSchema present = PresentSchema.read(connection);
-            SchemaFaults faults = new SchemaFaults(sources);
-            List<PlannedStep> steps = new SchemaPlanner(
-                            connection, declared, present, memory, replicated, allowDestructive, faults)
-                    .plan(InsertStatement.isClustered(connection));
-            faults.requireNone();
-            return asPlan(steps);
+            return task.run(connection);
         } catch (SQLException e) {
             throw new SchemaException(
                     "failed to read the schema of the database " + database + ": " + SqlErrors.reason(e), e);
@@ -133,7 +173,7 @@ public final class SchemaMigration {
                             connection, declared, present, memory, replicated, allowDestructive, faults)
                     .plan(mayHide);
             if (!allowDestructive) {
-                refuseDestructive(withoutAdmitted(connection, steps), faults);
+                refuseDestructive(withoutAdmitted(connection, steps, Withdrawal.NONE), faults);
             }
             faults.requireNone();
             logDifferences(declared, present, memory, replicated, allowDestructive);
@@ -181,15 +221,16 @@ public final class SchemaMigration {
      * Leaves out the changes that {@link Admission} has judged. That is so if the cluster knows the table as this database has it, since
      * the declaration was then compared with it or with a later one.
      */
-    private static List<PlannedStep> withoutAdmitted(Connection connection, List<PlannedStep> steps)
-            throws SQLException {
+    private static List<PlannedStep> withoutAdmitted(
+            Connection connection, List<PlannedStep> steps, Withdrawal withdrawal) throws SQLException {
         if (steps.isEmpty() || !InsertStatement.isClustered(connection)) {
             return steps;
         }
-        Set<String> judged = ClusterTables.readIfPresent(connection).ownDeclarations().stream()
-                .filter(ProposedSchema::isOfApplication)
-                .map(one -> one.shape().name())
-                .collect(Collectors.toSet());
+        Set<String> judged =
+                ClusterTables.readIfPresent(connection).without(withdrawal.declarations()).ownDeclarations().stream()
+                        .filter(ProposedSchema::isOfApplication)
+                        .map(one -> one.shape().name())
+                        .collect(Collectors.toSet());
         return steps.stream()
                 .filter(planned -> !(planned.step() instanceof SchemaPlan.RebuildTable rebuild
                         && judged.contains(rebuild.table())))

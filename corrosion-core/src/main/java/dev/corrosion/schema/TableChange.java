@@ -6,6 +6,7 @@ import dev.corrosion.sql.SqlNames;
 import dev.corrosion.sql.TableColumn;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** What becomes of the columns and values of a table when one declaration follows another. */
@@ -23,6 +24,29 @@ record TableChange(TableShape before, TableShape after) {
         return shape.columns().stream()
                 .filter(column -> other.column(column.name()).isEmpty())
                 .toList();
+    }
+
+    /** @param declared has the later shape */
+    Stream<String> describe(DeclaredSchema.Table declared) {
+        Function<Column, String> name =
+                column -> "the column " + declared.names().local(column.name()) + " of the table " + after.name();
+        Stream<String> changed = after.columns().stream()
+                .flatMap(now -> before.column(now.name()).filter(old -> !old.equals(now)).stream()
+                        .map(old ->
+                                "change " + name.apply(now) + " from " + definition(old) + " to " + definition(now)));
+        return Stream.of(
+                        added().stream().map(now -> "add " + name.apply(now) + " as " + definition(now)),
+                        changed,
+                        removed().stream().map(old -> "remove " + name.apply(old)))
+                .flatMap(lines -> lines);
+    }
+
+    private static String definition(Column column) {
+        return type(column)
+                + (column.key() == 0 ? "" : " (part " + column.key() + " of the primary key)")
+                + (column.constraints().isEmpty() ? "" : " " + column.constraints())
+                + (column.defaultValue().isEmpty() ? "" : " DEFAULT " + column.defaultValue())
+                + (column.collation().isEmpty() ? "" : " COLLATE " + column.collation());
     }
 
     /** Returns whether both have the same key, and the later one has all columns of the earlier. */

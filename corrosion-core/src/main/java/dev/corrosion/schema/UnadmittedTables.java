@@ -3,6 +3,7 @@ package dev.corrosion.schema;
 import dev.corrosion.crdt.replica.SchemaChanges;
 import dev.corrosion.protocol.TableDeclaration;
 import dev.corrosion.sql.PlainSql;
+import dev.corrosion.sql.SqlNames;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -106,13 +107,8 @@ public final class UnadmittedTables {
      */
     public static void withdraw(Connection connection, SchemaChanges replication, ProposedSchema next, boolean joining)
             throws SQLException {
-        Set<Long> staying = next.declarations.stream().map(TableDeclaration::id).collect(Collectors.toSet());
-        List<TableDeclaration> unbinding = unbinding(connection, joining);
-        List<TableDeclaration> withdrawn = declarations(connection).stream()
-                .filter(one -> !staying.contains(one.id())
-                        && (unbinding.contains(one)
-                                || next.declared.table(one.shape().name()).isPresent()))
-                .toList();
+        Withdrawal withdrawal = withdrawal(connection, next, joining);
+        List<TableDeclaration> withdrawn = withdrawal.declarations();
         if (withdrawn.isEmpty()) {
             return;
         }
@@ -120,13 +116,41 @@ public final class UnadmittedTables {
         replication.begin(connection);
         for (TableDeclaration one : withdrawn) {
             remove(connection, ofDeclaration(one));
-            if (unbinding.contains(one) && known.own().contains(one.id())) {
+            if (withdrawal.withTable().contains(one)) {
                 TableReplacement.remove(connection, replication, one.shape().name());
                 remove(connection, ofTable(one));
             }
         }
         replication.end(connection);
         known.without(withdrawn).write(connection);
+    }
+
+    /** @param withTable those of the declarations whose table is removed too */
+    record Withdrawal(List<TableDeclaration> declarations, List<TableDeclaration> withTable) {
+
+        static final Withdrawal NONE = new Withdrawal(List.of(), List.of());
+
+        boolean removes(String table) {
+            return withTable.stream().anyMatch(one -> SqlNames.same(one.shape().name(), table));
+        }
+    }
+
+    /** Returns what {@link #withdraw} would do. */
+    static Withdrawal withdrawal(Connection connection, ProposedSchema next, boolean joining) throws SQLException {
+        Set<Long> staying = next.declarations.stream().map(TableDeclaration::id).collect(Collectors.toSet());
+        List<TableDeclaration> unbinding = unbinding(connection, joining);
+        List<TableDeclaration> withdrawn = declarations(connection).stream()
+                .filter(one -> !staying.contains(one.id())
+                        && (unbinding.contains(one)
+                                || next.declared.table(one.shape().name()).isPresent()))
+                .toList();
+        List<Long> own =
+                withdrawn.isEmpty() ? List.of() : ClusterTables.read(connection).own();
+        return new Withdrawal(
+                withdrawn,
+                withdrawn.stream()
+                        .filter(one -> unbinding.contains(one) && own.contains(one.id()))
+                        .toList());
     }
 
     private static void remove(Connection connection, String mark) throws SQLException {

@@ -39,7 +39,11 @@ public interface Corrosion extends AutoCloseable {
      * constraint is found out only when the schema is applied. Without {@link CorrosionOptions#allowDestructiveSchema},
      * opening rejects a destructive plan; only with it, the plan contains tables that are no longer declared.
      *
-     * @throws SchemaException if the schema is invalid, or the database cannot be migrated to it
+     * <p>Also asks the seed nodes, without joining, and compares the schema with the {@linkplain SchemaPlan#cluster cluster}. If
+     * no member answers within 10 seconds, the plan says so.
+     *
+     * @throws SchemaException if the schema is invalid, the database cannot be migrated to it, or the cluster would refuse it even
+     *     with {@code allowDestructiveSchema}
      */
     static SchemaPlan plan(CorrosionOptions options) {
         return provider().plan(options);

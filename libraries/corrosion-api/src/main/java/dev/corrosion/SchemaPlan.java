@@ -3,6 +3,7 @@ package dev.corrosion;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Steps that migrate a database to the declared schema, in order. Immutable.
@@ -12,11 +13,17 @@ import java.util.stream.Collectors;
  * table that it has kept for other applications.
  *
  * @param steps empty if the database matches the declaration
+ * @param cluster what {@link Corrosion#plan} has learned from the cluster
  */
-public record SchemaPlan(List<Step> steps) {
+public record SchemaPlan(List<Step> steps, Comparison cluster) {
 
     public SchemaPlan {
         steps = List.copyOf(steps);
+    }
+
+    /** Creates a plan that concerns only the local database. */
+    public SchemaPlan(List<Step> steps) {
+        this(steps, new Comparison(List.of(), false, null));
     }
 
     /** Returns whether the database matches the declaration. */
@@ -25,21 +32,44 @@ public record SchemaPlan(List<Step> steps) {
     }
 
     /**
-     * Returns whether a step changes or drops something that contains data, so that {@code allow-destructive} is
-     * required.
+     * Returns whether the schema changes or drops something that contains data, here or in the cluster, so that {@code
+     * allow-destructive} is required.
      */
     public boolean isDestructive() {
-        return steps.stream().anyMatch(Step::isDestructive);
+        return cluster.isDestructive() || steps.stream().anyMatch(Step::isDestructive);
     }
 
-    /** Returns the steps as text, one per line. */
+    /** Returns the steps as text, one per line, and then the comparison with the cluster. */
     @Override
     public String toString() {
-        return isEmpty()
+        String local = isEmpty()
                 ? "nothing to do"
                 : steps.stream()
                         .map(step -> step.description() + (step.isDestructive() ? " (destructive)" : ""))
                         .collect(Collectors.joining("\n"));
+        if (cluster.failure() != null) {
+            return local + "\ncould not compare with the cluster: " + cluster.failure();
+        }
+        return cluster.changes().stream()
+                .map(change -> "\nin the cluster: " + change)
+                .collect(Collectors.joining("", local, ""));
+    }
+
+    /**
+     * The schema compared with the application's latest declarations in the cluster.
+     *
+     * @param changes descriptions in one line each; empty if there is no difference, or no cluster
+     * @param isDestructive whether one of them requires {@code allow-destructive}
+     * @param failure why nothing was compared although there are seed nodes; otherwise null
+     */
+    public record Comparison(
+            List<String> changes,
+            boolean isDestructive,
+            @Nullable String failure) {
+
+        public Comparison {
+            changes = List.copyOf(changes);
+        }
     }
 
     /** A step of the plan. */

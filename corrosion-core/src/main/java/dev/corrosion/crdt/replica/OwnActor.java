@@ -224,6 +224,11 @@ public final class OwnActor {
         return Math.max(fork(), uncompared.after()); // runs of earlier releases only move the fork
     }
 
+    /** Returns the actor of any database, without opening it as a replica; null if it has none. */
+    public static @Nullable ActorId idIn(Connection database) throws SQLException {
+        return Identity.currentIfAny(database);
+    }
+
     /** Returns the last version of this actor that a snapshot shows. Any thread. */
     public static long versionIn(Connection snapshot) throws SQLException {
         return Identity.lastVersion(snapshot);

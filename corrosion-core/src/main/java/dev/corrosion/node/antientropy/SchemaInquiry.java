@@ -1,21 +1,20 @@
 package dev.corrosion.node.antientropy;
 
+import dev.corrosion.ActorId;
 import dev.corrosion.SchemaException;
+import dev.corrosion.node.runtime.DeafListener;
 import dev.corrosion.node.runtime.Host;
 import dev.corrosion.node.security.WriteGuard;
 import dev.corrosion.schema.Admission;
 import dev.corrosion.schema.ClusterTables;
-import dev.corrosion.transport.ExchangeResponder;
-import dev.corrosion.transport.Peer;
 import dev.corrosion.transport.Transport;
-import dev.corrosion.transport.TransportListener;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Asks the cluster about the new tables of a schema before the node applies it and joins. So a refusal leaves both the database and the
@@ -37,6 +36,9 @@ public final class SchemaInquiry {
      */
     public record Stored(ClusterTables admitted, ClusterTables binding, Set<String> emptyTables) {}
 
+    /** @param answered whether a member that knows the tables of the cluster has answered */
+    public record Findings(boolean answered, ClusterTables known, Admission.Members members) {}
+
     private final Host host;
     private final Admission admission;
     private final Stored stored;
@@ -56,59 +58,73 @@ public final class SchemaInquiry {
      * @throws SchemaException if the schema is refused
      */
     public boolean ask(Transport transport, WriteGuard guard, List<InetSocketAddress> addresses, Duration patience) {
-        transport.start(new Deaf());
-        TableSurvey survey = new TableSurvey(transport, guard, stored.admitted().digest(), admission.tables());
-        CompletableFuture<Void> seeds =
-                survey.ask(addresses, patience, () -> survey.firstOfMember().isDone());
-        host.await(CompletableFuture.anyOf(seeds, survey.firstOfMember()), TableSurvey.PATIENCE);
+        TableSurvey survey = askSeeds(transport, guard, addresses, patience, admission.tables());
         boolean answered = survey.firstOfMember().isDone();
-        ClusterTables known = answered ? stored.admitted() : stored.binding();
+        ClusterTables known = known(answered);
         // What the write rules do not accept from this sender is still a reason to ask the others.
         ClusterTables told = known.plus(survey.answers().stream()
                 .flatMap(answer -> answer.tables().declarations().stream())
                 .toList());
         if (!admission.isCertain(told) || !admission.isCertain(known.plus(survey.accepted()))) {
-            host.await(survey.askMembers(survey.named()), TableSurvey.PATIENCE);
-            require(admission, known.plus(survey.accepted()), survey.members(stored.emptyTables()));
+            require(askMembers(survey, answered, null));
         }
         return answered;
     }
 
     /**
-     * Decides with what the database knows, since there is nobody to ask.
+     * Like {@link #ask}, but decides nothing, and always finds out which releases run.
      *
-     * @throws SchemaException if the schema is refused
+     * @param tables those of which the members are to tell whether they have rows
+     * @param replaced the node that has the database open, and would be stopped before the start
      */
-    public void decideAlone() {
-        require(admission, stored.binding(), new Admission.Members(Map.of(), stored.emptyTables()));
+    public Findings explore(
+            Transport transport,
+            WriteGuard guard,
+            List<InetSocketAddress> addresses,
+            Duration patience,
+            List<String> tables,
+            @Nullable ActorId replaced) {
+        TableSurvey survey = askSeeds(transport, guard, addresses, patience, tables);
+        return askMembers(survey, survey.firstOfMember().isDone(), replaced);
+    }
+
+    private TableSurvey askSeeds(
+            Transport transport,
+            WriteGuard guard,
+            List<InetSocketAddress> addresses,
+            Duration patience,
+            List<String> tables) {
+        transport.start(new DeafListener());
+        TableSurvey survey = new TableSurvey(transport, guard, stored.admitted().digest(), tables);
+        CompletableFuture<Void> seeds =
+                survey.ask(addresses, patience, () -> survey.firstOfMember().isDone());
+        host.await(CompletableFuture.anyOf(seeds, survey.firstOfMember()), TableSurvey.PATIENCE);
+        return survey;
+    }
+
+    private Findings askMembers(TableSurvey survey, boolean answered, @Nullable ActorId replaced) {
+        host.await(survey.askMembers(survey.named()), TableSurvey.PATIENCE);
+        return new Findings(
+                answered, known(answered).plus(survey.accepted()), survey.members(stored.emptyTables(), replaced));
+    }
+
+    private ClusterTables known(boolean answered) {
+        return answered ? stored.admitted() : stored.binding();
+    }
+
+    /** Returns what the database knows, for a node that has nobody to ask. */
+    public Findings alone() {
+        return new Findings(false, stored.binding(), new Admission.Members(Map.of(), stored.emptyTables()));
+    }
+
+    /** @throws SchemaException if the schema is refused */
+    public void require(Findings findings) {
+        require(admission, findings.known(), findings.members());
     }
 
     static void require(Admission admission, ClusterTables known, Admission.Members members) {
         admission.objection(known, members).ifPresent(objection -> {
             throw new SchemaException(objection);
         });
-    }
-
-    /** Others try again, as they would if this node had not started yet. */
-    private static final class Deaf implements TransportListener {
-
-        @Override
-        public void onDatagram(Peer from, byte[] payload) {}
-
-        @Override
-        public CompletionStage<?> onFrame(Peer from, byte[] frame) {
-            return CompletableFuture.completedFuture(null);
-        }
-
-        @Override
-        public void onExchange(Peer from, byte[] request, ExchangeResponder responder) {
-            responder.fail();
-        }
-
-        @Override
-        public void onShed(InetSocketAddress to) {}
-
-        @Override
-        public void onRefused(InetSocketAddress address, String reason) {}
     }
 }

@@ -1,5 +1,6 @@
 package dev.corrosion.node.antientropy;
 
+import dev.corrosion.ActorId;
 import dev.corrosion.feature.Feature;
 import dev.corrosion.node.runtime.SingleReplyExchange;
 import dev.corrosion.node.security.WriteGuard;
@@ -19,6 +20,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Asks nodes which tables they declare and know. An answer is the evidence that a release is running: membership
@@ -150,10 +152,15 @@ final class TableSurvey {
     }
 
     /** @param emptyHere the tables without rows on this node, which count if no member tells of its rows */
-    synchronized Admission.Members members(Set<String> emptyHere) {
+    Admission.Members members(Set<String> emptyHere) {
+        return members(emptyHere, null);
+    }
+
+    /** @param replaced does not count as running */
+    synchronized Admission.Members members(Set<String> emptyHere, @Nullable ActorId replaced) {
         Map<Long, String> running = new HashMap<>();
-        answers.forEach((address, answer) -> answer.tables()
-                .own()
+        answers.forEach((address, answer) -> answer.tables().own().stream()
+                .filter(id -> !answer.from().actorId().equals(replaced))
                 .forEach(id -> running.putIfAbsent(id, address.getHostString() + ":" + address.getPort())));
         List<List<String>> told = answers.values().stream()
                 .filter(one -> one.from().understands(Feature.EMPTY_TABLES)

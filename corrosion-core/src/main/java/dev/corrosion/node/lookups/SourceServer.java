@@ -2,6 +2,7 @@ package dev.corrosion.node.lookups;
 
 import dev.corrosion.ActorId;
 import dev.corrosion.CorrosionException;
+import dev.corrosion.SyncState;
 import dev.corrosion.crdt.replica.ChangeReader;
 import dev.corrosion.internal.NodeLog;
 import dev.corrosion.ledger.ActorVersions;
@@ -25,7 +26,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
 
-/** Answers the requests of followers. Its state is confined to its thread. */
+/** Answers the requests of followers, and of a {@link RemoteTable}. Its state is confined to its thread. */
 final class SourceServer {
 
     private static final NodeLog log = new NodeLog(SourceServer.class);
@@ -66,7 +67,9 @@ final class SourceServer {
 
     /** Any thread; does not block. */
     void serve(Peer from, LookupMessage.Request request, ExchangeResponder responder) {
-        if (own.mayServe() && request.tables().stream().allMatch(priority::contains) && room.tryAcquire()) {
+        if (request.number() == 0 && own.progress().state().may(SyncState.Permission.ANSWER) && room.tryAcquire()) {
+            thread.execute(() -> answerOnce(new Held(from, request, responder)));
+        } else if (own.mayServe() && request.tables().stream().allMatch(priority::contains) && room.tryAcquire()) {
             thread.execute(() -> {
                 room.release();
                 accept(
@@ -75,6 +78,29 @@ final class SourceServer {
             });
         } else {
             responder.end();
+        }
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored") // the asker gets the failure
+    private void answerOnce(Held to) {
+        try {
+            SourceAnswer answer = context.database().read(connection -> {
+                SourceAnswer rows = new SourceAnswer();
+                try (PreparedStatements statements = new PreparedStatements(connection)) {
+                    for (TableSql table :
+                            TableSql.of(context.replica().tables(), to.request().tables())) {
+                        rows.read(statements, table, null);
+                    }
+                }
+                return rows;
+            });
+            byte[] end = Wire.encode(
+                    new LookupMessage.End(true, Map.of(), Map.of()), to.from().software());
+            answer.send(end, to.responder()).whenComplete((sent, failure) -> room.release());
+        } catch (CorrosionException e) {
+            log.debug("Failed to read rows for a dry run", e);
+            room.release();
+            to.responder().end();
         }
     }
 

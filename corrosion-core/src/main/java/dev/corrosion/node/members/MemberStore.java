@@ -45,6 +45,10 @@ public final class MemberStore {
 
     private MemberStore() {}
 
+    public static boolean exists(Connection connection) throws SQLException {
+        return PlainSql.number(connection, "SELECT 1 FROM sqlite_schema WHERE name = ?", TABLE) == 1;
+    }
+
     public static void createTable(Connection connection) throws SQLException {
         PlainSql.execute(
                 connection,

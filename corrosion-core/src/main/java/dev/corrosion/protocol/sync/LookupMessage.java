@@ -15,12 +15,18 @@ public sealed interface LookupMessage extends Message {
      * Asks for the rows that have changed. The response is any number of {@link Rows} and an {@link End}, or no frame as a refusal.
      *
      * @param follower tells the followers of one node apart, and those of its earlier runs
-     * @param number increases with each request
+     * @param number increases with each request; 0 for a {@linkplain #once single one}
      * @param since number of the last request that this member has answered; 0 asks for all rows
      * @param wanted versions that the member must have
      */
     record Request(long follower, long number, long since, List<String> tables, Map<ActorId, RangeSet> wanted)
-            implements LookupMessage {}
+            implements LookupMessage {
+
+        /** Asks for all rows of a table, which need not have priority. The member keeps no state, and sends no rows if it lacks the table. */
+        public static Request once(String table) {
+            return new Request(0, 0, 0, List.of(table), Map.of());
+        }
+    }
 
     /**
      * Some rows of one table.

@@ -131,6 +131,11 @@ final class EarlyCatalog {
                 || !EarlyOptions.localDatabases(binder).isEmpty()) {
             return List.of();
         }
+        if (EarlyDatabase.isDryRun(binder)) {
+            throw EarlyDatabase.endOfDryRun(
+                    "it would have to join in order to find the Config Server. For the dry run, set"
+                            + " spring.cloud.config.discovery.enabled=false, and import the server by its URL");
+        }
         String name = text("spring.application.name", "");
         CorrosionOptions options = EarlyOptions.of(
                 binder, name.isEmpty() ? null : name, new DefaultResourceLoader(), CatalogTables.SCHEMA, false);

@@ -240,18 +240,16 @@ public final class CorrosionAutoConfiguration {
             CorrosionProperties properties,
             DatabaseProperties database,
             CorrosionOpener opener,
+            ObjectProvider<SslBundles> bundles,
             ConfigurableApplicationContext context) {
         TestIsolation.of(context.getEnvironment()).ifPresent(test -> test.opens(options.database()));
         DatabaseLayout layout = database.layout(properties.schema().locations(), context);
+        if (properties.schema().dryRun()) {
+            throw new SchemaDryRun(options, layout, database, bundles.getIfAvailable()).run();
+        }
         CorrosionOptions global = layout.global(options);
-        String own = database.own();
-        boolean dryRun = properties.schema().dryRun();
-        CorrosionOptions opened =
-                dryRun && own != null ? layout.named(options, own).build() : global;
         return new RestartableCorrosion(
-                () -> NodeOpener.open(opened, dryRun, opener),
-                context::isClosed,
-                HandOverTime.of(context.getEnvironment()));
+                () -> NodeOpener.open(global, opener), context::isClosed, HandOverTime.of(context.getEnvironment()));
     }
 
     @Bean(destroyMethod = "close")

@@ -96,11 +96,7 @@ final class NamedDatabases implements AutoCloseable {
                 Supplier<Corrosion> open = () -> {
                     CorrosionOptions.Builder options =
                             layout.named(application, name).port(isTest && !name.equals(named.own()) ? 0 : held.port());
-                    if (held.secret() != null || certificates != null) {
-                        options.secret(held.secret())
-                                .acceptedSecrets(held.acceptedSecrets())
-                                .certificates(certificates);
-                    }
+                    secure(options, held, certificates);
                     NamedNode node = new NamedNode(
                             database, besideGlobal(TrainingRun.confine(options, name), application, global));
                     databases.nodes.put(name, node);
@@ -113,6 +109,16 @@ final class NamedDatabases implements AutoCloseable {
             databases.close();
             throw e;
         }
+    }
+
+    /** Replaces the security of the cluster by that of the database, if it has its own. */
+    static CorrosionOptions.Builder secure(
+            CorrosionOptions.Builder options, DatabaseProperties.Held held, @Nullable CertificateSource certificates) {
+        return held.secret() == null && certificates == null
+                ? options
+                : options.secret(held.secret())
+                        .acceptedSecrets(held.acceptedSecrets())
+                        .certificates(certificates);
     }
 
     /** Spring may close a held database before the template bean, whose calls by {@code forDatabase} would then fail. */

@@ -116,7 +116,10 @@ final class OptionsFactory {
                 options.waitForSync(properties.readiness().timeout());
             }
             if (configured.secured() || !configured.cluster().bootstrap().isEmpty()) {
-                DataDirectories.leaveDevelopmentMode(configured.database());
+                DataDirectories.requireUnshared(configured.database());
+                if (!properties.schema().dryRun()) {
+                    DataDirectories.leaveDevelopmentMode(configured.database());
+                }
             }
             return build.apply(options);
         } catch (InvalidOptionException e) {

@@ -213,10 +213,9 @@ class RealNodeTests {
         Path file = Files.writeString(directory.resolve("more.sql"), "CREATE TABLE more (id TEXT PRIMARY KEY)");
         String location = "corrosion.schema.locations=file:" + file;
 
-        FailureAnalysis analysis = analysisOfStart("corrosion.schema.dry-run=true", location);
+        runner.withPropertyValues("corrosion.schema.dry-run=true", location)
+                .run(context -> assertThat(context).getFailure().rootCause().hasMessageContaining("would be admitted"));
 
-        assertThat(analysis.getDescription()).contains("not applied", "create the table more");
-        assertThat(analysis.getAction()).contains("Remove corrosion.schema.dry-run");
         assertThat(output.getOut()).contains("create the table more");
         runner.run(context -> assertThat(context.getBean(Corrosion.class)
                         .query(Statement.of("SELECT 1 FROM sqlite_schema WHERE name = 'more'")))

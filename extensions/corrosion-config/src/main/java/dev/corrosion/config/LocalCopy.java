@@ -61,6 +61,9 @@ record LocalCopy(
             return readAgent();
         }
         Path database = EarlyOptions.database(binder);
+        if (EarlyDatabase.isDryRun(binder)) {
+            return readWithoutJoining(database);
+        }
         // This file exists until the first copy is complete. Without it, a start after a failed or killed one would
         // find the empty table of the new database and run without configuration.
         Path incomplete = database.resolveSibling(database.getFileName() + "-first-copy");
@@ -71,6 +74,23 @@ record LocalCopy(
         }
         loaded.hasAskedPeers = true;
         return readFile(database).orElse(List.of());
+    }
+
+    /** A node would declare the tables that the dry run is to check. */
+    private List<Row> readWithoutJoining(Path database) {
+        CorrosionOptions options = options();
+        List<String> seeds = options.cluster().bootstrap();
+        Optional<List<Row>> rows = EarlyDatabase.readSeedNode(options, TABLE, ConfigTable.query(resource.namespace))
+                .or(() -> readFile(database));
+        if (rows.isEmpty() && !seeds.isEmpty()) {
+            String what = "none of the seed nodes " + seeds
+                    + " has sent the configuration. They are out of reach, or run an older release of Corrosion";
+            if (!resource.optional) {
+                throw EarlyDatabase.endOfDryRun(what);
+            }
+            log.warn("The dry run goes on although " + what);
+        }
+        return rows.orElse(List.of());
     }
 
     private List<Row> readAgent() {

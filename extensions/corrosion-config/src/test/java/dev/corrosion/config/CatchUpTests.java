@@ -86,6 +86,21 @@ class CatchUpTests {
     }
 
     @Test
+    void dryRunReadsTheConfigurationWithoutJoining(@TempDir Path job, CapturedOutput output) {
+        fleet.set("pool.size=1");
+
+        assertThatThrownBy(() -> fleet.run(
+                        Beans.class,
+                        "--corrosion.schema.dry-run=true",
+                        "--corrosion.node.data-directory=" + job.resolve("data")))
+                .hasStackTraceContaining("would be admitted");
+
+        assertThat(fleet.peer.status().members()).isEmpty();
+        assertThat(job.resolve("data")).doesNotExist();
+        assertThat(output).contains("Loaded 1 configuration rows");
+    }
+
+    @Test
     void standaloneNodeDoesNotWait(CapturedOutput output) {
         String[] alone = {"--corrosion.cluster.bootstrap=", "--corrosion.security.secret=a secret of this test only"};
         fleet.run(Beans.class, alone).close();

@@ -80,7 +80,7 @@ final class Holders implements SeedRegistry {
      */
     record Entry(String id, String node, String name, String host, int port, boolean hasData) {
 
-        private static Entry of(Row row) {
+        static Entry of(Row row) {
             return new Entry(
                     String.valueOf(row.get("id")),
                     String.valueOf(row.get("node")),
@@ -88,6 +88,10 @@ final class Holders implements SeedRegistry {
                     String.valueOf(row.get("host")),
                     row.get("port") instanceof Long port && port > 0 && port <= 0xffff ? port.intValue() : 1,
                     !Long.valueOf(0).equals(row.get("has_data")));
+        }
+
+        boolean counts(List<String> forgotten) {
+            return hasData && !forgotten.contains(id);
         }
 
         String address() {
@@ -136,10 +140,14 @@ final class Holders implements SeedRegistry {
     }
 
     private Statement select() {
+        return select(database.name());
+    }
+
+    static Statement select(String database) {
         return Statement.of(
                 "SELECT id, node, node_name, host, port, has_data FROM " + DatabaseNames.HOLDERS
                         + " WHERE name = ? ORDER BY has_data DESC, id LIMIT " + MAX_ENTRIES,
-                database.name());
+                database);
     }
 
     /** Returns all entries, including those of earlier runs of this node. */
@@ -161,7 +169,7 @@ final class Holders implements SeedRegistry {
 
     /** Returns whether a holder has the data, whether or not it is running. */
     boolean counts(Entry entry) {
-        return entry.hasData() && !database.forgotten().contains(entry.id());
+        return entry.counts(database.forgotten());
     }
 
     boolean isOther(Entry entry) {

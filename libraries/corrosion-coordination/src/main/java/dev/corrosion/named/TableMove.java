@@ -184,9 +184,7 @@ final class TableMove {
         List<String> own = only(open, table -> !MARKS.contains(table));
         List<String> filled = only(own, table -> hasRows(global, table));
         if (database.existingTables() == ExistingTables.REFUSE && !filled.isEmpty()) {
-            throw database.refusal(
-                    "would begin without the rows that the global database has in " + filled,
-                    "Set corrosion.database.existing-tables=move to copy them, or ignore if they belong to another application.");
+            throw NamedDatabaseException.withoutRows(database.name(), filled);
         }
         return record(open, Map.of()).doOnSuccess(recorded -> {
             if (!filled.isEmpty() || (!own.isEmpty() && !state.hasCaughtUp())) {

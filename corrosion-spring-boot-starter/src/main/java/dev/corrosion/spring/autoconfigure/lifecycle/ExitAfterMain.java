@@ -67,7 +67,7 @@ public final class ExitAfterMain {
         }
     }
 
-    private static boolean isInServletContainer() {
+    public static boolean isInServletContainer() {
         return StackWalker.getInstance()
                 .walk(callers -> callers.anyMatch(frame -> frame.getClassName().equals(SERVLET_INITIALIZER)));
     }

@@ -3,7 +3,6 @@ package dev.corrosion.spring.autoconfigure.lifecycle;
 import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionOptions;
 import dev.corrosion.NodeStatus;
-import dev.corrosion.SchemaPlan;
 import dev.corrosion.internal.BuildVersion;
 import java.util.List;
 import org.slf4j.Logger;
@@ -16,18 +15,8 @@ public final class NodeOpener {
 
     private NodeOpener() {}
 
-    /**
-     * Opens the node and logs its start.
-     *
-     * @throws SchemaDryRunException after logging the schema plan, if {@code corrosion.schema.dry-run} is set
-     */
-    public static Corrosion open(CorrosionOptions options, boolean dryRun, CorrosionOpener opener) {
+    public static Corrosion open(CorrosionOptions options, CorrosionOpener opener) {
         log.info("Starting Corrosion {}", BuildVersion.seenBy(NodeOpener.class));
-        if (dryRun) {
-            SchemaPlan plan = Corrosion.plan(options);
-            log.info("Schema dry run for database {}:\n{}", options.database(), plan);
-            throw new SchemaDryRunException(plan, options.allowDestructiveSchema());
-        }
         Corrosion corrosion = opener.open(options);
         if (log.isInfoEnabled()) {
             log.info(describe(corrosion.status(), options.cluster().bootstrap()));

@@ -1,22 +1,49 @@
 package dev.corrosion.spring.autoconfigure.lifecycle;
 
 import dev.corrosion.CorrosionException;
-import dev.corrosion.SchemaPlan;
+import org.jspecify.annotations.Nullable;
 
-/** Thrown to end the start of the application after a dry run of the schema. */
+/** Ends the start of the application after a dry run of the schema, with the verdict as the exit code. */
 public final class SchemaDryRunException extends CorrosionException {
 
     private static final long serialVersionUID = 1L;
 
+    private static final String ENDED = "The application does not start because corrosion.schema.dry-run is set. ";
+
+    private final int exitCode;
     private final String action;
 
-    public SchemaDryRunException(SchemaPlan plan, boolean destructiveAllowed) {
-        super("The application does not start because corrosion.schema.dry-run is set. Schema changes (not applied):\n"
-                + plan);
-        this.action = plan.isDestructive() && !destructiveAllowed
-                ? "Remove corrosion.schema.dry-run to start. To accept the destructive changes, also set"
-                        + " corrosion.schema.allow-destructive=true; otherwise the application will not start."
-                : "Remove corrosion.schema.dry-run to apply these changes and start.";
+    private SchemaDryRunException(int exitCode, String verdict, String action, @Nullable Throwable cause) {
+        super(ENDED + verdict, cause);
+        this.exitCode = exitCode;
+        this.action = action;
+    }
+
+    public static SchemaDryRunException admitted() {
+        return new SchemaDryRunException(
+                0, "The schema would be admitted.", "Remove corrosion.schema.dry-run to apply it and start.", null);
+    }
+
+    public static SchemaDryRunException refused(CorrosionException refusal) {
+        return new SchemaDryRunException(
+                1,
+                "The start would be refused: " + refusal.getMessage(),
+                "Correct what is described above, and repeat the dry run. Nothing was changed.",
+                refusal);
+    }
+
+    /** @param reason continues a sentence */
+    public static SchemaDryRunException undecided(String reason) {
+        return new SchemaDryRunException(
+                2,
+                "It could not compare the schema with the cluster: " + reason,
+                "Run it where UDP packets reach the running nodes, with their corrosion.cluster.bootstrap,"
+                        + " corrosion.cluster.id and corrosion.security.",
+                null);
+    }
+
+    public int exitCode() {
+        return exitCode;
     }
 
     /** Returns the action for the failure analysis. */

@@ -58,8 +58,22 @@ public final class DataDirectories {
         });
     }
 
+    /** Returns the directory that the first instance of an application has or would get. Writes nothing. */
+    Path peek(String application, String mainClass) {
+        String name = Directories.fileName(application);
+        try {
+            return mayUseFirst(name, mainClass, named(name)) ? first : named(name);
+        } catch (IOException e) {
+            throw new CorrosionException("Failed to read " + first.resolve(OWNER) + ": " + e, e);
+        }
+    }
+
+    private Path named(String name) {
+        return first.resolveSibling(first.getFileName() + "-" + name);
+    }
+
     private Path find(String name, String mainClass) throws IOException {
-        Path named = first.resolveSibling(first.getFileName() + "-" + name);
+        Path named = named(name);
         // Asked before the reservation, which would keep the owner out, and after it, when no other process can become
         // the owner.
         if (mayUseFirst(name, mainClass, named) && reserve(first)) {
@@ -130,21 +144,21 @@ public final class DataDirectories {
         }
     }
 
-    static boolean isShared(Path database) {
+    public static boolean isShared(Path database) {
         return Files.exists(database.resolveSibling(SHARED));
     }
 
-    /**
-     * Records that a database belongs to a configured cluster.
-     *
-     * @throws CorrosionException if it was shared in development mode
-     */
-    public static void leaveDevelopmentMode(Path database) {
+    /** @throws CorrosionException if the database was shared in development mode */
+    public static void requireUnshared(Path database) {
         if (isShared(database)) {
             throw new CorrosionException("The database " + database
                     + " was shared with other applications in development mode, and its rows would overwrite those of the configured cluster. Delete its directory, or set corrosion.node.data-directory to an empty one. To bring the rows along, delete only the file "
                     + database.resolveSibling(SHARED));
         }
+    }
+
+    /** Records that a database belongs to a configured cluster. */
+    public static void leaveDevelopmentMode(Path database) {
         try {
             if (Files.exists(database.resolveSibling(OWNER))) {
                 Files.delete(database.resolveSibling(OWNER));

@@ -30,6 +30,7 @@ public final class DevelopmentMode {
     private final String mainClass;
     private final String application;
     private final boolean inTest;
+    private final boolean dryRun;
 
     /** Database of the options that were completed for this mode. */
     private volatile @Nullable Path database;
@@ -47,6 +48,7 @@ public final class DevelopmentMode {
                 .orElse("");
         this.application = binder.bind("spring.application.name", String.class).orElseGet(() -> "application");
         this.inTest = isCalledByTest();
+        this.dryRun = EarlyDatabase.isDryRun(binder);
     }
 
     /** Returns whether a test framework has called the running code. */
@@ -136,9 +138,11 @@ public final class DevelopmentMode {
     }
 
     private Path database(CorrosionOptions options) {
-        return hasDefaultDirectory(options)
-                ? DIRECTORIES.choose(application, mainClass).resolve(CorrosionProperties.DATABASE_FILE)
-                : options.database();
+        if (!hasDefaultDirectory(options)) {
+            return options.database();
+        }
+        Path directory = dryRun ? DIRECTORIES.peek(application, mainClass) : DIRECTORIES.choose(application, mainClass);
+        return directory.resolve(CorrosionProperties.DATABASE_FILE);
     }
 
     /** Merging cannot be undone, so a database that has run alone joins other projects only on request. */
@@ -153,6 +157,7 @@ public final class DevelopmentMode {
         } else if (staysInWorkingDirectory()) {
             group += " in " + DEFAULT_DIRECTORY.toAbsolutePath();
         }
-        return new LocalNodes(OwnDirectory.forDevelopment(), group, file);
+        // A dry run is no node, so the node that has its database open is among the others.
+        return new LocalNodes(OwnDirectory.forDevelopment(), group, dryRun ? file.resolveSibling("none") : file);
     }
 }

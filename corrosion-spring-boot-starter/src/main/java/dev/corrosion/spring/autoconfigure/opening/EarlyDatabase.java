@@ -8,6 +8,7 @@ import dev.corrosion.Statement;
 import dev.corrosion.SyncState;
 import dev.corrosion.internal.WalFile;
 import dev.corrosion.node.NodeProvider;
+import dev.corrosion.spring.autoconfigure.lifecycle.SchemaDryRunException;
 import dev.corrosion.spring.autoconfigure.readiness.SyncWaits;
 import dev.corrosion.spring.autoconfigure.settings.TrainingRun;
 import dev.corrosion.sql.PlainSql;
@@ -18,6 +19,7 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.aot.AbstractAotProcessor;
 import org.springframework.core.SpringProperties;
 import org.sqlite.SQLiteConfig;
@@ -69,6 +71,21 @@ public final class EarlyDatabase {
     /** Returns whether this is ahead-of-time processing or a training run, which must leave no file and contact nobody. */
     public static boolean isBuildTime() {
         return SpringProperties.getFlag(AbstractAotProcessor.AOT_PROCESSING) || TrainingRun.isActive();
+    }
+
+    /** Returns whether this is a dry run of the schema, in which no node may be opened. */
+    public static boolean isDryRun(Binder binder) {
+        return binder.bind("corrosion.schema.dry-run", Boolean.class).orElseGet(() -> false);
+    }
+
+    /** See {@link NodeProvider#queryCluster}. */
+    public static Optional<List<Row>> readSeedNode(CorrosionOptions options, String table, Statement query) {
+        return new NodeProvider().queryCluster(options, table, query);
+    }
+
+    /** Returns what ends a dry run that cannot go on without data of the cluster. */
+    public static CorrosionException endOfDryRun(String reason) {
+        return SchemaDryRunException.undecided(reason);
     }
 
     /**

@@ -110,8 +110,9 @@ public record CorrosionProperties(
      * @param allowDestructive Whether to allow schema changes that can alter stored values, such as a new type for a
      *     column. If false, such a change keeps the application from starting, and the error lists the changes. If
      *     true, a node that was never part of a cluster also deletes the columns and tables that you no longer declare.
-     * @param dryRun Whether to only preview schema changes. If true, the application logs the changes that your schema
-     *     files require, leaves the database unchanged, and does not start.
+     * @param dryRun Whether to only check the schema. If true, the application compares it with its database and with the
+     *     cluster, logs the changes, and exits without changing anything. The exit code is 0 if the start would be
+     *     admitted, 1 if it would be refused, and 2 if the cluster does not answer.
      */
     public record Schema(
             @DefaultValue("classpath:corrosion/schema/*.sql")

@@ -10,7 +10,6 @@ import dev.corrosion.internal.OpeningException;
 import dev.corrosion.named.NamedDatabaseException;
 import dev.corrosion.spring.autoconfigure.CorrosionAgentClientAutoConfiguration;
 import dev.corrosion.spring.autoconfigure.lifecycle.NotReadyException;
-import dev.corrosion.spring.autoconfigure.lifecycle.SchemaDryRunException;
 import dev.corrosion.spring.listener.InvalidListenerException;
 import java.util.List;
 import java.util.Objects;
@@ -32,9 +31,7 @@ public final class CorrosionFailureAnalyzer implements FailureAnalyzer {
 
     @Override
     public @Nullable FailureAnalysis analyze(Throwable failure) {
-        List<Throwable> causes = Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
-                .limit(MAX_CAUSES)
-                .toList();
+        List<Throwable> causes = causes(failure);
         Throwable root = causes.get(causes.size() - 1);
         if (root instanceof BootVersionCheck.Refusal refusal) {
             return new FailureAnalysis(refusal.description, BootVersionCheck.ADVICE, refusal);
@@ -112,9 +109,6 @@ public final class CorrosionFailureAnalyzer implements FailureAnalyzer {
                     + " certificate from an authority that all nodes trust, or set corrosion.cluster.host=127.0.0.1 to"
                     + " listen on this machine only.";
         }
-        if (cause instanceof SchemaDryRunException dryRun) {
-            return dryRun.action();
-        }
         if (cause instanceof SchemaException) {
             return "Correct the schema named above (corrosion.schema.locations or a CorrosionSchema bean). The database was"
                     + " not changed.";
@@ -127,9 +121,7 @@ public final class CorrosionFailureAnalyzer implements FailureAnalyzer {
     }
 
     private static FailureAnalysis analysis(Throwable cause, String action) {
-        if (cause instanceof SchemaDryRunException
-                || cause instanceof NotReadyException
-                || cause instanceof InvalidListenerException) {
+        if (cause instanceof NotReadyException || cause instanceof InvalidListenerException) {
             return new FailureAnalysis(String.valueOf(cause.getMessage()), action, cause);
         }
         StringBuilder description = new StringBuilder("The Corrosion node could not be opened: ");
@@ -164,7 +156,13 @@ public final class CorrosionFailureAnalyzer implements FailureAnalyzer {
                 || (failure instanceof BeanCreationException creation && NODE_BEANS.contains(creation.getBeanName()));
     }
 
-    private static <T> @Nullable T first(List<Throwable> causes, Class<T> type) {
+    static List<Throwable> causes(Throwable failure) {
+        return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
+                .limit(MAX_CAUSES)
+                .toList();
+    }
+
+    static <T> @Nullable T first(List<Throwable> causes, Class<T> type) {
         return causes.stream()
                 .filter(type::isInstance)
                 .map(type::cast)

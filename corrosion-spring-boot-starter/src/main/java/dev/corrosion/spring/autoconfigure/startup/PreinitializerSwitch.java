@@ -5,6 +5,7 @@ import dev.corrosion.spring.autoconfigure.TestIsolation;
 import dev.corrosion.spring.autoconfigure.opening.EarlyDatabase;
 import org.springframework.boot.EnvironmentPostProcessor;
 import org.springframework.boot.SpringApplication;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.core.Ordered;
 import org.springframework.core.env.ConfigurableEnvironment;
 
@@ -23,6 +24,7 @@ final class PreinitializerSwitch implements EnvironmentPostProcessor, Ordered {
     public void postProcessEnvironment(ConfigurableEnvironment environment, SpringApplication application) {
         boolean hasNode = environment.getProperty("corrosion.enabled", Boolean.class, true)
                 && !EarlyDatabase.isBuildTime()
+                && !EarlyDatabase.isDryRun(Binder.get(environment)) // the derived key would be stored
                 && TestIsolation.of(environment).isEmpty()
                 && !OnLocalNodeCondition.usesAgent(environment);
         NodePreinitializer.prepareFor(hasNode ? environment : null);
