@@ -56,6 +56,7 @@ final class LocalWrites {
     private boolean skipsTriggers;
     private boolean hasMoved;
     private boolean hasOverwritten;
+    private boolean hasDeleted;
     private Timestamp ts = Timestamp.of(NO_TIMESTAMP);
     private long micros;
     private long lastTable = -1;
@@ -100,6 +101,7 @@ final class LocalWrites {
         this.skipsTriggers = false;
         this.hasMoved = false;
         this.hasOverwritten = false;
+        this.hasDeleted = false;
         this.ts = Timestamp.of(ts);
         this.version = version;
         this.seq = 0;
@@ -171,6 +173,7 @@ final class LocalWrites {
 
     private void replaced(Call key) throws SQLException {
         hidden.changed();
+        hasDeleted = true;
         key.blob(PackedKey.pack(key.values()));
     }
 
@@ -182,6 +185,11 @@ final class LocalWrites {
     /** Returns whether a row was updated or deleted. A change of its key need not count. */
     boolean hasOverwritten() {
         return hasOverwritten;
+    }
+
+    /** Returns whether a row was deleted, replaced or given another key. */
+    boolean hasDeleted() {
+        return hasDeleted;
     }
 
     private void moved(Call key) throws SQLException {
@@ -223,6 +231,7 @@ final class LocalWrites {
 
     private void note(byte[] texts, long table, int column) throws SQLException {
         hasOverwritten = hasOverwritten || column != WrittenText.ALL;
+        hasDeleted = hasDeleted || column == WrittenText.KEY;
         if (!UnicodeText.isValid(texts)) {
             throw new SQLException(WrittenText.problem(texts, catalog.get(table), column));
         }

@@ -10,7 +10,9 @@ import dev.corrosion.store.sqlite.PreparedStatements;
 import dev.corrosion.store.sqlite.SqlErrors;
 import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** A single merge. Applies the changes in order, and consecutive changes of the same row together. */
@@ -25,6 +27,13 @@ final class Merger {
     private final List<TouchedRow> touched = new ArrayList<>();
     private final List<Boolean> impact = new ArrayList<>();
     private final List<Change> ofUnknownColumns = new ArrayList<>();
+
+    /** By table, the rows whose parked changes are void. */
+    private final Map<String, List<VoidLife>> voidLives = new LinkedHashMap<>();
+
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    private record VoidLife(byte[] pk, long cl) {}
+
     private final boolean whole;
     private boolean ownReplaced;
     private @Nullable RowMerge row;
@@ -63,7 +72,19 @@ final class Merger {
             rowOf(change, table -> null).imply(change);
         }
         writeRow();
+        dropVoidLives();
         return new MergeResult(impact, touched);
+    }
+
+    /** A deleted or replaced row must leave no value behind in the columns that its table lacks here. */
+    private void dropVoidLives() throws SQLException {
+        for (Map.Entry<String, List<VoidLife>> table : voidLives.entrySet()) {
+            if (ParkedChanges.exist(statements, table.getKey())) {
+                for (VoidLife life : table.getValue()) {
+                    ParkedChanges.dropRow(statements, table.getKey(), life.pk(), life.cl());
+                }
+            }
+        }
     }
 
     /** Supplies the clock of a row if it has been read already. */
@@ -177,6 +198,11 @@ final class Merger {
         }
         try {
             ownReplaced |= done.replaces(actors.number(self));
+            if (done.voidLife() > 0) {
+                voidLives
+                        .computeIfAbsent(of.table(), table -> new ArrayList<>())
+                        .add(new VoidLife(of.pk(), done.voidLife()));
+            }
             TouchedRow written = done.write();
             if (written != null) {
                 touched.add(written);

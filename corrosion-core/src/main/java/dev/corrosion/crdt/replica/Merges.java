@@ -102,6 +102,7 @@ public final class Merges {
         local.merging(true);
         try {
             new RowRepair(prepared, writer.actors(), writable, to.key()).change(from, to);
+            ParkedChanges.dropRow(prepared, table, to.key().packed(), to.cl() - 1);
             own.noteVersion();
         } catch (SQLException | IllegalArgumentException e) {
             writer.actors().forget();

@@ -2,6 +2,8 @@ package dev.corrosion.crdt.replica;
 
 import dev.corrosion.ActorId;
 import dev.corrosion.crdt.Change;
+import dev.corrosion.crdt.PackedKey;
+import dev.corrosion.crdt.ReplicatedTable;
 import dev.corrosion.sql.SqlValues;
 import dev.corrosion.store.sqlite.PreparedStatements;
 import java.sql.PreparedStatement;
@@ -75,6 +77,24 @@ final class ParkedChanges {
     /** Deletes what is stored of a row, up to a causal length. */
     static void dropRow(PreparedStatements statements, String table, byte[] pk, long cl) throws SQLException {
         statements.update("DELETE FROM " + TABLE + " WHERE tbl = ? AND pk = ? AND cl <= ?", table, pk, cl);
+    }
+
+    /** Deletes what is stored of the rows that a version has deleted or replaced, which nothing reads any more. */
+    static void dropEarlierLives(PreparedStatements statements, ReplicatedTable table, long actor, long version)
+            throws SQLException {
+        if (!exist(statements, table.name())) {
+            return;
+        }
+        ClockTables clock = new ClockTables(table);
+        statements.forEach(
+                "SELECT cl, " + clock.keys() + " FROM " + clock.rows() + " WHERE actor = ? AND version = ? AND cl > 1",
+                row -> dropRow(
+                        statements,
+                        table.name(),
+                        PackedKey.pack(SqlValues.readAll(row, 2, table.key().size())),
+                        row.getLong(1) - 1),
+                actor,
+                version);
     }
 
     private static boolean wins(Change change, Change kept) {

@@ -101,7 +101,7 @@ public final class Recorder {
     }
 
     /** Stops recording. The recorded changes become a version with the COMMIT. */
-    public LocalTransaction finish() {
+    public LocalTransaction finish() throws SQLException {
         local.end();
         if (catalog.isSuspended()) {
             throw new IllegalStateException("a change of the schema has not ended, so no write was recorded");
@@ -110,6 +110,12 @@ public final class Recorder {
             return new LocalTransaction(0, Set.of());
         }
         versions.used(local.version());
+        if (local.hasDeleted()) {
+            // Not in the trigger, since an insert may continue the life of the row (W2).
+            for (ReplicatedTable table : runningTables()) {
+                ParkedChanges.dropEarlierLives(writer.statements(), table, own.number(), local.version());
+            }
+        }
         Set<String> tables = new HashSet<>();
         local.tables().forEach(table -> tables.add(catalog.get(table).name()));
         return new LocalTransaction(local.version(), tables);

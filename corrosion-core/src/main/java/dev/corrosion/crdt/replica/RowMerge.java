@@ -54,6 +54,10 @@ final class RowMerge {
     private @Nullable Change last;
 
     private final boolean existed;
+
+    /** Earliest life of which changes may be parked. */
+    private long earliestLife;
+
     private boolean touched;
     private boolean removed;
 
@@ -87,6 +91,7 @@ final class RowMerge {
         this.pk = pk;
         this.row = row;
         this.existed = row.causalLength() % 2 == 1;
+        this.earliestLife = Math.max(1, row.causalLength());
         if (row.isHidden()) {
             superseded = IncompleteRows.contains(statements, table.name(), pk);
             taken = superseded ? List.of() : hidden.take(table, pk, row.life());
@@ -148,6 +153,7 @@ final class RowMerge {
 
     /** Makes the row of a cell exist, although the table cannot take the cell. That cell need not be of the insert. */
     void imply(Change cell) throws SQLException {
+        earliestLife = Math.min(earliestLife, cell.cl());
         if (superseded || cell.cl() != row.causalLength()) {
             apply(cell.asSentinel());
         }
@@ -227,6 +233,11 @@ final class RowMerge {
             }
         }
         return read;
+    }
+
+    /** Returns the causal length up to which parked changes have become void; 0 if none have. */
+    long voidLife() {
+        return row.causalLength() > earliestLife ? row.causalLength() - 1 : 0;
     }
 
     /** Returns whether records of this actor may be replaced. */

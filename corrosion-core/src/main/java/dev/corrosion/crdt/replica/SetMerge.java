@@ -130,10 +130,10 @@ public final class SetMerge {
         mergeSingles(); // first, since they may leave incomplete rows
         String table = sample.table().name();
         // A timestamp that is no number may raise its row (G2). If the table has parked changes, others may have more
-        // columns, so that an update looks like an insert.
+        // columns, so that an update looks like an insert, and a deletion has to remove them.
         if (Timestamp.of(sample.first().ts()).number() == null
                 || incomplete.mayExistIn(table)
-                || (sample.operation() == Operation.INSERT && ParkedChanges.exist(statements, table))
+                || (sample.operation() != Operation.UPDATE && ParkedChanges.exist(statements, table))
                 || !RowSet.suits(alike)) {
             endSequence();
         } else {

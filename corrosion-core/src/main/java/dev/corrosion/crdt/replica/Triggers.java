@@ -283,7 +283,8 @@ final class Triggers {
                 + clock.sameKey("c.", "OLD.") + "), 0))"; // for an insert that follows (W2)
         return "UPDATE " + clock.rows() + " SET cl = cl + 1, n = 0, cv = " + (timed ? highest : "NULL") + ", actor = "
                 + self + ", version = "
-                + VERSION + "(), seq = " + written("NULL", 1, "0") + ", ts = " + TS + "() WHERE "
+                + VERSION + "(), seq = " + written("NULL", 1, String.valueOf(WrittenText.KEY)) + ", ts = " + TS
+                + "() WHERE "
                 + clock.sameKey("", "OLD.") + "; "
                 + refuse(
                         "a row of the replicated table " + table.name()
@@ -356,7 +357,7 @@ final class Triggers {
     }
 
     /**
-     * L10 for the columns that the table lacks here (A2). The cells of the old key stay behind its tombstone, as after a DELETE. An
+     * L10 for the columns that the table lacks here (A2). The cells of the old key go when the transaction ends, as after a DELETE. An
      * incomplete row (R6) may have a cell at the new key: in the same life the moved one counts on from it, and a later life stays.
      */
     private String moveParkedCells() {

@@ -102,7 +102,7 @@ final class VersionCursor implements AutoCloseable {
     }
 
     /**
-     * A change of an unknown column is stored even after its row was deleted; it must not bring the row back on other
+     * An earlier release stored a change of an unknown column even after its row was deleted; it must not bring the row back on other
      * nodes.
      */
     private static boolean isOfAnEarlierLife(Collection<TableChanges> tables, Change change) throws SQLException {

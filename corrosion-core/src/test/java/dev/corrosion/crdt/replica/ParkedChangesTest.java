@@ -20,6 +20,8 @@ import java.util.UUID;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Tests nodes with different schemas: a node keeps changes of unknown tables and columns, relays them, and merges them
@@ -153,6 +155,34 @@ class ParkedChangesTest {
         assertThat(older.rows("SELECT v FROM u")).containsExactly("uno");
         assertThat(older.parked()).isEmpty();
         assertThat(older.changes()).containsExactlyInAnyOrderElementsOf(newer.changes());
+    }
+
+    /** The node that writes, one that gets the insert first, one that gets it last, and one that gets all at once. */
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"DELETE FROM t", "REPLACE INTO t VALUES ('k', 3)", "DELETE FROM t;INSERT INTO t VALUES ('k', 3)"
+            })
+    void valueOfAnUnknownColumnGoesWithTheLifeOfItsRow(String statements) {
+        Node newer = new Node(1).schema(T, "ALTER TABLE t ADD COLUMN b");
+        Node writer = new Node(2).schema(T);
+        Node early = new Node(3).schema(T);
+        Node late = new Node(4).schema(T);
+        Node atOnce = new Node(5).schema(T);
+        newer.write("INSERT INTO t VALUES ('k', 1, 2)");
+        writer.fetch(newer);
+        early.fetch(newer);
+
+        writer.write(statements.split(";", -1));
+        early.fetch(writer);
+        late.fetch(writer);
+        late.fetch(newer);
+        List<Change> all = new ArrayList<>(newer.changes());
+        all.addAll(writer.changes());
+        atOnce.database
+                .write(c -> atOnce.replica.merges().applyVersions(c, all))
+                .join();
+
+        assertThat(nodes).allSatisfy(node -> assertThat(node.parked()).isEmpty());
     }
 
     @Test
