@@ -4,10 +4,12 @@ import dev.corrosion.internal.NodeLog;
 import dev.corrosion.sql.PlainSql;
 import dev.corrosion.sql.SqlConsumer;
 import dev.corrosion.store.file.FileGuard;
+import dev.corrosion.store.file.UnusedSpace;
 import dev.corrosion.store.sqlite.ConnectionFactory;
 import dev.corrosion.store.sqlite.SizeLimits;
 import dev.corrosion.store.sqlite.SqlErrors;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -15,6 +17,7 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.IntSupplier;
 
@@ -57,6 +60,11 @@ final class Checkpointer {
 
     /** Maximum time for which another program that reads the file can delay a checkpoint. */
     private static final int FOREIGN_READERS_MILLIS = 200;
+
+    /** Maximum time by which overwriting deleted content delays a close. */
+    private static final Duration OVERWRITE_TIME = Duration.ofSeconds(3);
+
+    private static final String LEFT_OVER = "Deleted content may remain in {}: {}";
 
     private static final String STOPPED =
             "the read was cancelled because it kept the WAL from being emptied, which has reached " + (STOP_BYTES >> 20)
@@ -235,13 +243,34 @@ final class Checkpointer {
         }
     }
 
-    /** Runs the checkpoint of an orderly close, and returns false if the WAL remains. */
+    /** Runs the checkpoint of an orderly close, which leaves no deleted content in the files. Returns false if the WAL remains. */
     boolean finalCheckpoint() throws SQLException {
         boolean done = checkpoint("TRUNCATE");
-        if (!done) {
-            log.info("Keeping the WAL beside the database, since another program is reading it");
+        if (done) {
+            overwriteUnusedSpace();
+        } else {
+            log.info(LEFT_OVER, wal, "another program is reading the database, so the WAL stays");
         }
         return done;
+    }
+
+    private void overwriteUnusedSpace() {
+        long begun = System.nanoTime();
+        try {
+            // Keeps other programs from writing. The close that follows ends this transaction.
+            PlainSql.execute(connection, "PRAGMA busy_timeout = 0");
+            PlainSql.execute(connection, "BEGIN IMMEDIATE");
+            long bytes = PlainSql.number(
+                    connection, "SELECT page_count * page_size FROM pragma_page_count, pragma_page_size");
+            if (Files.size(wal) > 0 || Files.size(file) != bytes) {
+                throw new IOException("another program has changed it");
+            }
+            List<Integer> roots = PlainSql.list(
+                    connection, "SELECT rootpage FROM sqlite_schema WHERE rootpage > 0", row -> row.getInt(1));
+            UnusedSpace.overwrite(file, roots, () -> System.nanoTime() - begun > OVERWRITE_TIME.toNanos());
+        } catch (IOException | SQLException e) {
+            log.info(LEFT_OVER, file, e.getMessage()); // the next stop tries again
+        }
     }
 
     private long walBytes() {

@@ -139,6 +139,11 @@ final class ChangeLog {
         return any;
     }
 
+    /** Returns the id up to which the journal need not keep the changes: all of them, or none if there is a recent one. */
+    synchronized long expired(long now) {
+        return before != latest && all.isTooOldForJournal(now - latest.at) ? latest.lastId : 0;
+    }
+
     /** Returns the step after which a subscriber continues that has seen this change; null if it is unknown. */
     synchronized @Nullable Step after(long changeId) {
         if (changeId < before.lastId || changeId > latest.lastId) {

@@ -31,15 +31,16 @@ final class DurableDelivery implements ResultDelivery {
     private final List<String> columns;
 
     /**
-     * Number of the query in the journal; 0 before it is stored. Accessed on the journal thread, like the next two
-     * fields.
+     * Number of the query in the journal; 0 before it is stored. Accessed on the journal thread, like the next field.
      */
     private long number;
 
     /** Whether all rows are stored. */
     private boolean whole;
 
-    private long trimmed;
+    /** The changes up to this one are removed from the journal. */
+    private volatile long trimmed;
+
     private volatile @Nullable Throwable failure;
     private Consumer<Throwable> onFailure = reason -> {};
 
@@ -74,7 +75,7 @@ final class DurableDelivery implements ResultDelivery {
 
             @Override
             public void write(JournalTables tables) throws SQLException {
-                if (former != null && !tables.rename(former.bytes(), identity.bytes(), query, journal.inUse())) {
+                if (former != null && !tables.rename(former.bytes(), identity.bytes(), query)) {
                     failure = new CorrosionException("the earlier subscription is still ending: subscribe again");
                     onFailure.accept(failure);
                     return;
@@ -116,11 +117,14 @@ final class DurableDelivery implements ResultDelivery {
     @Override
     public void tell(List<RowChange> changes, ChangeLog log, Runnable telling) {
         add(new Task(changes.size()) {
+            private long oldest;
+
             @Override
             public void write(JournalTables tables) throws SQLException {
                 if (whole && failure == null) {
                     tables.add(number, changes);
-                    trim(tables, log.oldest());
+                    oldest = log.oldest();
+                    trim(tables, oldest);
                 }
             }
 
@@ -135,6 +139,7 @@ final class DurableDelivery implements ResultDelivery {
 
             @Override
             public void written() {
+                trimmed = Math.max(trimmed, oldest);
                 if (failure == null) {
                     telling.run();
                 }
@@ -142,10 +147,32 @@ final class DurableDelivery implements ResultDelivery {
         });
     }
 
+    @Override
+    public void forget(long changeId) {
+        if (changeId <= trimmed) {
+            return;
+        }
+        add(new Task(1) {
+            @Override
+            public void write(JournalTables tables) throws SQLException {
+                trim(tables, changeId);
+            }
+
+            @Override
+            public void written() {
+                trimmed = Math.max(trimmed, changeId);
+            }
+
+            @Override
+            public void failed(Throwable reason) {
+                // the next cleaning asks again
+            }
+        });
+    }
+
     private void trim(JournalTables tables, long oldest) throws SQLException {
         if (oldest > trimmed) {
             tables.trim(number, oldest);
-            trimmed = oldest;
         }
     }
 

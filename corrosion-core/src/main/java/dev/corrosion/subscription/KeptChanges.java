@@ -1,6 +1,7 @@
 package dev.corrosion.subscription;
 
 import dev.corrosion.SubscriptionLimits;
+import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntSupplier;
 
@@ -31,5 +32,11 @@ final class KeptChanges {
                 || size > limits.bytes()
                 || ageNanos > limits.age().toNanos()
                 || (bytes.get() > limits.totalBytes() && size > limits.totalBytes() / Math.max(1, queries.getAsInt()));
+    }
+
+    /** Until then, a subscriber that keeps failing on the last change of its query can get it again after a restart. */
+    boolean isTooOldForJournal(long ageNanos) {
+        Duration age = Duration.ofNanos(ageNanos);
+        return age.compareTo(limits.age()) > 0 && age.compareTo(limits.journalAge()) > 0;
     }
 }

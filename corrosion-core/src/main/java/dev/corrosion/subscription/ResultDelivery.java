@@ -63,6 +63,9 @@ interface ResultDelivery {
      */
     void then(Runnable telling, Consumer<Throwable> otherwise);
 
+    /** Removes the stored changes up to this one. Any thread. */
+    default void forget(long changeId) {}
+
     /** Ends the delivery, since there are no subscribers. */
     void end();
 }

@@ -380,6 +380,8 @@ final class SharedQuery {
         if (state.log().hasTooMuch(now)) {
             updater.execute(this, () -> dropOld(now));
         }
+        // Otherwise only later changes would remove the values of a deleted row from the journal.
+        delivery.forget(state.log().expired(now));
     }
 
     private void dropOld(long now) {

@@ -242,6 +242,29 @@ class JournalTest {
     }
 
     @Test
+    void timeWithoutSubscribersAddsUpOverRestarts() {
+        DurableDelivery left = delivery("left");
+        left.begin(new UUID(0, 1), List.of(row(1, "a")));
+        delivery("used").begin(new UUID(0, 2), List.of(row(1, "b")));
+        disk.flush();
+        left.end();
+        disk.flush();
+
+        for (int run = 0; run < 2; run++) {
+            assertThat(journal.find(new UUID(0, 1))).isPresent();
+            now = now.plus(LIMITS.journalAge().multipliedBy(3).dividedBy(5));
+            journal.close();
+            now = now.plus(LIMITS.journalAge().multipliedBy(9));
+            journal = open();
+            journal.forgetOld();
+            disk.flush();
+        }
+
+        assertThat(load("left")).isNull();
+        assertThat(load("used")).isNotNull();
+    }
+
+    @Test
     void storesLargeFirstResultEntirelyOrNotAtAll() {
         List<ResultRow> rows = new ArrayList<>();
         for (int i = 1; i <= 5000; i++) {

@@ -52,6 +52,7 @@ final class StagedRows {
 
     private static void attach(PreparedStatements statements) throws SQLException {
         statements.update("ATTACH ':memory:' AS " + SCHEMA);
+        statements.number("PRAGMA " + SCHEMA + ".secure_delete = OFF"); // it has no file
         Long ofFile = statements.number("PRAGMA main.auto_vacuum");
         try {
             statements.update("PRAGMA " + SCHEMA + ".auto_vacuum = FULL"); // each COMMIT frees the memory

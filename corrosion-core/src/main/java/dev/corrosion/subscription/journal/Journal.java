@@ -21,7 +21,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.event.Level;
 
@@ -45,9 +44,6 @@ public final class Journal implements AutoCloseable {
     private final Clock clock;
     private final SubscriptionLimits limits;
 
-    /** Queries with an active delivery, which are kept however old they are. */
-    private final Set<Long> inUse = ConcurrentHashMap.newKeySet();
-
     private final JournalQueue queue = new JournalQueue();
 
     /** Whether a read has failed since the last check. That fails its task, but does not end the writer. */
@@ -67,8 +63,7 @@ public final class Journal implements AutoCloseable {
 
     /** Opens or creates the file. A damaged file is replaced, and its subscribers have to subscribe again. */
     public static Journal open(JournalSettings setting, SubscriptionLimits limits) {
-        JournalTables tables =
-                new JournalTables(setting.owner(), setting.clock().millis());
+        JournalTables tables = new JournalTables(setting.owner(), setting.clock());
         Database database;
         try {
             database = setting.opening().apply(setting.file(), tables);
@@ -143,7 +138,7 @@ public final class Journal implements AutoCloseable {
 
         @Override
         public void write(JournalTables known) throws SQLException {
-            long query = known.unused(inUse, now() - limits.journalAge().toMillis());
+            long query = known.unused(now() - limits.journalAge().toMillis());
             done = query == 0;
             if (!done) {
                 known.remove(query, JournalTables.MAX_REMOVED);
@@ -177,7 +172,7 @@ public final class Journal implements AutoCloseable {
     }
 
     public Set<Long> inUse() {
-        return inUse;
+        return tables.inUse;
     }
 
     public long fileBytes() {

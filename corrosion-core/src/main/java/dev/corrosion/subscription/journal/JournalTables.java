@@ -15,11 +15,13 @@ import java.nio.ByteBuffer;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -50,7 +52,11 @@ public final class JournalTables implements ConnectionSetup {
     static final int MAX_REMOVED = 5000;
 
     private final ActorId owner;
-    private final long now;
+    private final Clock clock;
+
+    /** Queries with an active delivery, which are kept however old they are. */
+    final Set<Long> inUse = ConcurrentHashMap.newKeySet();
+
     private @Nullable PreparedStatements statements;
 
     /**
@@ -89,11 +95,10 @@ public final class JournalTables implements ConnectionSetup {
      * Ready after a connection has been configured.
      *
      * @param owner actor that the journal must belong to
-     * @param now milliseconds since 1970
      */
-    JournalTables(ActorId owner, long now) {
+    JournalTables(ActorId owner, Clock clock) {
         this.owner = owner;
-        this.now = now;
+        this.clock = clock;
     }
 
     @Override
@@ -109,10 +114,24 @@ public final class JournalTables implements ConnectionSetup {
                     "INSERT INTO owner VALUES (x'" + owner.value().toString().replace("-", "") + "')");
             PlainSql.execute(connection, "PRAGMA user_version = " + FORMAT);
         }
-        // the retention time does not run while the node is stopped
-        PlainSql.execute(connection, "UPDATE query SET used = " + now);
+        // The retention time does not run while the node is stopped. After a crash, any query may have been in use.
+        PlainSql.update(connection, "UPDATE query SET used = ? + min(used, 0)", clock.millis());
         PlainSql.execute(connection, "COMMIT");
         statements = new PreparedStatements(connection);
+    }
+
+    /** Stores for how long each query has been unused, as a negative time, so that frequent restarts do not keep its rows for good. */
+    @Override
+    public void closing(Connection connection) {
+        try {
+            PlainSql.update(
+                    connection,
+                    "UPDATE query SET used = min(used - ?, 0) WHERE number NOT IN (SELECT value FROM json_each(?))",
+                    clock.millis(),
+                    inUse.toString());
+        } catch (SQLException e) {
+            // On a full disk, the times begin again as after a crash. The checkpoint must still follow.
+        }
     }
 
     private boolean isOurs(Connection connection) throws SQLException {
@@ -153,7 +172,7 @@ public final class JournalTables implements ConnectionSetup {
     }
 
     /** Gives a stored query another identity and SQL, unless that identity exists. Returns false if the query is in use. */
-    public boolean rename(byte[] former, byte[] identity, Statement query, Set<Long> inUse) throws SQLException {
+    public boolean rename(byte[] former, byte[] identity, Statement query) throws SQLException {
         long number = number("SELECT number FROM query WHERE identity = ?", former);
         if (inUse.contains(number)) {
             return false;
@@ -291,12 +310,12 @@ public final class JournalTables implements ConnectionSetup {
         return true;
     }
 
-    /** Returns a query other than those given that has no rows or was not used since then; 0 if there is none. */
-    long unused(Set<Long> but, long since) throws SQLException {
+    /** Returns a query that is not in use, and has no rows or was not used since then; 0 if there is none. */
+    long unused(long since) throws SQLException {
         try (ResultSet row =
                 statements().query("SELECT number FROM query WHERE used < ? OR NOT complete ORDER BY used", since)) {
             while (row.next()) {
-                if (!but.contains(row.getLong(1))) {
+                if (!inUse.contains(row.getLong(1))) {
                     return row.getLong(1);
                 }
             }

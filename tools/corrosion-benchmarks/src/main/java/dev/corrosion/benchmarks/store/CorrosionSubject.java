@@ -21,6 +21,7 @@ final class CorrosionSubject extends ReplicatedSubject<Change> {
 
     CorrosionSubject(Path file) throws SQLException {
         super(file, false);
+        execute("PRAGMA secure_delete = FAST");
         replica.configure(connection());
     }
 
