@@ -1,12 +1,17 @@
 <dependencies>
   <!-- @block docs/guides/tables.md xml `corrosion-spring-boot-starter` -->
+  <!-- @block docs/guides/testing.md xml `corrosion-spring-boot-starter-test` -->
   <dependency>
     <groupId>org.springframework.boot</groupId>
     <artifactId>spring-boot-starter-data-jpa</artifactId>
   </dependency>
   <dependency>
     <groupId>org.springframework.boot</groupId>
-    <artifactId>spring-boot-starter-test</artifactId>
+    <artifactId>spring-boot-starter-cache</artifactId>
+  </dependency>
+  <dependency>
+    <groupId>org.springframework.boot</groupId>
+    <artifactId>spring-boot-starter-data-jpa-test</artifactId>
     <scope>test</scope>
   </dependency>
 </dependencies>

@@ -109,10 +109,10 @@ class ErasureTests {
         start("a", schema);
         second.backup(directory.resolve("earlier.db"));
 
-        // 1. The stopped node learns of the deletion only afterwards.
+        // 1.
+        start("stopped", schema);
         run(second, "DELETE FROM emails", Map.of("id", "gone"));
         run(second, "REPLACE INTO", Map.of("id", "anonymous"));
-        start("stopped", schema);
 
         // 2. A saved row is like a failed one, except that it waits for a call.
         second.write(Statement.of(

@@ -1,3 +1,0 @@
-package com.example.demo;
-
-// @block docs/guides/jdbc.md java `class Note`

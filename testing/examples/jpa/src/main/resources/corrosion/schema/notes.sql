@@ -1,1 +1,0 @@
--- @block docs/guides/jdbc.md sql `CREATE TABLE notes`
