@@ -158,7 +158,9 @@ final class TableShapes {
             return older;
         }
         String type = older.affinity().equals(newer.affinity()) ? older.type() : "";
-        return new Column(older.name(), type, 0, newer.defaultValue(), newer.collation(), "");
+        // A requirement may have stopped its rollout because of the very rows that show the older default.
+        String defaultValue = (TableChange.isRequired(newer) ? older : newer).defaultValue();
+        return new Column(older.name(), type, 0, defaultValue, newer.collation(), "");
     }
 
     /** Returns the statement for a kept table with the first columns of a shape. */
