@@ -18,6 +18,7 @@ import java.util.Set;
  * @param columnIds numbers of these columns in the clock, in the same order; a number is never reused
  * @param untyped columns in which equal numbers may have different types
  * @param required columns that are NOT NULL without a default, so that a row cannot be created without them
+ * @param localDefaults columns whose default a merge must not apply, since each node would calculate another value
  * @param keyIsRowid whether the key can also be set under the name {@code rowid}
  * @param names the wire names of renamed columns; all other components have local names
  */
@@ -30,6 +31,7 @@ public record ReplicatedTable(
         List<Integer> columnIds,
         Set<String> untyped,
         List<String> required,
+        List<String> localDefaults,
         boolean keyIsRowid,
         TableOptions options,
         WireNames names) {
@@ -40,6 +42,7 @@ public record ReplicatedTable(
         columns = List.copyOf(columns);
         columnIds = List.copyOf(columnIds);
         required = List.copyOf(required);
+        localDefaults = List.copyOf(localDefaults);
         untyped = Collections.unmodifiableSet(new LinkedHashSet<>(untyped));
     }
 

@@ -51,6 +51,7 @@ public final class TableReader {
         List<String> columns = new ArrayList<>();
         Set<String> untyped = new HashSet<>();
         List<String> required = new ArrayList<>();
+        List<String> localDefaults = new ArrayList<>();
         boolean rowid = false;
         for (Column column : declared) {
             if (MIXED.contains(column.affinity())) {
@@ -60,6 +61,8 @@ public final class TableReader {
                 columns.add(column.name());
                 if (column.declared().isRequired()) {
                     required.add(column.name());
+                } else if (column.declared().hasLocalDefault()) {
+                    localDefaults.add(column.name());
                 }
                 continue;
             }
@@ -84,6 +87,7 @@ public final class TableReader {
                 ids,
                 untyped,
                 required,
+                localDefaults,
                 rowid && key.size() == 1,
                 options.getOrDefault(table, TableOptions.NONE),
                 names);

@@ -230,7 +230,7 @@ final class SchemaPlanner {
                 : TableColumns.read(connection, table.name());
         Optional<TableChange> change = changeInCluster(table, there);
         boolean keepsValues = change.filter(one -> one.keepsValues(table)).isPresent();
-        Optional<String> replaced = change.flatMap(one -> one.reasonToReplace(table));
+        Optional<String> replaced = change.flatMap(one -> one.reasonToReplace(table, columns));
         if (replaced.isPresent()) {
             dropped.addAll(present.dependents(table.name()));
             Step step = new RebuildTable(table.name(), List.of(replaced.get()), !keepsValues, List.of(table.sql()));

@@ -171,8 +171,14 @@ final class TableAdmission {
         return baseline().flatMap(one -> one.shape().column(column.name()));
     }
 
+    private boolean mayBeUnwritten(Column column) {
+        return withTheseRows(all).count() > having(column, all).count();
+    }
+
     private Optional<String> varyingDefault(Column column) {
-        return baseline != null && new TableChange(baseline.shape(), shape).beginsVaryingDefault(column, declared)
+        return baseline != null
+                        && new TableChange(baseline.shape(), shape)
+                                .beginsVaryingDefault(column, declared, mayBeUnwritten(column))
                 ? Optional.of(
                         "the table " + shape.name() + " cannot be changed: rows that are there take the DEFAULT of "
                                 + describe(column) + ", which must be the same on every node; give a constant")
@@ -186,8 +192,6 @@ final class TableAdmission {
                 before.filter(old -> old.affinity().equals(column.affinity())).isEmpty();
         boolean newDefault =
                 before.filter(old -> TableChange.sameDefault(old, column)).isEmpty();
-        boolean mayBeUnwritten =
-                withTheseRows(all).count() > having(column, all).count();
         Stream<TableDeclaration> compared = Stream.concat(
                 baseline().filter(one -> before.isPresent()).stream(),
                 members.inUse(having(column, all).toList())
@@ -201,7 +205,7 @@ final class TableAdmission {
                             .filter(change -> converts)
                             .map(change -> otherValues(column, change, other, "converts stored values"))
                             .or(() -> TableChange.otherDefault(old, column)
-                                    .filter(change -> newDefault && (isRelease || mayBeUnwritten))
+                                    .filter(change -> newDefault && (isRelease || mayBeUnwritten(column)))
                                     .map(change -> otherValues(
                                             column, change, other, "changes the rows in which it was never written")))
                             .stream();

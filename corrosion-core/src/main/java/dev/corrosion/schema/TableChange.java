@@ -69,8 +69,10 @@ record TableChange(TableShape before, TableShape after) {
     /**
      * Describes a change that cannot be made in the rows that a node has, but that a node on an empty directory takes. A node with a volume
      * then merges its rows into a new table, as that one does.
+     *
+     * @param present the columns that have the earlier shape, under their declared names
      */
-    Optional<String> reasonToReplace(DeclaredSchema.Table declared) {
+    Optional<String> reasonToReplace(DeclaredSchema.Table declared, TableColumns present) {
         boolean otherSpelling = added().stream()
                 .anyMatch(now -> removed().stream().anyMatch(old -> SqlNames.same(old.name(), now.name())));
         if (otherSpelling || !before.hasRowsOf(after)) {
@@ -82,19 +84,28 @@ record TableChange(TableShape before, TableShape after) {
         Stream<String> generated = removed().stream()
                 .flatMap(old -> declared.column(old.name()).stream())
                 .map(now -> "the column " + now.name() + " is declared with a generated value");
-        Stream<String> varying = after.columns().stream()
-                .filter(now -> beginsVaryingDefault(now, declared))
-                .map(now -> "the column " + declared.names().local(now.name()) + " has a default that is not constant");
+        Stream<String> varying = declared.columns().columns().stream()
+                .filter(now -> now.key() == 0 && now.hasVaryingDefault())
+                .filter(now -> present.find(now.name())
+                        .filter(old -> TableRebuild.sameDefault(now, old))
+                        .isEmpty())
+                .map(now -> "the column " + now.name() + " has a default that is not constant");
         return Stream.of(keys, generated, varying).flatMap(reasons -> reasons).findFirst();
     }
 
-    /** A shape leaves out a default that is not constant. */
-    boolean beginsVaryingDefault(Column now, DeclaredSchema.Table declared) {
+    /**
+     * Returns whether a default that is not constant would replace what rows show. A shape leaves such a default out, and a row without a
+     * value shows NULL under it, unless the column refuses NULL.
+     *
+     * @param mayBeUnwritten whether there may be rows without a value
+     */
+    boolean beginsVaryingDefault(Column now, DeclaredSchema.Table declared, boolean mayBeUnwritten) {
         return now.key() == 0
                 && now.defaultValue().isEmpty()
                 && declared.column(now.name()).filter(TableColumn::hasDefault).isPresent()
                 && before.column(now.name())
-                        .filter(old -> sameDefault(old, now))
+                        .filter(old ->
+                                sameDefault(old, now) && !(mayBeUnwritten && isRequired(now) && !isRequired(old)))
                         .isEmpty();
     }
 

@@ -6,10 +6,12 @@ import dev.corrosion.crdt.Sql;
 import dev.corrosion.crdt.replica.SchemaChanges;
 import dev.corrosion.protocol.TableShape;
 import dev.corrosion.sql.PlainSql;
+import dev.corrosion.sql.TableColumn;
 import dev.corrosion.sql.WireNames;
 import dev.corrosion.store.sqlite.SqlErrors;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -77,11 +79,15 @@ final class TableReplacement {
                 .toList();
         String from = Sql.names(replication.names(before.name()).local(common));
         PlainSql.execute(connection, TableRebuild.create(sql));
+        List<String> to = new ArrayList<>(names.local(common));
+        TableColumn.read(connection, TableRebuild.NEW).stream()
+                .filter(column -> column.hasLocalDefault() && !common.contains(names.wire(column.name())))
+                .forEach(column -> to.add(column.name()));
         try {
             PlainSql.execute(
                     connection,
-                    "INSERT OR ABORT INTO " + TableRebuild.NEW + " (" + Sql.names(names.local(common)) + ") SELECT "
-                            + from + " FROM " + quote(before.name()));
+                    "INSERT OR ABORT INTO " + TableRebuild.NEW + " (" + Sql.names(to) + ") SELECT " + from
+                            + ", NULL".repeat(to.size() - common.size()) + " FROM " + quote(before.name()));
         } catch (SQLException e) {
             if (!SqlErrors.isCausedByRow(e)) {
                 throw e;

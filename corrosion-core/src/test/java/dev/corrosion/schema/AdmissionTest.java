@@ -282,6 +282,16 @@ class AdmissionTest {
     }
 
     @Test
+    void rowsWithoutAValueGetNoInventedOne() {
+        String timed = ITEM + " NOT NULL DEFAULT CURRENT_TIMESTAMP";
+        runs("shop", ITEM);
+        assertThat(objection("shop", timed)).isEmpty();
+
+        ran("shop", KEY);
+        assertThat(objection("shop", timed).orElseThrow()).contains("column item", "give a constant");
+    }
+
+    @Test
     void tableOfLibraryIsNeverRefused() {
         runs("shop", ITEM);
 

@@ -33,6 +33,7 @@ class ChangeFeedTest {
                 List.of(0, 1),
                 Set.of(),
                 List.of(),
+                List.of(),
                 false,
                 TableOptions.NONE,
                 WireNames.NONE);

@@ -161,7 +161,9 @@ public final class ComparedTable {
                         "CASE +v WHEN CAST(CAST(v AS NUMERIC) AS INTEGER) THEN CAST(CAST(v AS NUMERIC) AS INTEGER)"
                                 + " WHEN CAST(v AS NUMERIC) THEN CAST(v AS NUMERIC) ELSE v END";
                 };
-        String declared = String.valueOf(column.declared().defaultValue());
+        String declared = column.declared().hasLocalDefault()
+                ? "NULL"
+                : String.valueOf(column.declared().defaultValue());
         // SQLite takes a name after DEFAULT as a text.
         boolean isName = declared.matches("(?i)(?!(null|true|false|current_\\w+)$)[a-z_]\\w*");
         String value = written != null ? "?" : isName ? SqlNames.literal(declared) : "(" + declared + ")";

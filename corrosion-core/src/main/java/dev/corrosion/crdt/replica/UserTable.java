@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** A replicated table with its clock, and the SQL that writes remote changes to it. On the writer thread. */
@@ -120,8 +121,8 @@ final class UserTable {
 
     private String makeUpsert(List<String> columns) {
         // SQLite checks NOT NULL before it finds the conflict, so required columns that are not set get their present
-        // values.
-        List<String> unchanged = table.required().stream()
+        // values. In a new row those are NULL, which also keeps a local default from being applied.
+        List<String> unchanged = Stream.concat(table.required().stream(), table.localDefaults().stream())
                 .filter(column -> !columns.contains(column))
                 .toList();
         String isRow = IntStream.range(0, table.key().size())

@@ -5,6 +5,8 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.Comparator;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -76,6 +78,27 @@ public record TableColumn(
 
     public boolean hasDefault() {
         return defaultValue != null && !defaultValue.equalsIgnoreCase("NULL");
+    }
+
+    /** Returns whether the default is more than a constant, so that each node might calculate another value. */
+    public boolean hasVaryingDefault() {
+        if (defaultValue == null) {
+            return false;
+        }
+        List<SqlToken> rest = SqlTokenizer.tokenizeStored(defaultValue).stream()
+                .dropWhile(token -> Stream.of("(", "+", "-", "CAST").anyMatch(token::is))
+                .takeWhile(token -> !token.is("AS"))
+                .filter(token -> !token.is(")"))
+                .toList();
+        String text = rest.stream().map(SqlToken::text).collect(Collectors.joining());
+        return rest.size() == 1
+                ? text.matches("(?i)CURRENT_(TIME|DATE|TIMESTAMP)")
+                : !text.matches("(?i)[\\d_.]+(E[+-]?[\\d_]+)?"); // a real number has several tokens
+    }
+
+    /** Returns whether the default is only for this node's inserts: a row from another node shows NULL if it has no value here. */
+    public boolean hasLocalDefault() {
+        return !notNull && key == 0 && hasVaryingDefault();
     }
 
     /** Returns whether a row cannot be created without a value for this column, besides its key. */
