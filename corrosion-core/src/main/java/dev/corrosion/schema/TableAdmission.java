@@ -113,6 +113,9 @@ final class TableAdmission {
                         .ifPresent(objections::add);
             }
         }
+        if (baseline == null && !own.application().isEmpty()) {
+            missingRequirement().ifPresent(objections::add);
+        }
         return objections;
     }
 
@@ -260,6 +263,19 @@ final class TableAdmission {
                 .map(other -> nameOf(own) + " no longer declares " + describe(removed) + ", but " + whereRuns(other)
                         + " and requires it. The rows that this node inserts would be missing from its queries. Drop NOT"
                         + " NULL first, and remove the column in a later release");
+    }
+
+    /** An application that brings the table for the first time. */
+    private Optional<String> missingRequirement() {
+        return running()
+                .flatMap(other -> new TableChange(other.shape(), shape)
+                        .removed().stream()
+                                .filter(TableChange::isRequired)
+                                .map(column -> nameOf(own) + " does not declare " + describe(column) + ", but "
+                                        + whereRuns(other) + " and requires it. The rows that this node inserts would"
+                                        + " be missing from its queries. Declare the column too. To only read the"
+                                        + " table, do not declare it"))
+                .findFirst();
     }
 
     private Optional<String> possibleRename(Column removed, List<Column> added) {

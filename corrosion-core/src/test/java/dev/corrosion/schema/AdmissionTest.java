@@ -282,6 +282,15 @@ class AdmissionTest {
     }
 
     @Test
+    void newApplicationDeclaresTheColumnsThatMembersRequire() {
+        runs("shop", OWNER + SHARED);
+
+        assertThat(objection("billing", ITEM).orElseThrow()).contains("column owner", "application shop", "host:1");
+        assertThat(objection("billing", KEY + ", owner TEXT")).isEmpty();
+        assertThat(objection("", ITEM)).isEmpty();
+    }
+
+    @Test
     void rowsWithoutAValueGetNoInventedOne() {
         String timed = ITEM + " NOT NULL DEFAULT CURRENT_TIMESTAMP";
         runs("shop", ITEM);
