@@ -66,6 +66,7 @@ class SameHistoryTest {
             selectMethod(RolledBackDiskTest.class, "crashAndAbsenceKeepTheIdentity"),
             selectMethod(DuplicateIdentityTest.class, "updatesAndDeletionsWithTheSameNumbersReachAllNodes"),
             selectIteration(selectMethod(RolloutTest.class, "replacedNodesAreAvailableWithAllRowsOnly", "long"), 0),
+            selectIteration(selectMethod(ReleasesTest.class, "valuesSurviveTheirReleases", "long"), 0),
             selectMethod(
                     FirstCopyFaultsTest.class, "readyNodesHaveTheRowsFromBeforeTheirFirstStart", Path.class.getName()),
             selectMethod(RowExpiryTest.class, "oneNodeDeletesAndAnotherTakesOver"),

@@ -231,6 +231,9 @@ public final class NodeRun implements SimulatedNode.Machine, SimulatedDatabase.H
     public Transport openTransport(ActorId self) {
         LinkCosts costs = world.linkCosts;
         if (costs == null) {
+            if (machine.waitsAtStart) {
+                world.network.waitsForSilence.add(address);
+            }
             return world.network.open(self, address, machine.software, newThread());
         }
         Peer peer = new Peer(self, address, Credentials.of(self), machine.software);

@@ -16,8 +16,10 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -57,6 +59,9 @@ final class SimulatedNetwork {
     private final Consumer<Delivery> sending;
     private final Consumer<Delivery> observer;
     private final Map<InetSocketAddress, Port> ports = new HashMap<>();
+
+    /** Addresses whose unanswered probes take their time. Those of others fail at once. */
+    final Set<InetSocketAddress> waitsForSilence = new HashSet<>();
 
     SimulatedNetwork(
             VirtualTime time,
@@ -157,6 +162,11 @@ final class SimulatedNetwork {
             boolean answers = ports.containsKey(to)
                     && !links.apply(address, to).cut()
                     && !links.apply(to, address).cut();
+            if (!answers && waitsForSilence.contains(address)) {
+                CompletableFuture<Contact> silence = new CompletableFuture<>();
+                time.in(patience, () -> thread.execute(() -> silence.complete(Contact.SILENT)));
+                return silence;
+            }
             return CompletableFuture.completedFuture(
                     to.equals(address) ? Contact.SELF : answers ? Contact.ANSWERED : Contact.SILENT);
         }
