@@ -15,6 +15,7 @@ import dev.corrosion.Statement;
 import dev.corrosion.WriteException;
 import dev.corrosion.WriteResult;
 import dev.corrosion.node.snapshot.SnapshotPolicy;
+import dev.corrosion.schema.EarlierDeclarations;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -105,7 +106,7 @@ class KeptTablesTest {
     void rowExistsWhereNoneOfItsColumnsIsDeclared(boolean bySnapshot) {
         Corrosion one = start("shop1", RELEASE_1);
         write(one, "INSERT INTO t VALUES ('before', 'x')");
-        Corrosion renamed = join("shop2", RELEASE_1.replace("a TEXT", "b TEXT"), bySnapshot);
+        Corrosion renamed = join("shop2", RELEASE_1.replace("a TEXT", "b BLOB"), bySnapshot);
         write(one, "INSERT INTO t VALUES ('later', 'x')");
 
         awaitRows(renamed, "SELECT * FROM t ORDER BY id", "[before, null][later, null]");
@@ -246,12 +247,12 @@ class KeptTablesTest {
     @ParameterizedTest
     @MethodSource("conflicts")
     void reportsConflictAndReplicatesTheRest(String table, String difference, boolean bySnapshot) {
+        Corrosion first = start("shop1", ORDERS + RELEASE_1);
+        write(first, "INSERT INTO orders VALUES ('007', 'tea', 1), ('x', 'tea', 2)", "INSERT INTO t VALUES ('x', 'a')");
+        cluster.stop(join("mail", "", false));
+        cluster.stop(first);
+        EarlierDeclarations.add(cluster.database("shop1"), "billing", RELEASE_1 + "CREATE TABLE " + table);
         Corrosion shop = start("shop1", ORDERS + RELEASE_1);
-        write(shop, "INSERT INTO orders VALUES ('007', 'tea', 1), ('x', 'tea', 2)", "INSERT INTO t VALUES ('x', 'a')");
-        // Only a later release of an application that shares the table may contradict it.
-        Corrosion sharing = join("billing1", ORDERS, false);
-        awaitRows(shop, "SELECT count(*) FROM __corrosion_declaration", "[3]");
-        cluster.stop(sharing);
 
         Corrosion billing = join("billing", RELEASE_1 + "CREATE TABLE " + table, bySnapshot);
 

@@ -16,6 +16,7 @@ import dev.corrosion.Row;
 import dev.corrosion.Statement;
 import dev.corrosion.build.Tier;
 import dev.corrosion.node.snapshot.SnapshotPolicy;
+import dev.corrosion.schema.EarlierDeclarations;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -418,10 +419,16 @@ class VerifyTest {
     void skipsTablesAndColumnsOfOnlyOneNode() {
         String old = "CREATE TABLE item (id TEXT PRIMARY KEY, name TEXT, n INTEGER DEFAULT 1);"
                 + "CREATE TABLE keyed (id TEXT PRIMARY KEY); CREATE VIEW extra AS SELECT 1;";
+        String next = "CREATE TABLE item (id TEXT PRIMARY KEY, name TEXT, n INTEGER DEFAULT 2, more TEXT);"
+                + "CREATE TABLE keyed (id INTEGER PRIMARY KEY); CREATE TABLE extra (id TEXT PRIMARY KEY)";
         a = cluster.start(cluster.withoutSchema("a", NO_SECRET).schema(old));
-        b = cluster.start(cluster.withoutSchema("b", NO_SECRET)
-                .schema("CREATE TABLE item (id TEXT PRIMARY KEY, name TEXT, n INTEGER DEFAULT 2, more TEXT);"
-                        + "CREATE TABLE keyed (id INTEGER PRIMARY KEY); CREATE TABLE extra (id TEXT PRIMARY KEY)"));
+        b = cluster.start(cluster.withoutSchema("c", NO_SECRET));
+        awaitCluster(a, b);
+        cluster.stop(b);
+        cluster.stop(a);
+        EarlierDeclarations.add(cluster.database("a"), "", next);
+        a = cluster.start(cluster.withoutSchema("a", NO_SECRET).schema(old));
+        b = cluster.start(cluster.withoutSchema("b", NO_SECRET).schema(next));
         awaitCluster(a, b);
         a.write(Statement.of("INSERT INTO item VALUES ('x', 'from a', 1)"));
         b.write(Statement.of("INSERT INTO item VALUES ('y', 'from b', 2, 'more')"));

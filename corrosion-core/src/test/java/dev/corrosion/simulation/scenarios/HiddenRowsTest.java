@@ -128,7 +128,9 @@ class HiddenRowsTest {
         cluster.start(loose, a, b);
         cluster.write(a, "INSERT INTO t VALUES (1, 1), (2, 'bad'), (3, NULL)");
 
+        cluster.stop(a);
         b.allowDestructive = columns.startsWith("v INTEGER");
+        c.allowDestructive = b.allowDestructive;
         cluster.start(tight, b, c);
 
         for (Machine machine : List.of(b, c)) {
@@ -136,8 +138,8 @@ class HiddenRowsTest {
             assertHides(machine, "t hides " + hidden + " row", reason);
             assertUnfit(machine);
         }
-        cluster.stop(a);
         a.wipe();
+        b.allowDestructive = false;
         cluster.start(loose, a, b);
         cluster.stop(c);
         cluster.assertEverywhere("SELECT * FROM t", "[1, 1]", "[2, bad]", "[3, null]");

@@ -7,6 +7,7 @@ import dev.corrosion.simulation.simulator.LogsDisabled;
 import dev.corrosion.simulation.simulator.Machine;
 import dev.corrosion.simulation.simulator.World;
 import java.nio.file.Path;
+import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -77,9 +78,13 @@ class RequiredColumnsTest {
 
     @Test
     void rowOfAReleaseWithoutTheColumnIsHiddenAndReportedUntilItGetsAValue() {
-        cluster.start(SCHEMA, a);
         cluster.start(WITHOUT_B, b);
         cluster.start(SCHEMA.replace("b TEXT NOT NULL", "b TEXT"), c);
+        cluster.stop(b);
+        cluster.start(SCHEMA, a);
+        assertThat(world.runUntil(() -> a.process().node().syncState().isReady(), Duration.ofMinutes(1)))
+                .isTrue();
+        cluster.start(WITHOUT_B, b); // a rollback
         cluster.write(b, "INSERT INTO t VALUES ('x', '1', '1'), ('y', '1', '1')", "UPDATE t SET c = '2'");
         cluster.healAndAgree();
         assertThat(a.process().node().query("SELECT * FROM t")).isEmpty();

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.corrosion.CorrosionOptions;
 import dev.corrosion.NodeActivity;
 import dev.corrosion.build.Seeds;
+import dev.corrosion.schema.EarlierDeclarations;
 import dev.corrosion.simulation.simulator.LogsDisabled;
 import dev.corrosion.simulation.simulator.Machine;
 import dev.corrosion.simulation.simulator.NodeRun;
@@ -178,8 +179,12 @@ class RolloutTest {
 
     @Test
     void versionsThatDoNotFitDoNotKeepNodeUnavailable() {
-        fill(List.of(machine(0)));
+        fill(List.of(machine(0), machine(2)));
+        machine(2).crash(1);
         machine(1).schema = "CREATE TABLE t (k INTEGER, j INTEGER, v, PRIMARY KEY (k, j));";
+        machine(0).crash(1);
+        EarlierDeclarations.add(machine(0).file(), "", machine(1).schema);
+        machine(0).start();
         machine(1).waitForSync = TIMEOUT;
         machine(1).start();
         assertThat(world.runUntil(() -> isAvailable(machine(1)), Duration.ofMinutes(1)))
