@@ -4,6 +4,7 @@ import dev.corrosion.sql.PlainSql;
 import dev.corrosion.sql.SqlNames;
 import dev.corrosion.sql.SqlToken;
 import dev.corrosion.sql.SqlTokenizer;
+import dev.corrosion.sql.WireNames;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -115,6 +116,12 @@ public record ForeignKey(
         return referred.size() == columns.size() && folded(referred).equals(folded(primaryKey))
                 ? Optional.of(referred)
                 : Optional.empty();
+    }
+
+    /** Returns this key with the wire names of its columns. */
+    public ForeignKey withNames(WireNames ofChild, WireNames ofParent) {
+        return new ForeignKey(
+                child, ofChild.wire(columns), parent, ofParent.wire(parentColumns), onUpdate, onDelete, deferred);
     }
 
     /** Returns whether both connect the same columns, whatever their actions. */

@@ -3,6 +3,7 @@ package dev.corrosion.schema;
 import dev.corrosion.sql.PlainSql;
 import dev.corrosion.sql.SqlToken;
 import dev.corrosion.sql.SqlTokenizer;
+import dev.corrosion.sql.WireNames;
 import dev.corrosion.store.sqlite.UserSql;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -21,7 +22,7 @@ record InexactCheck(String table, String written, String normalized) {
         for (List<SqlToken> check : checks(table.sql())) {
             String condition = SqlToken.span(table.sql(), check.subList(1, check.size()));
             if (UserSql.calculatesDecimals(scratch, table.name(), condition)) {
-                found.add(new InexactCheck(table.name(), "CHECK " + condition, SqlToken.normalize(check)));
+                found.add(new InexactCheck(table.name(), "CHECK " + condition, normalize(check, table.names())));
             }
         }
         return found;
@@ -31,11 +32,16 @@ record InexactCheck(String table, String written, String normalized) {
         return ReplicationRules.checks(SqlTokenizer.tokenizeStored(create));
     }
 
+    private static String normalize(List<SqlToken> check, WireNames names) {
+        return SqlToken.normalize(TableShapes.onTheWire(check, names));
+    }
+
     boolean existsIn(Connection database) throws SQLException {
+        WireNames names = WireNames.read(database, table);
         String select = "SELECT sql FROM sqlite_schema WHERE type = 'table' AND name = ? COLLATE NOCASE";
         return PlainSql.texts(database, select, table).stream()
                 .flatMap(create -> checks(create).stream())
-                .anyMatch(check -> SqlToken.normalize(check).equals(normalized));
+                .anyMatch(check -> normalize(check, names).equals(normalized));
     }
 
     String objection() {

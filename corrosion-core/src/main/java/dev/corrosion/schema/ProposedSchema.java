@@ -10,6 +10,7 @@ import dev.corrosion.protocol.TableDeclaration;
 import dev.corrosion.sql.PlainSql;
 import dev.corrosion.sql.SqlNames;
 import dev.corrosion.sql.TableColumn;
+import dev.corrosion.sql.WireNames;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Instant;
@@ -88,7 +89,9 @@ public final class ProposedSchema {
         return new DoubtfulConstraints(unresolvedKeys(connection), checks);
     }
 
-    private List<ForeignKey> unresolvedKeys(Connection connection) throws SQLException {
+    private WireNames names(String table) { return declared.table(table).map(DeclaredSchema.Table::names).orElse(WireNames.NONE); }
+
+private List<ForeignKey> unresolvedKeys(Connection connection) throws SQLException {
         List<ForeignKey> unresolved = new ArrayList<>();
         for (DeclaredSchema.Table table : declared.tables()) {
             for (ForeignKey key : table.foreignKeys()) {
@@ -102,8 +105,12 @@ public final class ProposedSchema {
             }
         }
         if (!unresolved.isEmpty()) {
-            List<ForeignKey> present = ForeignKey.readAll(connection);
-            unresolved.removeIf(key -> present.stream().anyMatch(key::hasColumnsOf));
+            for (ForeignKey present : ForeignKey.readAll(connection)) {
+                ForeignKey known = present.withNames(
+                        WireNames.read(connection, present.child()), WireNames.read(connection, present.parent()));
+                unresolved.removeIf(key ->
+                        key.withNames(names(key.child()), names(key.parent())).hasColumnsOf(known));
+            }
         }
         return unresolved;
     }

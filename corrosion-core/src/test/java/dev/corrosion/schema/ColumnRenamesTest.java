@@ -28,10 +28,12 @@ class ColumnRenamesTest extends SchemaTestBase {
     private static final String FIRST = owners("telephone TEXT, city TEXT");
     private static final String SECOND = owners("phone<telephone TEXT, city TEXT");
 
+    private final Path directory;
     private final SchemaTestBase other;
 
     ColumnRenamesTest(@TempDir Path directory) {
         super(directory);
+        this.directory = directory;
         other = new SchemaTestBase(directory, 2);
     }
 
@@ -226,6 +228,47 @@ class ColumnRenamesTest extends SchemaTestBase {
 
         assertThat(values("SELECT phone FROM owners")).isEqualTo("[030]");
         assertThat(changes()).extracting(Change::cid).containsExactly("telephone", "city");
+    }
+
+    /** Such a release may also fail to start, so that the next one finds what it has done. */
+    @ParameterizedTest
+    @CsvSource({"telephone, false", "telephone, true", "phone<telephone, false", "phone<telephone, true"})
+    void survivesReleaseThatKnowsNoWireNames(String next, boolean clustered) {
+        List<Change> before = fill(owners("telephone TEXT NOT NULL, city TEXT"));
+        migrate(owners("phone<telephone TEXT NOT NULL, city TEXT"));
+        if (clustered) {
+            join();
+        }
+        executeInShell(
+                "INSERT INTO __corrosion_column (name, tbl, id) VALUES ('phone', 1, 2)",
+                "UPDATE __corrosion_column SET name = NULL WHERE name = 'telephone'");
+        close();
+
+        SchemaTestBase opened = new SchemaTestBase(directory);
+        try {
+            opened.migrate(owners(next + " TEXT NOT NULL, city TEXT"));
+            assertThat(opened.changes()).containsExactlyInAnyOrderElementsOf(before);
+            assertThat(opened.query("SELECT * FROM owners"))
+                    .map(row -> row.get(1))
+                    .containsExactly("030", "040");
+        } finally {
+            opened.close();
+        }
+    }
+
+    @Test
+    void constraintThatWasAdmittedIsNotNewAfterRename() {
+        String schema =
+                "CREATE TABLE t (id TEXT PRIMARY KEY, %s DECIMAL(9, 2) CHECK (%s * 3 <> 0.3), %s TEXT REFERENCES gone (id));";
+        migrate(schema.formatted("cost", "cost", "owner"));
+        ProposedSchema next = new ProposedSchema(
+                sources(commented(schema.formatted("price<cost", "price", "holder<owner"))), "test", Instant.EPOCH);
+
+        DoubtfulConstraints doubtful = database.read(next::doubtfulConstraints);
+
+        assertThat(next.declared.inexactChecks()).hasSize(1);
+        assertThat(doubtful.checks()).isEmpty();
+        assertThat(doubtful.keys()).isEmpty();
     }
 
     @Test

@@ -15,6 +15,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Listeners that begin from now, on a table with old rows. */
 @Tag("medium")
@@ -170,6 +172,49 @@ class FirstDeploymentTest {
         rollBackAndForward();
 
         assertThat(app.calls).isEmpty();
+    }
+
+    /** Starts a release with these names for the key and the owner. */
+    private void release(int machine, String query, String id, String owner) {
+        app.machine(machine).crash(1);
+        app.machine(machine).schema = SharedWork.SCHEMA
+                .replace("account (id ", "account (" + id + " /* @corrosion renamed-from id */ ")
+                .replace("NULL, owner ", "NULL, " + owner + " /* @corrosion renamed-from owner */ ");
+        app.columns = List.of(id, owner);
+        app.query = Statement.of(query.replace("KEY", id).replace("OWNER", owner));
+        app.await(app.start(machine, "shop").begun());
+        app.run(10);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "SELECT KEY, OWNER FROM account WHERE KEY > 1000 AND OWNER <> 'eve' | id | id",
+                "WITH a AS (SELECT * FROM Account) SELECT KEY, OWNER FROM a WHERE KEY > 1000; | nr | k"
+            })
+    void renamedColumnNeitherRepeatsNorSkipsRows(String query, String secondKey, String thirdKey) {
+        release(1, query, "id", "owner");
+        app.pay(2001, 2001);
+        app.run(5);
+        app.stop(1);
+        app.pay(2002, 2002);
+        release(2, query, secondKey, "holder");
+        app.stop(2);
+        app.pay(2003, 2003);
+        release(2, query, thirdKey, "customer");
+        app.stop(2);
+        app.pay(2004, 2004);
+        app.write("UPDATE account SET owner = 'bob' WHERE id = 2003");
+        release(1, query, "id", "owner");
+
+        assertThat(app.calls)
+                .containsExactlyInAnyOrder(
+                        "shop INSERT 2001 ann",
+                        "shop INSERT 2002 ann",
+                        "shop INSERT 2003 ann",
+                        "shop INSERT 2004 ann",
+                        "shop UPDATE 2003 bob");
     }
 
     @Test

@@ -18,13 +18,16 @@ public final class WireNames {
 
     public static final WireNames NONE = new WireNames(Map.of());
 
-    private static final String SELECT = "SELECT substr(m.name, length('renamed ' || t.id) + 2), substr(m.value, 2)";
+    private static final String NAMES = "substr(m.name, length('renamed ' || t.id) + 2), substr(m.value, 2)";
     private static final String ENTRIES =
             " CROSS JOIN __corrosion_meta m WHERE m.name > 'renamed ' || t.id || ' ' AND m.name < 'renamed ' || t.id || '!'";
 
+    /** Selects the table, the local name and the wire name of each renamed column in the database of a node. */
+    public static final String OF_ALL = "SELECT t.name, " + NAMES + " FROM __corrosion_table t" + ENTRIES;
+
     /** Text of the {@link #query}. */
     public static final String OF_TABLE =
-            SELECT + " FROM __corrosion_table t" + ENTRIES + " AND t.name = ? COLLATE NOCASE";
+            "SELECT " + NAMES + " FROM __corrosion_table t" + ENTRIES + " AND t.name = ? COLLATE NOCASE";
 
     private final Map<String, String> byLocal = new HashMap<>();
     private final Map<String, String> byWire = new HashMap<>();
@@ -80,7 +83,8 @@ public final class WireNames {
 
     /** Reads the names of the replicated table with this number. */
     public static WireNames read(Connection connection, long table) throws SQLException {
-        return of(PlainSql.list(connection, SELECT + " FROM (SELECT ? AS id) t" + ENTRIES, PlainSql::row, table));
+        return of(PlainSql.list(
+                connection, "SELECT " + NAMES + " FROM (SELECT ? AS id) t" + ENTRIES, PlainSql::row, table));
     }
 
     /** Reads the names of any table in any database. */

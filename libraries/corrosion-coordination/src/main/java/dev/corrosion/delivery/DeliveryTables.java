@@ -172,14 +172,15 @@ public final class DeliveryTables {
     /**
      * @param columns columns of the result
      * @param key those that identify a row
+     * @param comment see {@link StoredQueries#comment}
      */
-    Statement addQuery(int number, Statement query, List<String> columns, List<String> key) {
+    Statement addQuery(int number, String comment, Statement query, List<String> columns, List<String> key) {
         Statement bound = ParameterBinder.STANDARD.bindSubscribed(query);
         return Statement.of(
                 "INSERT INTO corrosion_listener_queries VALUES (?, ?, ?, ?, ?, ?) ON CONFLICT DO NOTHING",
                 listener,
                 number,
-                bound.sql(),
+                comment + bound.sql(),
                 parameters(query),
                 KeyText.encode(columns),
                 KeyText.encode(key));

@@ -5,6 +5,7 @@ import dev.corrosion.Member;
 import dev.corrosion.NodeStatus;
 import dev.corrosion.Row;
 import dev.corrosion.Statement;
+import dev.corrosion.WriteResult;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -13,6 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Deals with the {@link OldRows} of a query that the listener has never run, and stores the query.
@@ -71,11 +73,11 @@ final class FirstDeployment {
             tables.tagRequests();
         }
         if (options.kind() == DeliveryOptions.Kind.RUNS) {
-            return node.write(List.of(addQuery(), tables.renewRequest(node.millis())))
+            return node.write(List.of(addQuery(""), tables.renewRequest(node.millis())))
                     .thenApply(done -> true);
         }
         if (Note.hasRun(notes, options.name(), query)) {
-            return node.write(List.of(addQuery())).thenApply(done -> true);
+            return node.write(List.of(addQuery(""))).thenApply(done -> true);
         }
         if (options.kind() == DeliveryOptions.Kind.ALL_ROWS) {
             return complete();
@@ -96,17 +98,24 @@ final class FirstDeployment {
         if (!isChosen(self, status.members(), offers)) {
             return CompletableFuture.completedFuture(false);
         }
-        return node.write(List.of(addQuery()))
+        return addQueryAnd()
                 .thenComposeAsync(done -> old.find(stored), node::execute)
                 .thenComposeAsync(rows -> skip(List.copyOf(rows.values()), 0), node::execute);
     }
 
-    private Statement addQuery() {
-        return tables.addQuery(query, options.query(), columns, options.key());
+    private CompletionStage<WriteResult> addQueryAnd(Statement... more) {
+        return new StoredQueries(node)
+                .comment(options.query())
+                .thenCompose(comment -> node.write(Stream.concat(Stream.of(addQuery(comment)), Stream.of(more))
+                        .toList()));
+    }
+
+    private Statement addQuery(String comment) {
+        return tables.addQuery(query, comment, options.query(), columns, options.key());
     }
 
     private CompletionStage<Boolean> complete() {
-        return node.write(List.of(addQuery(), Note.add(node, options.name(), Note.BEGUN, "", query)))
+        return addQueryAnd(Note.add(node, options.name(), Note.BEGUN, "", query))
                 .thenApply(done -> true);
     }
 

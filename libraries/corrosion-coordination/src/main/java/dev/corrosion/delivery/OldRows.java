@@ -1,7 +1,6 @@
 package dev.corrosion.delivery;
 
 import dev.corrosion.Row;
-import dev.corrosion.Statement;
 import dev.corrosion.SubscriptionEvent;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -99,8 +98,7 @@ final class OldRows {
     private CompletionStage<Map<String, Row>> without(List<Row> previous, Map<String, Row> rows) {
         CompletionStage<?> steps = CompletableFuture.completedFuture(true);
         for (Row stored : previous) {
-            steps = steps.thenCompose(done -> keys(DeliveryTables.storedQuery(stored)))
-                    .thenAccept(keys -> keys.forEach(rows::remove));
+            steps = steps.thenCompose(done -> keys(stored)).thenAccept(keys -> keys.forEach(rows::remove));
         }
         return steps.thenCompose(done -> node.query(tables.marks())).thenCompose(marks -> {
             marks.forEach(mark -> rows.remove(String.valueOf(mark.get("row_key"))));
@@ -116,9 +114,12 @@ final class OldRows {
     }
 
     /** A query that keeps failing, or that lacks a column of the present key, vouches for no row. */
-    private CompletionStage<List<String>> keys(Statement earlier) {
-        return node.query(earlier)
-                .thenApply(rows -> rows.stream().map(this::key).toList())
+    private CompletionStage<List<String>> keys(Row stored) {
+        return new StoredQueries(node)
+                .execute(stored, options.key())
+                .thenApply(result -> result.rows().stream()
+                        .map(row -> SharedDelivery.key(result.key(), row))
+                        .toList())
                 .exceptionallyCompose(failure -> failures.incrementAndGet() < SharedDelivery.COMPARISONS
                         ? CompletableFuture.failedFuture(failure)
                         : CompletableFuture.completedFuture(List.of()));

@@ -464,19 +464,19 @@ public final class SharedDelivery {
     private CompletionStage<DeliveryEvent.Compared> compared(int other, Row stored, boolean isLater) {
         List<String> selected = KeyText.texts(stored, "columns");
         List<String> key = KeyText.texts(stored, "key_columns");
-        return node.query(DeliveryTables.storedQuery(stored)).thenApply(rows -> {
+        return new StoredQueries(node).execute(stored, options.key()).thenApply(result -> {
             Map<String, Long> states = new HashMap<>();
             Map<String, String> keys = new HashMap<>();
-            for (Row row : rows) {
+            for (Row row : result.rows()) {
                 states.put(key(key, row), RowState.of(other, only(selected, row)));
-                if (!key.equals(options.key())) {
-                    keys.put(key(key, row), key(row));
+                if (!key.equals(result.key())) {
+                    keys.put(key(key, row), key(result.key(), row));
                 }
             }
             return new DeliveryEvent.Compared(
                     other,
                     states,
-                    key.equals(options.key()) ? null : keys,
+                    key.equals(result.key()) ? null : keys,
                     options.hasSides() && stored.getBoolean("is_side"),
                     isLater,
                     Set.of());
