@@ -4,6 +4,7 @@ import static dev.corrosion.sql.SqlNames.quote;
 
 import dev.corrosion.SchemaPlan.RenameColumn;
 import dev.corrosion.crdt.Change;
+import dev.corrosion.protocol.TableShape;
 import dev.corrosion.schema.DeclaredSchema.Table;
 import dev.corrosion.schema.PresentSchema.Item;
 import dev.corrosion.sql.PlainSql;
@@ -113,7 +114,7 @@ final class ColumnRenames {
      *
      * @param allowDestructive whether only a mistake that is certain is refused
      */
-    void refuseMistakes(boolean allowDestructive, SchemaFaults faults) throws SQLException {
+    void refuseMistakes(TableChange change, boolean allowDestructive, SchemaFaults faults) throws SQLException {
         List<TableColumn> stored =
                 present.columns().stream().filter(one -> !one.generated()).toList();
         List<String> lost = stored.stream()
@@ -124,25 +125,42 @@ final class ColumnRenames {
             String name = column.name();
             String wire = table.names().wire(name);
             if (column.generated()
-                    || !(table.names().isRenamed(name) || names.isRenamed(name))
                     || stored.stream().anyMatch(one -> names.wire(one.name()).equals(wire))
                     || PlainSql.number(connection, "SELECT EXISTS (SELECT 1 FROM " + quote(table.name()) + ")") == 0) {
                 continue;
             }
+            boolean isCommented = table.names().isRenamed(name);
+            if (lost.isEmpty() && !isCommented) {
+                continue;
+            }
             List<String> parked = parked();
             List<String> meant = names.wire(Stream.of(wire, name)
+                    .filter(one -> isCommented || names.isRenamed(one))
                     .flatMap(one -> lost.stream().filter(other -> SqlNames.same(one, other)))
                     .limit(1)
                     .toList());
-            if (meant.isEmpty() && !allowDestructive && table.names().isRenamed(name)) {
-                meant = Stream.concat(names.wire(lost).stream(), parked.stream())
-                        .distinct()
-                        .toList();
+            if (meant.isEmpty() && !allowDestructive) {
+                meant = isCommented
+                        ? Stream.concat(names.wire(lost).stream(), parked.stream())
+                                .distinct()
+                                .toList()
+                        : removedOfTypeOf(wire, change);
             }
             if (!meant.isEmpty() && !parked.contains(wire)) {
                 refuse(name, meant, faults);
             }
         }
+    }
+
+    /** Another spelling of a name has a refusal of its own. */
+    private static List<String> removedOfTypeOf(String added, TableChange change) {
+        return change.after().column(added).filter(now -> now.key() == 0).stream()
+                .flatMap(now -> change.removed().stream()
+                        .filter(old -> old.key() == 0
+                                && TableChange.isOfOneType(old, now)
+                                && !SqlNames.same(old.name(), added)))
+                .map(TableShape.Column::name)
+                .toList();
     }
 
     /** Returns the wire names of the removed columns that still have cells. */
@@ -162,7 +180,9 @@ final class ColumnRenames {
                 "the column " + column + " of the table " + table.name() + " would be empty, since no column was first"
                         + " called " + table.names().wire(column) + ". A renamed column keeps its first name in the"
                         + " comment for good: declare " + column + " with " + remedies
-                        + (table.names().isRenamed(column) ? ". A new column has no comment" : ""));
+                        + (table.names().isRenamed(column)
+                                ? ". A new column has no comment"
+                                : ". If it is a new column, add it and remove the other in two releases"));
     }
 
     /**

@@ -89,9 +89,11 @@ public final class ProposedSchema {
         return new DoubtfulConstraints(unresolvedKeys(connection), checks);
     }
 
-    private WireNames names(String table) { return declared.table(table).map(DeclaredSchema.Table::names).orElse(WireNames.NONE); }
+    private WireNames names(String table) {
+        return declared.table(table).map(DeclaredSchema.Table::names).orElse(WireNames.NONE);
+    }
 
-private List<ForeignKey> unresolvedKeys(Connection connection) throws SQLException {
+    private List<ForeignKey> unresolvedKeys(Connection connection) throws SQLException {
         List<ForeignKey> unresolved = new ArrayList<>();
         for (DeclaredSchema.Table table : declared.tables()) {
             for (ForeignKey key : table.foreignKeys()) {

@@ -120,10 +120,14 @@ final class SchemaPlanner {
                 continue;
             }
             WireNames stored = names(there);
-            if (!stored.isEmpty() || !table.names().isEmpty()) {
+            boolean isAlone = !clustered && replicated.contains(table.name());
+            if (!stored.isEmpty()
+                    || !table.names().isEmpty()
+                    || (isAlone && !there.sql().equals(table.sql()))) {
                 ColumnRenames columns = new ColumnRenames(connection, table, stored, replicated.contains(table.name()));
-                if (!clustered && replicated.contains(table.name())) {
-                    columns.refuseMistakes(discards, faults);
+                Optional<TableChange> change = isAlone ? change(table, there) : Optional.empty();
+                if (change.isPresent()) {
+                    columns.refuseMistakes(change.get(), discards, faults);
                 }
                 for (RenameColumn step : columns.steps()) {
                     renames.add(step);
@@ -279,10 +283,12 @@ final class SchemaPlanner {
 
     /** Returns nothing for a table whose changes no cluster judges. */
     private Optional<TableChange> changeInCluster(Table table, Item there) throws SQLException {
-        return clustered && replicated.contains(table.name())
-                ? TableShapes.of(connection, there)
-                        .flatMap(before -> TableShapes.of(table).map(after -> new TableChange(before, after)))
-                : Optional.empty();
+        return clustered && replicated.contains(table.name()) ? change(table, there) : Optional.empty();
+    }
+
+    private Optional<TableChange> change(Table table, Item there) throws SQLException {
+        return TableShapes.of(connection, there)
+                .flatMap(before -> TableShapes.of(table).map(after -> new TableChange(before, after)));
     }
 
     /** Rows can get a required column only with the values that were kept when it was removed, as in a rollback. */

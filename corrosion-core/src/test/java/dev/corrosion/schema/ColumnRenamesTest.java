@@ -187,6 +187,8 @@ class ColumnRenamesTest extends SchemaTestBase {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
+            telephone       | phone           | phone
+            phone<telephone | mobile          | mobile
             telephone       | phone<telefone  | phone
             telephone       | phone<Telephone | phone
             telephone       | mobile<phone    | mobile

@@ -25,7 +25,7 @@ class SchemaPlanTest extends SchemaTestBase {
                     + " CREATE INDEX i ON t (a); CREATE VIEW v AS SELECT a FROM t;";
 
     private static final String NEW =
-            "CREATE TABLE t (id TEXT PRIMARY KEY, a TEXT, c); CREATE TABLE hand (id TEXT PRIMARY KEY);"
+            "CREATE TABLE t (id TEXT PRIMARY KEY, a TEXT, c REAL); CREATE TABLE hand (id TEXT PRIMARY KEY);"
                     + " CREATE TABLE fresh (id TEXT PRIMARY KEY); CREATE VIEW v AS SELECT a, c FROM t;";
 
     private final Path directory;
