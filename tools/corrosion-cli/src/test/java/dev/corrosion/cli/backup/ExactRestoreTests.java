@@ -189,7 +189,7 @@ class ExactRestoreTests {
 
     @Test
     void restoresHiddenRowOfRenamedColumn() {
-        String checked = named("product").replace("NOCASE", "NOCASE CHECK (product <> 'tea')");
+        String checked = named("product").replace("NOCASE", "NOCASE CHECK (product <> 'tea') /* @corrosion shared */");
         Path backup = directory.resolve("backup.db");
         try (Corrosion loose = open("loose", RELEASE_1);
                 Corrosion strict = open(
@@ -236,7 +236,7 @@ class ExactRestoreTests {
 
     @Test
     void restoresRowsThatDidNotFitAndKeptTablesAndGoesOnAfterARefusedRow() {
-        String strict = RELEASE_2.replace("DEFAULT 9", "DEFAULT 9 CHECK (size < 100)");
+        String strict = RELEASE_2.replace("DEFAULT 9", "DEFAULT 9 CHECK (size < 100) /* @corrosion shared */");
         Path backup = directory.resolve("backup.db");
         try (Corrosion loose = open("loose", RELEASE_2 + "CREATE TABLE kept (id TEXT PRIMARY KEY, n INTEGER);");
                 Corrosion hiding = open(
