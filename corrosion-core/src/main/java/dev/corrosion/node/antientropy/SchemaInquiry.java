@@ -36,7 +36,11 @@ public final class SchemaInquiry {
      */
     public record Stored(ClusterTables admitted, ClusterTables binding, Set<String> emptyTables) {}
 
-    /** @param answered whether a member that knows the tables of the cluster has answered */
+    /**
+     * What a decision rests on.
+     *
+     * @param answered whether a member that knows the tables of the cluster has answered
+     */
     public record Findings(boolean answered, ClusterTables known, Admission.Members members) {}
 
     private final Host host;
@@ -117,7 +121,11 @@ public final class SchemaInquiry {
         return new Findings(false, stored.binding(), new Admission.Members(Map.of(), stored.emptyTables()));
     }
 
-    /** @throws SchemaException if the schema is refused */
+    /**
+     * Decides.
+     *
+     * @throws SchemaException if the schema is refused
+     */
     public void require(Findings findings) {
         require(admission, findings.known(), findings.members());
     }

@@ -45,7 +45,11 @@ public final class RemoteTable {
     /** The only answer that is kept in memory. */
     private final AtomicReference<@Nullable Answer> chosen = new AtomicReference<>();
 
-    /** @param transport has been started */
+    /**
+     * Creates a reader.
+     *
+     * @param transport has been started
+     */
     public RemoteTable(Host host, Transport transport, String table, Predicate<Peer> isTrusted) {
         this.host = host;
         this.transport = transport;

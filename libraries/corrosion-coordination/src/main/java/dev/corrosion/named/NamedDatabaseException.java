@@ -17,7 +17,11 @@ public final class NamedDatabaseException extends CorrosionException {
         this.action = action;
     }
 
-    /** @param tables those that are new in the named database, and have rows in the global one */
+    /**
+     * Returns the refusal of tables that would begin empty.
+     *
+     * @param tables those that are new in the named database, and have rows in the global one
+     */
     public static NamedDatabaseException withoutRows(String database, List<String> tables) {
         return new NamedDatabaseException(
                 database,

@@ -32,7 +32,11 @@ public final class SchemaDryRunException extends CorrosionException {
                 refusal);
     }
 
-    /** @param reason continues a sentence */
+    /**
+     * Returns the end of a dry run without a verdict.
+     *
+     * @param reason continues a sentence
+     */
     public static SchemaDryRunException undecided(String reason) {
         return new SchemaDryRunException(
                 2,

@@ -148,7 +148,11 @@ public final class DataDirectories {
         return Files.exists(database.resolveSibling(SHARED));
     }
 
-    /** @throws CorrosionException if the database was shared in development mode */
+    /**
+     * Checks that a database may join a configured cluster.
+     *
+     * @throws CorrosionException if the database was shared in development mode
+     */
     public static void requireUnshared(Path database) {
         if (isShared(database)) {
             throw new CorrosionException("The database " + database
