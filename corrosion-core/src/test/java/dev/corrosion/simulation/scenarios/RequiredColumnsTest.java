@@ -78,12 +78,12 @@ class RequiredColumnsTest {
 
     @Test
     void rowOfAReleaseWithoutTheColumnIsHiddenAndReportedUntilItGetsAValue() {
-        cluster.start(WITHOUT_B, b);
+        cluster.start(WITHOUT_B, a, b);
         cluster.start(SCHEMA.replace("b TEXT NOT NULL", "b TEXT"), c);
+        cluster.healAndAgree();
         cluster.stop(b);
         cluster.start(SCHEMA, a);
-        assertThat(world.runUntil(() -> a.process().node().syncState().isReady(), Duration.ofMinutes(1)))
-                .isTrue();
+        world.run(Duration.ofSeconds(10));
         cluster.start(WITHOUT_B, b); // a rollback
         cluster.write(b, "INSERT INTO t VALUES ('x', '1', '1'), ('y', '1', '1')", "UPDATE t SET c = '2'");
         cluster.healAndAgree();

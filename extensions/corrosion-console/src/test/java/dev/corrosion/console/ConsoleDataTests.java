@@ -82,7 +82,9 @@ class ConsoleDataTests {
     void showsConflictAndNoServicesOnNodeThatOnlyKeepsThem() {
         try (Corrosion other = Corrosion.open(CorrosionOptions.builder()
                 .database(directory.resolve("other.db"))
-                .schema("CREATE TABLE services (id TEXT PRIMARY KEY); CREATE TABLE orders (id TEXT PRIMARY KEY)")
+                .schema("CREATE TABLE services (id TEXT PRIMARY KEY);"
+                        + "CREATE TABLE orders (id INTEGER PRIMARY KEY, item REAL)")
+                .allowDestructiveSchema(true)
                 .host("127.0.0.1")
                 .port(0)
                 .bootstrap(List.of("127.0.0.1:" + node.status().address().getPort()))
@@ -92,7 +94,7 @@ class ConsoleDataTests {
 
             Map<String, Object> page = ask("GET", "node", "");
 
-            assertThat(page.get("attention")).asString().contains("has the key (id TEXT)");
+            assertThat(page.get("attention")).asString().contains("has (item REAL)");
             assertThat(page).containsEntry("views", List.of("listeners"));
         }
     }
