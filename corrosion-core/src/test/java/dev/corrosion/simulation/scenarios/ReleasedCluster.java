@@ -53,6 +53,8 @@ final class ReleasedCluster implements AutoCloseable {
 
     private static final Duration STEP = Duration.ofMillis(100);
 
+    private static final Duration LONG_SILENCE = Duration.ofMillis(3600);
+
     /** One of the replicas of an application. */
     private static final class Instance {
 
@@ -145,8 +147,9 @@ final class ReleasedCluster implements AutoCloseable {
         for (Instance old : replicas) {
             List<Instance> others = all().stream().filter(one -> one != old).toList();
             write(others, present, Duration.ofSeconds(2));
+            boolean isMending = stuck != null;
             Instance next = successor(old, draft.table());
-            Verdict verdict = start(next, draft.allowDestructive(), others);
+            Verdict verdict = start(next, draft.allowDestructive(), others, isMending);
             if (verdict != Verdict.REFUSED && old == replicas.get(0)) {
                 if (draft.allowDestructive()) {
                     cells.allowChanges(draft.table(), declared);
@@ -237,13 +240,20 @@ final class ReleasedCluster implements AutoCloseable {
                 .isEqualTo(Verdict.ADMITTED);
     }
 
-    /** Starts an instance with a release, which may be refused. Then it must be refused again, and leave its volume as it was. */
-    private Verdict start(Instance next, boolean allowDestructive, List<Instance> others) {
+    /**
+     * Starts an instance with a release, which may be refused. Then it must be refused again, and leave its volume as it was.
+     *
+     * @param isMending whether the volume may have a release that was refused late, with which it would compare if nobody answered
+     */
+    private Verdict start(Instance next, boolean allowDestructive, List<Instance> others, boolean isMending) {
         reason = "";
         List<String> before = content(next.machine);
         boolean late = random.nextInt(3) == 0;
-        Duration silence = Duration.ofMillis(1100 + random.nextInt(2500));
-        boolean witnessed = random.nextBoolean() && late;
+        Duration silence =
+                Duration.ofMillis(1100 + random.nextInt(random.nextInt(4) == 0 && !isMending ? 20_000 : 2500));
+        boolean isLong = late && silence.compareTo(LONG_SILENCE) > 0;
+        // Two new nodes that hear only each other for so long begin a cluster of their own.
+        boolean witnessed = random.nextBoolean() && late && !isLong;
         if (late) {
             separate(next.machine, silence);
         }
@@ -267,7 +277,8 @@ final class ReleasedCluster implements AutoCloseable {
                     .as("the second start of a refused node. %s", reason())
                     .isEqualTo(Verdict.REFUSED);
             stop(next.machine);
-            if (platform == Platform.STATEFUL_SET) {
+            // A node that nobody answers for a long time applies its schema, which the next start takes back.
+            if (platform == Platform.STATEFUL_SET && !isLong) {
                 assertThat(content(next.machine))
                         .as("the volume of a refused node. %s", reason())
                         .isEqualTo(before);
