@@ -95,7 +95,8 @@ record SchemaCheck(
     /** A node with data serves before it could be refused later, so it is worth waiting for a doubtful change. */
     static Duration patience(Local local) {
         return local.members().stream().anyMatch(MemberRecord::isPresent)
-                        && !local.admission().isCertain(local.tables().admitted())
+                        && !Stream.of(local.tables().admitted(), local.tables().binding())
+                                .allMatch(local.admission()::isCertain)
                 ? SchemaInquiry.LONG_PATIENCE
                 : SchemaInquiry.SHORT_PATIENCE;
     }

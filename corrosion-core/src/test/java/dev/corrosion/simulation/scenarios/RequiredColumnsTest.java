@@ -3,6 +3,7 @@ package dev.corrosion.simulation.scenarios;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.corrosion.SyncState.Phase;
 import dev.corrosion.simulation.simulator.LogsDisabled;
 import dev.corrosion.simulation.simulator.Machine;
 import dev.corrosion.simulation.simulator.World;
@@ -122,6 +123,25 @@ class RequiredColumnsTest {
 
         cluster.start(SCHEMA.replace("b TEXT NOT NULL", "b TEXT NOT NULL DEFAULT 'b'"), a);
         cluster.assertEverywhere("SELECT k, a, b, c FROM t", "[x, 1, b, 1]");
+    }
+
+    @Test
+    void releaseAfterALateRefusalWaitsForSlowSeedNodes() {
+        cluster.start(WITHOUT_B, a, b);
+        cluster.write(a, "INSERT INTO t VALUES ('x', '1', '1')");
+        world.cutOff(b);
+        cluster.start(SCHEMA, b);
+        world.links.heal();
+        assertThat(world.runUntil(() -> b.process().node().syncState().phase() == Phase.REJECTED, Scenario.CONVERGENCE))
+                .isTrue();
+        cluster.stop(b);
+
+        world.cutOff(b);
+        world.time.in(Duration.ofSeconds(2), world.links::heal);
+        b.waitsAtStart = true;
+        cluster.start(WITHOUT_B.replace("c TEXT", "c TEXT, d TEXT"), b);
+
+        cluster.assertEverywhere("SELECT k, a, c FROM t", "[x, 1, 1]");
     }
 
     @Test
