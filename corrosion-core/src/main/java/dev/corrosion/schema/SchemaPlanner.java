@@ -52,6 +52,7 @@ final class SchemaPlanner {
     private final SchemaMemory memory;
     private final SchemaFaults faults;
     private final Set<String> replicated;
+    private final Set<String> withRenamedColumns;
     /** Whether undeclared tables and columns are deleted. Never in a cluster, which relies on each node's ledger. */
     private final boolean discards;
 
@@ -84,6 +85,8 @@ final class SchemaPlanner {
         this.memory = memory;
         this.faults = faults;
         this.replicated = replicated;
+        this.withRenamedColumns =
+                replicated.isEmpty() ? Set.of() : Set.copyOf(PlainSql.texts(connection, WireNames.OF_ALL));
         this.clustered = InsertStatement.isClustered(connection);
         this.discards = allowDestructive && !clustered;
     }
@@ -146,7 +149,7 @@ final class SchemaPlanner {
     }
 
     private WireNames names(Item table) throws SQLException {
-        return replicated.contains(table.name()) ? WireNames.read(connection, table.name()) : WireNames.NONE;
+        return withRenamedColumns.contains(table.name()) ? WireNames.read(connection, table.name()) : WireNames.NONE;
     }
 
     /** Drops triggers before their views and tables, which would drop them implicitly. */
