@@ -13,7 +13,7 @@ public final class EmptyTables {
 
     private EmptyTables() {}
 
-    /** @param tables any names; one that the database does not replicate is not returned, since its rows may be elsewhere */
+    /** Returns those of the tables that are empty. One that the database does not replicate may have rows elsewhere. */
     public static Set<String> among(Connection connection, List<String> tables) throws SQLException {
         Set<String> empty = new LinkedHashSet<>(tables);
         empty.retainAll(PresentSchema.replicated(connection));

@@ -281,11 +281,12 @@ final class TableAdmission {
     private Optional<String> possibleRename(Column removed, List<Column> added) {
         return added.stream()
                 .filter(column -> TableChange.isOfOneType(removed, column)
-                        && !members.emptyTables().contains(shape.name()))
+                        || declared.names().isRenamed(declared.names().local(column.name())))
+                .filter(column -> !members.emptyTables().contains(shape.name()))
                 .findFirst()
                 .map(column -> declared.names().local(column.name()))
                 .map(column -> nameOf(own) + " removes " + describe(removed) + ", and adds the column " + column
-                        + " of the same type, in which the existing rows would have no value. If this is a rename, write"
+                        + ", in which the existing rows would have no value. If this is a rename, write"
                         + " '-- @corrosion renamed-from " + removed.name() + "' after the column " + column
                         + ". Otherwise add the one column and remove the other in two releases");
     }

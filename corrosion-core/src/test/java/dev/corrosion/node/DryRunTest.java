@@ -137,7 +137,7 @@ class DryRunTest {
 
     @Test
     void saysThatNobodyAnswers() throws IOException {
-        try (DatagramSocket silent = new DatagramSocket(0, InetAddress.getByName("127.0.0.1"))) {
+        try (DatagramSocket silent = new DatagramSocket(0, InetAddress.getByAddress(new byte[] {127, 0, 0, 1}))) {
             String seed = "127.0.0.1:" + silent.getLocalPort();
             DryRun dryRun = dryRun(options("job", RELEASE).bootstrap(List.of(seed)), Duration.ofMillis(200));
 
@@ -166,7 +166,7 @@ class DryRunTest {
 
     @Test
     void tableThatNoClusterHasAdmittedMayGetAnotherKey() throws IOException {
-        try (DatagramSocket silent = new DatagramSocket(0, InetAddress.getByName("127.0.0.1"))) {
+        try (DatagramSocket silent = new DatagramSocket(0, InetAddress.getByAddress(new byte[] {127, 0, 0, 1}))) {
             cluster.stop(cluster.start(options("node", RELEASE.replace("id TEXT", "id INTEGER"))
                     .bootstrap(List.of("127.0.0.1:" + silent.getLocalPort()))));
         }

@@ -246,6 +246,8 @@ class AdmissionTest {
         assertThat(objection("shop", CENTS)).isEmpty();
         assertThat(objection("shop", title + " /* @corrosion renamed-from item */"))
                 .isEmpty();
+        assertThat(objection("shop", CENTS + " /* @corrosion renamed-from iten */"))
+                .isPresent();
 
         empty = Set.of("orders");
         assertThat(objection("shop", title)).isEmpty();

@@ -1,6 +1,7 @@
 package dev.corrosion.discovery.configserver;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.sun.net.httpserver.BasicAuthenticator;
@@ -135,6 +136,15 @@ class ConfigServerDiscoveryTests {
         assertThat(runAndGetGreeting()).isEqualTo("from the server");
         peer.close();
         assertThat(runAndGetGreeting()).isEqualTo("from the server");
+    }
+
+    @Test
+    void dryRunDoesNotJoinToFindTheServer() {
+        respond("/");
+        register("c1", server.getAddress().getPort());
+        arguments.add("--corrosion.schema.dry-run=true");
+        assertThatThrownBy(this::runAndGetGreeting).hasStackTraceContaining("import the server by its URL");
+        assertThat(peer.status().members()).isEmpty();
     }
 
     @Test

@@ -91,12 +91,13 @@ final class SchemaDryRun {
         if (!application.secured() && application.cluster().host() == null) {
             options.host(InetAddress.getLoopbackAddress().getHostAddress()); // like the global node
         }
+        List<String> addresses = options.build().cluster().bootstrap();
         SchemaVerdict verdict = check(options.build());
         if (!verdict.isAnswered() && holders.isEmpty()) {
             failures.add("no seed node has told the holders of the database " + held.name()
                     + ", as those of an older release of Corrosion do not");
-        } else if (!verdict.isAnswered() && !holders.get().isEmpty()) {
-            failures.add("no holder of the database " + held.name() + " has answered at " + holders.get()
+        } else if (!verdict.isAnswered() && !addresses.isEmpty()) {
+            failures.add("no holder of the database " + held.name() + " has answered at " + addresses
                     + ". They need the same corrosion.database.secret");
         } else if (held.name().equals(named.own())
                 && named.existingTables() == ExistingTables.REFUSE

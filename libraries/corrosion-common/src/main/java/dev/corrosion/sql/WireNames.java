@@ -32,7 +32,7 @@ public final class WireNames {
     private final Map<String, String> byLocal = new HashMap<>();
     private final Map<String, String> byWire = new HashMap<>();
 
-    /** @param wireNames by local name */
+    /** Takes the wire names by local name. */
     public WireNames(Map<String, String> wireNames) {
         wireNames.forEach((local, wire) -> {
             if (!local.equals(wire)) {
