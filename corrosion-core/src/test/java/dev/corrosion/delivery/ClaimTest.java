@@ -194,6 +194,30 @@ class ClaimTest {
         assertThat(after(0)).isEqualTo(Action.SKIP);
     }
 
+    /** The transaction 11 has the record, and 12 has deleted the claim. */
+    @Test
+    void doesNotBeginWhileTheRecordOfALiveInstanceMayBeOnItsWay() {
+        peer("a", "shop", State.ALIVE);
+        lacks(12, 11);
+        claimWithConfirmationsOf("a");
+        assertThat(List.of(after(1000), after(DAY))).containsOnly(Action.WAIT);
+        assertThat(step().reason()).contains("host-a");
+
+        lacks(20, 19);
+        assertThat(after(0)).as("later writes do not count").isEqualTo(Action.BEGIN);
+    }
+
+    @Test
+    void waitsOnlyForAWhileForTheWritesOfAnInstanceThatHasLeft() {
+        peer("a", "shop", State.LEFT);
+        note(Note.RUNS, "a");
+        lacks(11, 11);
+        claimWithConfirmationsOf();
+
+        assertThat(List.of(after(0), after(PATIENCE - 1), after(1)))
+                .containsExactly(Action.WAIT, Action.WAIT, Action.BEGIN);
+    }
+
     @Test
     void writesThatAreLostWithTheirNodeDelayAStartOnlyForAWhile() {
         note(Note.RAN, "a");

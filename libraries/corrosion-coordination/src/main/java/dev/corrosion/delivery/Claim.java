@@ -104,6 +104,9 @@ final class Claim {
     /** The last known version of each node that has run the job, when it was first seen to have finished. */
     private final Map<String, Long> heads = new HashMap<>();
 
+    /** The last known version of each instance when this one was first about to begin. */
+    private final Map<String, Long> earlier = new HashMap<>();
+
     private final Set<String> confirmers = new HashSet<>();
     private @Nullable Long own;
     private int rounds;
@@ -139,6 +142,7 @@ final class Claim {
             own = null;
             rounds = 0;
             confirmers.clear();
+            earlier.clear();
         }
         SyncState sync = view.sync();
         if (sync.unavailable().isPresent() || sync.copying()) {
@@ -153,6 +157,7 @@ final class Claim {
         List<RunRecord> live =
                 others.stream().filter(claim -> isLive(view, claim)).toList();
         if (!live.isEmpty()) {
+            earlier.clear();
             boolean keeps = own != null
                     && live.stream()
                             .allMatch(claim ->
@@ -281,7 +286,28 @@ final class Claim {
         // The claim of an instance that has just joined may be on its way, while neither knows of the other.
         boolean isSettled = view.nanos() - confirmedAt >= Instances.SETTLING_NANOS
                 || view.peers().stream().noneMatch(Peer::isPresent);
-        return Step.of(isSettled ? Action.BEGIN : Action.WAIT);
+        if (!isSettled) {
+            return Step.of(Action.WAIT);
+        }
+        List<Peer> ahead = view.peers().stream()
+                .filter(peer -> mayBeInstance(view, peer) && awaitsEarlierWrites(view, peer))
+                .toList();
+        return ahead.isEmpty()
+                ? Step.of(Action.BEGIN)
+                : Step.waitFor("waits for the writes of " + ahead + ", which may have run it", false);
+    }
+
+    /** The deletion of a claim can overtake a large transaction with the record, so that this node sees neither for a while. */
+    private boolean awaitsEarlierWrites(View view, Peer peer) {
+        NodeStatus.Versions versions = view.versions().get(peer.id());
+        if (versions == null) {
+            return false;
+        }
+        long last = earlier.computeIfAbsent(peer.id(), key -> versions.head());
+        return versions.gaps().stream().anyMatch(gap -> gap.first() <= last)
+                && ((peer.isPresent() && isInstance(view, peer))
+                        || pending(view, "gaps " + peer.id(), peer.isPresent() ? view.millis() : peer.since())
+                                .isPresent());
     }
 
     private static boolean isInstance(View view, Peer peer) {
