@@ -55,9 +55,8 @@ public final class CorrosionEndpoint {
         List<FinishedJob> jobs;
         try {
             jobs = FinishedJob.list(corrosion, status);
-        } catch (
-                CorrosionException
-                        e) { // the rest is needed most when the node has a fault; the part alone shows the error
+        } catch (CorrosionException e) {
+            // The rest is needed most when the node has a fault. The section alone shows the error.
             jobs = List.of();
         }
         return CorrosionReport.of(status, jobs);
@@ -85,11 +84,16 @@ public final class CorrosionEndpoint {
         }
         if (part.equals("unwritable")) {
             Set<ActorId> unwritable = MemberQuery.unwritable(corrosion);
-            return report().members().stream()
+            return withoutJobs().members().stream()
                     .filter(member -> unwritable.contains(ActorId.parse(member.id())))
                     .toList();
         }
-        return report().part(part);
+        return withoutJobs().part(part);
+    }
+
+    /** Needs no query, which would wait for a stalled disk or for busy readers. */
+    private CorrosionReport withoutJobs() {
+        return CorrosionReport.of(corrosion.status(), List.of());
     }
 
     /** Returns the state of one table with its digest, or null (404) if there is no such table. */

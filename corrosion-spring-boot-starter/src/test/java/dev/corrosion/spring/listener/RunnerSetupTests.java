@@ -3,7 +3,11 @@ package dev.corrosion.spring.listener;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.corrosion.Corrosion;
+import dev.corrosion.NodeStatus;
+import dev.corrosion.spring.actuate.CorrosionEndpoint;
 import dev.corrosion.spring.listener.OneTimeApplications.Calls;
+import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -125,6 +129,20 @@ class RunnerSetupTests {
 
         shop.start("b", List.of(Final.class), "corrosion.enabled=false").whenReady();
         assertThat(shop.calls.names).containsExactly("record");
+    }
+
+    /** A query would wait for a stalled disk, when these sections are needed most. */
+    @Test
+    void otherSectionsOfTheActuatorDoNotReadTheRecords() {
+        NodeStatus status =
+                shop.start("a", List.of(Final.class)).whenReady().node().status();
+        Corrosion node = (Corrosion) Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {Corrosion.class}, (proxy, method, arguments) -> {
+                    assertThat(method.getName()).isEqualTo("status");
+                    return status;
+                });
+
+        assertThat(new CorrosionEndpoint(node, null).part("stalls")).isNotNull();
     }
 
     static class Hidden {
