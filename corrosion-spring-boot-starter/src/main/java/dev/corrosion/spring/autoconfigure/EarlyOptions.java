@@ -2,6 +2,7 @@ package dev.corrosion.spring.autoconfigure;
 
 import dev.corrosion.CorrosionOptions;
 import dev.corrosion.Internal;
+import dev.corrosion.Statement;
 import dev.corrosion.spring.CorrosionSchema;
 import dev.corrosion.spring.autoconfigure.databases.DatabaseProperties;
 import dev.corrosion.spring.autoconfigure.opening.DevelopmentMode;
@@ -40,8 +41,8 @@ public final class EarlyOptions {
     }
 
     /**
-     * Creates options equal to those of the application's node, except that destructive schema changes are never
-     * allowed.
+     * Creates options equal to those of the application's node, except that destructive schema changes are not
+     * allowed in a database that has only run alone. They would delete the tables that beans declare.
      *
      * @param applicationName name of the node if {@code corrosion.node.name} is not set
      * @param schema schema to apply in addition to the files of {@code corrosion.schema.locations}
@@ -60,17 +61,25 @@ public final class EarlyOptions {
         if (bundle != null) {
             BundlePasswords.requireResolved(binder, bundle);
         }
+        boolean allowsDestructive = properties.schema().allowDestructive() && !hasOnlyRunAlone(database(binder));
         CorrosionOptions options = new OptionsFactory(
                         properties, binder, applicationName, connection, () -> bundles(binder, resources))
                 .options(
                         new SchemaFiles(new PathMatchingResourcePatternResolver(resources)),
                         Stream.of(schema),
-                        Stream.of(builder -> builder.allowDestructiveSchema(false)),
+                        Stream.of(builder -> builder.allowDestructiveSchema(allowsDestructive)),
                         requiresConfig,
                         CorrosionOptions.Builder::build);
         return DatabaseProperties.of(binder)
                 .layout(properties.schema().locations(), new PathMatchingResourcePatternResolver(resources))
                 .global(options);
+    }
+
+    private static boolean hasOnlyRunAlone(Path database) {
+        Statement clustered = Statement.of("SELECT 1 FROM __corrosion_meta WHERE name = 'clustered'");
+        return EarlyDatabase.read(database, "__corrosion_schema", clustered)
+                .filter(List::isEmpty)
+                .isPresent();
     }
 
     /**

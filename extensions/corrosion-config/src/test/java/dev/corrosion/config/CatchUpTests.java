@@ -7,6 +7,8 @@ import static org.awaitility.Awaitility.await;
 import dev.corrosion.Corrosion;
 import dev.corrosion.Statement;
 import dev.corrosion.spring.CorrosionSchema;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
@@ -98,6 +100,45 @@ class CatchUpTests {
         assertThat(fleet.peer.status().members()).isEmpty();
         assertThat(job.resolve("data")).doesNotExist();
         assertThat(output).contains("Loaded 1 configuration rows");
+    }
+
+    @Test
+    void firstCopyMayChangeADefaultIfThatIsAllowed(@TempDir Path files) throws IOException {
+        fleet.set("pool.size=1");
+        try (ConfigurableApplicationContext first = release(files, 0, false)) {
+            assertThat(first.getBean(Pool.class).size()).isEqualTo(1);
+            await().ignoreExceptions()
+                    .until(() -> fleet.peer.query(Statement.of("SELECT * FROM owners")), List::isEmpty);
+        }
+
+        assertThatThrownBy(() -> release(files, 1, false)).hasStackTraceContaining("default 1 instead of 0");
+        assertThat(release(files, 1, true).getBean(Pool.class).size()).isEqualTo(1);
+    }
+
+    @Test
+    void firstCopyLeavesTheTablesOfBeansOnANodeThatRunsAlone(@TempDir Path files) throws IOException {
+        String[] alone = {"--corrosion.cluster.bootstrap=", "--corrosion.security.secret=a secret of this test only"};
+        try (ConfigurableApplicationContext app = release(files, 0, true, alone)) {
+            app.getBean(Corrosion.class).write(Statement.of("INSERT INTO notes VALUES ('a', 'kept')"));
+        }
+        Files.createFile(files.resolve("data0/corrosion.db-first-copy"));
+
+        Corrosion node = release(files, 0, true, alone).getBean(Corrosion.class);
+
+        assertThat(files.resolve("data0/corrosion.db-first-copy")).doesNotExist();
+        assertThat(node.query(Statement.of("SELECT * FROM notes"))).hasSize(1);
+    }
+
+    private ConfigurableApplicationContext release(Path files, int newsletter, boolean allowed, String... more)
+            throws IOException {
+        Path schema = Files.writeString(
+                files.resolve("owners.sql"),
+                "CREATE TABLE owners (id TEXT PRIMARY KEY, newsletter INTEGER DEFAULT " + newsletter + ");");
+        Stream<String> arguments = Stream.of(
+                "--corrosion.schema.locations=" + schema.toUri(),
+                "--corrosion.schema.allow-destructive=" + allowed,
+                "--corrosion.node.data-directory=" + files.resolve("data" + newsletter));
+        return fleet.run(Beans.class, Stream.concat(arguments, Stream.of(more)).toArray(String[]::new));
     }
 
     @Test
