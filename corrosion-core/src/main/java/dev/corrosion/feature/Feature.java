@@ -82,7 +82,7 @@ public record Feature(int number) {
     /** Adds to the exchange of table declarations what is needed to refuse a schema that contradicts the cluster. */
     public static final Feature ADMISSION = new Feature(19);
 
-    /** Adds to an inquiry which of its tables have no rows. */
+    /** Adds to an inquiry which of its tables have no rows, and which releases have stopped last. */
     public static final Feature EMPTY_TABLES = new Feature(22);
 
     /** Features that this release supports. */

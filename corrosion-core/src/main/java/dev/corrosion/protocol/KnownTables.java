@@ -24,15 +24,17 @@ public record KnownTables(List<Long> own, long digest, List<TableDeclaration> de
      * @param proposed declarations of the sender that the cluster has not admitted yet. Nobody stores them
      * @param members the present members, in the answer to an inquiry
      * @param tables in an inquiry, the tables in question; in its answer, those of them that have no rows
+     * @param stopped in the answer to an inquiry, the id of the declaration that has stopped last, for each application and table
      */
     public record Joining(
             boolean isNew,
             boolean isInquiry,
             List<TableDeclaration> proposed,
             List<InetSocketAddress> members,
-            List<String> tables) {
+            List<String> tables,
+            List<Long> stopped) {
 
-        public static final Joining NONE = new Joining(false, false, List.of(), List.of(), List.of());
+        public static final Joining NONE = new Joining(false, false, List.of(), List.of(), List.of(), List.of());
 
         public static Joining inquiry(List<String> tables) {
             return new Joining(
@@ -40,13 +42,15 @@ public record KnownTables(List<Long> own, long digest, List<TableDeclaration> de
                     true,
                     List.of(),
                     List.of(),
-                    tables.stream().limit(MAX_DECLARATIONS).toList());
+                    tables.stream().limit(MAX_DECLARATIONS).toList(),
+                    List.of());
         }
 
         public Joining {
             proposed = List.copyOf(proposed);
             members = List.copyOf(members);
             tables = List.copyOf(tables);
+            stopped = List.copyOf(stopped);
         }
     }
 
@@ -74,8 +78,11 @@ public record KnownTables(List<Long> own, long digest, List<TableDeclaration> de
                 field.list(joining.members(), field::address);
             });
         }
-        if (!joining.tables().isEmpty()) {
-            out.field(Feature.EMPTY_TABLES, field -> field.list(joining.tables(), field::text));
+        if (!joining.tables().isEmpty() || !joining.stopped().isEmpty()) {
+            out.field(Feature.EMPTY_TABLES, field -> {
+                field.list(joining.tables(), field::text);
+                field.list(joining.stopped(), field::fixed64);
+            });
         }
     }
 
@@ -98,7 +105,10 @@ public record KnownTables(List<Long> own, long digest, List<TableDeclaration> de
                         field.repeat(within(field.count(1), MAX_MEMBERS), field::address),
                         tables == null
                                 ? List.of()
-                                : tables.repeat(within(tables.count(1), MAX_DECLARATIONS), tables::text));
+                                : tables.repeat(within(tables.count(1), MAX_DECLARATIONS), tables::text),
+                        tables == null
+                                ? List.of()
+                                : tables.repeat(within(tables.count(Long.BYTES), MAX_DECLARATIONS), tables::fixed64));
         return new KnownTables(own, digest, declarations, joining);
     }
 

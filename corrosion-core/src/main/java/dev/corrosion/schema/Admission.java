@@ -21,11 +21,12 @@ public final class Admission {
      * What members have answered.
      *
      * @param running the ids of the declarations that running members have, each with the address of such a member
+     * @param stopped for each application and table, the id of the declaration that a member has last seen stop
      * @param emptyTables the tables that are known to have no rows
      */
-    public record Members(Map<Long, String> running, Set<String> emptyTables) {
+    public record Members(Map<Long, String> running, Set<Long> stopped, Set<String> emptyTables) {
 
-        public static final Members UNKNOWN = new Members(Map.of(), Set.of());
+        public static final Members UNKNOWN = new Members(Map.of(), Set.of(), Set.of());
 
         /** Returns the declarations that run, and the latest of each application. */
         Stream<TableDeclaration> inUse(List<TableDeclaration> oldestFirst) {
@@ -92,7 +93,7 @@ public final class Admission {
         List<Long> previous = cluster.own();
         return objection(cluster, Members.UNKNOWN).isEmpty()
                 && news.stream().allMatch(own -> namesakes(own, byName).stream()
-                        .map(other -> new Members(Map.of(other.id(), ""), Set.of()))
+                        .map(other -> new Members(Map.of(other.id(), ""), Set.of(), Set.of()))
                         .allMatch(members -> table(own, byName, previous, members)
                                 .objections(allowDestructive)
                                 .isEmpty()));

@@ -2,6 +2,7 @@ package dev.corrosion.schema;
 
 import dev.corrosion.sql.PlainSql;
 import dev.corrosion.sql.SqlNames;
+import dev.corrosion.store.sqlite.SqlErrors;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.LinkedHashSet;
@@ -20,8 +21,15 @@ public final class EmptyTables {
         for (String table : List.copyOf(empty)) {
             String hasRows = "SELECT EXISTS (SELECT 1 FROM " + SqlNames.quote(table) + ") OR EXISTS (SELECT 1 FROM "
                     + PresentSchema.INTERNAL + "_parked WHERE tbl = ? AND cl % 2 = 1)";
-            if (PlainSql.number(connection, hasRows, table) == 1) {
-                empty.remove(table);
+            try {
+                if (PlainSql.number(connection, hasRows, table) == 1) {
+                    empty.remove(table);
+                }
+            } catch (SQLException e) {
+                if (!SqlErrors.isDamaged(e)) {
+                    throw e;
+                }
+                empty.remove(table); // a damaged node must still start, in order to heal
             }
         }
         return empty;

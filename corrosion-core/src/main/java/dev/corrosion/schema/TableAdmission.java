@@ -59,6 +59,7 @@ final class TableAdmission {
                 .toList();
         // A declaration has the time at which it was first made, so after a rollback the newest is not the one in use.
         this.baseline = last(releases, one -> runs(one) || previous.contains(one.id()))
+                .or(() -> last(releases, one -> members.stopped().contains(one.id())))
                 .or(() -> last(releases, one -> true))
                 .orElse(null);
     }
@@ -196,7 +197,8 @@ final class TableAdmission {
         boolean newDefault =
                 before.filter(old -> TableChange.sameDefault(old, column)).isEmpty();
         Stream<TableDeclaration> compared = Stream.concat(
-                baseline().filter(one -> before.isPresent()).stream(),
+                Stream.concat(
+                        baseline().filter(one -> before.isPresent()).stream(), beforeRequirement(column).stream()),
                 members.inUse(having(column, all).toList())
                         .filter(one -> before.isEmpty() || runs(one) || !releases.contains(one)));
         return compared.flatMap(other -> {
@@ -214,6 +216,14 @@ final class TableAdmission {
                             .stream();
                 })
                 .findFirst();
+    }
+
+    /** A release that required the column may never have become ready, because of the very rows that show the earlier default. */
+    private Optional<TableDeclaration> beforeRequirement(Column column) {
+        return last(having(column, releases).toList(), one -> !requires(one, column))
+                .filter(one -> !in(one, column).defaultValue().isEmpty()
+                        && mayBeUnwritten(column)
+                        && before(column).filter(TableChange::isRequired).isPresent());
     }
 
     private String otherValues(Column column, String change, TableDeclaration other, String effect) {

@@ -62,7 +62,7 @@ final class Checkpointer {
     private static final int FOREIGN_READERS_MILLIS = 200;
 
     /** Maximum time by which overwriting deleted content delays a close. */
-    private static final Duration OVERWRITE_TIME = Duration.ofSeconds(3);
+    private static final Duration OVERWRITE_TIME = Duration.ofSeconds(10);
 
     private static final String LEFT_OVER = "Deleted content may remain in {}: {}";
 

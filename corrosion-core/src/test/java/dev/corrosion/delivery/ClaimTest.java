@@ -194,6 +194,25 @@ class ClaimTest {
         assertThat(after(0)).isEqualTo(Action.SKIP);
     }
 
+    @Test
+    void claimThatCannotBeDeletedDoesNotHoldUpTheOthers() {
+        peers.put("a", new Claim.Peer("a", "shop", "host-a", State.ALIVE, 1, now, false));
+        note(Note.RUNS, "a");
+        note(Note.RAN, "a");
+
+        assertThat(after(0)).isEqualTo(Action.SKIP);
+    }
+
+    @Test
+    void memberThatWasLostLongAgoDoesNotEndTheWaitForOneThatHasReturned() {
+        peer("c", "mail", State.DOWN);
+        now += DAY;
+        peer("a", "shop", State.ALIVE);
+        phase = Phase.ISOLATED;
+
+        assertThat(List.of(after(0), after(PATIENCE))).containsExactly(Action.WAIT, Action.CLAIM);
+    }
+
     /** The transaction 11 has the record, and 12 has deleted the claim. */
     @Test
     void doesNotBeginWhileTheRecordOfALiveInstanceMayBeOnItsWay() {

@@ -112,6 +112,22 @@ class KeptTablesTest {
         awaitRows(renamed, "SELECT * FROM t ORDER BY id", "[before, null][later, null]");
     }
 
+    @Test
+    void deletionOfManyRowsLeavesNoValueOfAnUndeclaredColumn() {
+        Corrosion older = start("shop1", RELEASE_1);
+        Corrosion newer = start("shop2", RELEASE_2);
+        write(
+                newer,
+                "WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < 20000)"
+                        + " INSERT INTO t SELECT i, 'a', 'b' FROM n");
+        awaitRows(older, "SELECT count(*) FROM __corrosion_parked", "[20000]");
+
+        write(newer, "DELETE FROM t WHERE id <> '1'");
+
+        awaitRows(older, "SELECT count(*) FROM t", "[1]");
+        assertThat(rows(older, "SELECT count(*) FROM __corrosion_parked")).isEqualTo("[1]");
+    }
+
     private static long pages(Corrosion node) {
         return node.query(Statement.of("SELECT count(*) AS n FROM dbstat"))
                 .get(0)

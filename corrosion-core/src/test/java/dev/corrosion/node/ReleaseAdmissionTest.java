@@ -9,6 +9,7 @@ import static org.awaitility.Awaitility.await;
 import dev.corrosion.Corrosion;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.CorrosionOptions;
+import dev.corrosion.Member;
 import dev.corrosion.SchemaException;
 import dev.corrosion.Statement;
 import dev.corrosion.SyncState;
@@ -128,6 +129,21 @@ class ReleaseAdmissionTest {
             awaitRows(volume, ROW);
             cluster.stop(volume);
         }
+    }
+
+    @Test
+    void releaseThatWasRolledBackIsNoBaselineWhileNoInstanceRuns() {
+        Corrosion mail = cluster.start(options("mail", "").application("mail"));
+        Corrosion old = firstRelease();
+        Corrosion next = cluster.start(options("next", NUMBER).allowDestructiveSchema(true));
+        for (Corrosion stopping : List.of(next, old)) {
+            await().until(() -> stopping.syncState().synced());
+            cluster.stop(stopping);
+            await().until(() -> mail.status().members().stream()
+                    .anyMatch(member -> member.id().equals(stopping.actorId()) && member.state() == Member.State.LEFT));
+        }
+
+        assertRefused(NUMBER.replace(");", ", fax TEXT);"), "type INTEGER instead of TEXT");
     }
 
     @Test

@@ -222,7 +222,8 @@ class WireTest {
                 false,
                 List.of(new TableDeclaration("shop", shape, 1), new TableDeclaration("mail", shape, 2, true)),
                 List.of(new InetSocketAddress(InetAddress.getLoopbackAddress(), 8787)),
-                List.of("t"));
+                List.of("t"),
+                List.of(3L));
         KnownTables tables = new KnownTables(List.of(1L), 7, List.of(), joining);
 
         assertThat(Wire.decode(Wire.payload(tables).complete())).isEqualTo(tables);

@@ -54,7 +54,7 @@ class AdmissionTest {
         ClusterTables stored = ClusterTables.NONE.declaring(previous);
         ClusterTables cluster = stored.plus(known);
         Admission admission = new Admission(schema, stored, List.of(), DoubtfulConstraints.NONE, allowDestructive);
-        Optional<String> objection = admission.objection(cluster, new Admission.Members(running, empty));
+        Optional<String> objection = admission.objection(cluster, new Admission.Members(running, Set.of(), empty));
         assertThat(objection.isPresent() && admission.isCertain(cluster)).isFalse();
         return objection;
     }
@@ -223,6 +223,16 @@ class AdmissionTest {
         ran("shop", CENTS + " NOT NULL");
 
         assertThat(objection("shop", CENTS + " NOT NULL DEFAULT 1")).isPresent();
+    }
+
+    @Test
+    void defaultDoesNotChangeByWayOfARequirementWhileNoInstanceRuns() {
+        ran("shop", KEY);
+        ran("shop", CENTS + " NOT NULL DEFAULT 0");
+        ran("shop", CENTS + " NOT NULL");
+
+        assertThat(objection("shop", CENTS + " NOT NULL DEFAULT 1")).isPresent();
+        assertThat(objection("shop", CENTS + " NOT NULL DEFAULT 0, note TEXT")).isEmpty();
     }
 
     @Test

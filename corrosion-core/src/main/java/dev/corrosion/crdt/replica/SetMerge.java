@@ -53,6 +53,11 @@ public final class SetMerge {
     private List<Change> singles = new ArrayList<>();
     private final List<PlainRow> alike = new ArrayList<>();
     private @Nullable RowSet set;
+
+    /** Whether the set deletes or replaces rows that may have parked values, which go with them. */
+    private boolean endsParked;
+
+    private final List<Change> ending = new ArrayList<>();
     private List<Change> row = new ArrayList<>();
 
     SetMerge(
@@ -111,6 +116,9 @@ public final class SetMerge {
                 : catalog.writable(statements, changes.get(0).table());
         PlainRow plain = table == null || collected.isCollected(changes.get(0)) ? null : PlainRow.of(table, changes);
         if (plain != null && set != null && set.bytes() < MAX_SET_BYTES && set.add(plain)) {
+            if (endsParked) {
+                ending.add(plain.first());
+            }
             return;
         }
         if (plain == null || set != null || (!alike.isEmpty() && !alike.get(0).isLike(plain))) {
@@ -130,14 +138,18 @@ public final class SetMerge {
         mergeSingles(); // first, since they may leave incomplete rows
         String table = sample.table().name();
         // A timestamp that is no number may raise its row (G2). If the table has parked changes, others may have more
-        // columns, so that an update looks like an insert, and a deletion has to remove them.
+        // columns, so that an update looks like an insert.
         if (Timestamp.of(sample.first().ts()).number() == null
                 || incomplete.mayExistIn(table)
-                || (sample.operation() != Operation.UPDATE && ParkedChanges.exist(statements, table))
+                || (sample.operation() == Operation.INSERT && ParkedChanges.exist(statements, table))
                 || !RowSet.suits(alike)) {
             endSequence();
         } else {
             set = new RowSet(statements, alike, target);
+            endsParked = sample.operation() != Operation.UPDATE && ParkedChanges.exist(statements, table);
+            if (endsParked) {
+                alike.forEach(plain -> ending.add(plain.first()));
+            }
             alike.clear();
         }
     }
@@ -150,6 +162,10 @@ public final class SetMerge {
             set = null;
             ended.merge(actors, collected, local);
             own.noteVersion(); // its last records may have been replaced
+            for (Change sentinel : ending) {
+                ParkedChanges.dropRow(statements, sentinel.table(), sentinel.pk(), sentinel.cl() - 1);
+            }
+            ending.clear();
         }
     }
 

@@ -101,7 +101,8 @@ final class LateAdmission {
             return;
         }
         if (member != null) {
-            proposals.put(member, proposed);
+            // A new node may be waiting for the rows of this one, so it must not be waited for.
+            proposals.put(member, hasCopy && isNew ? List.of() : proposed);
         }
         heardAny = true;
         heardCluster |= !isNew;
@@ -171,7 +172,8 @@ final class LateAdmission {
         Map<Long, String> running = new HashMap<>(members.running());
         earlier.forEach(one -> running.put(one.id(), "another new node"));
         return admission
-                .objection(cluster.plus(earlier), new Admission.Members(running, members.emptyTables()))
+                .objection(
+                        cluster.plus(earlier), new Admission.Members(running, members.stopped(), members.emptyTables()))
                 .map(objection -> "this node waits for another new node to join, since " + objection);
     }
 

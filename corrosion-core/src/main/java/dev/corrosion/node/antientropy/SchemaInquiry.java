@@ -118,7 +118,7 @@ public final class SchemaInquiry {
 
     /** Returns what the database knows, for a node that has nobody to ask. */
     public Findings alone() {
-        return new Findings(false, stored.binding(), new Admission.Members(Map.of(), stored.emptyTables()));
+        return new Findings(false, stored.binding(), new Admission.Members(Map.of(), Set.of(), stored.emptyTables()));
     }
 
     /**

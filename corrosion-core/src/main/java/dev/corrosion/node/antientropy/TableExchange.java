@@ -21,6 +21,7 @@ import dev.corrosion.schema.EmptyTables;
 import dev.corrosion.schema.KeptTables;
 import dev.corrosion.schema.ProposedSchema;
 import dev.corrosion.schema.UnadmittedTables;
+import dev.corrosion.sql.InsertStatement;
 import dev.corrosion.store.WriteTask;
 import dev.corrosion.store.sqlite.DatabaseClosedException;
 import dev.corrosion.subscription.Subscriptions;
@@ -32,6 +33,7 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -90,6 +92,9 @@ public final class TableExchange {
 
     private final TableWarnings tableWarnings;
 
+    /** By application and table, the declaration of the peer that has stopped last. It is the baseline while no instance runs. */
+    private final Map<List<String>, Long> stopped = new LinkedHashMap<>();
+
     private LateAdmission late = new LateAdmission(null, List.of(), false);
 
     /** Completes when the members have answered what {@link #late} needs to know. */
@@ -124,7 +129,11 @@ public final class TableExchange {
     private synchronized void memberChanged(@Nullable MemberRecord before, MemberRecord after) {
         if (!after.isPresent() || (before != null && before.startedAt() != after.startedAt())) {
             told.remove(after.id());
-            tableWarnings.forget(after.id());
+            for (long id : tableWarnings.forget(after.id())) {
+                known.find(id)
+                        .ifPresent(one -> stopped.put(
+                                List.of(one.application(), one.shape().name()), id));
+            }
             late.gone(after.id());
             decide(List.of());
         }
@@ -200,7 +209,7 @@ public final class TableExchange {
      * @throws SchemaException if it is refused
      */
     public Admission requireAdmission(ProposedSchema schema, boolean allowDestructive) {
-        ClusterTables cluster = known;
+        ClusterTables cluster = context.database().read(InsertStatement::isClustered) ? known : ClusterTables.NONE;
         Admission admission = new Admission(
                 schema, cluster, List.of(), context.database().read(schema::doubtfulConstraints), allowDestructive);
         if (!admission.isCertain(cluster)) {
@@ -332,7 +341,8 @@ public final class TableExchange {
                         false,
                         late.proposed(),
                         emptyTables == null ? List.of() : presentMembers(),
-                        emptyTables == null ? List.of() : emptyTables));
+                        emptyTables == null ? List.of() : emptyTables,
+                        emptyTables == null ? List.of() : List.copyOf(stopped.values())));
     }
 
     /** Answers a request, and an offer once it is stored. Does not block. */

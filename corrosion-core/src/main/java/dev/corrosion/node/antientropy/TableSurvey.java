@@ -165,10 +165,14 @@ final class TableSurvey {
         List<List<String>> told = answers.values().stream()
                 .filter(one -> one.from().understands(Feature.EMPTY_TABLES)
                         && !one.tables().joining().isNew())
+                // Its rows may be those of the very release that is in question.
+                .filter(one -> one.tables().joining().proposed().isEmpty())
                 .map(one -> one.tables().joining().tables())
                 .toList();
         Set<String> empty = new HashSet<>(told.isEmpty() ? emptyHere : told.get(0));
         told.forEach(tables -> empty.retainAll(Set.copyOf(tables)));
-        return new Admission.Members(running, empty);
+        Set<Long> stopped = new HashSet<>();
+        answers.values().forEach(one -> stopped.addAll(one.tables().joining().stopped()));
+        return new Admission.Members(running, stopped, empty);
     }
 }

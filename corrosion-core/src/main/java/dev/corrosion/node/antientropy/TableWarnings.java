@@ -17,6 +17,7 @@ import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -56,8 +57,9 @@ final class TableWarnings {
         return schemas.containsKey(peer);
     }
 
-    void forget(ActorId peer) {
-        schemas.remove(peer);
+    /** Returns the ids of the declarations that the peer had. */
+    List<Long> forget(ActorId peer) {
+        return Objects.requireNonNullElse(schemas.remove(peer), List.of());
     }
 
     /** @param admitted the declarations without those of this node that may yet be refused */

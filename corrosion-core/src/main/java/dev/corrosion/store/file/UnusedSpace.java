@@ -103,6 +103,10 @@ public final class UnusedSpace {
     }
 
     private void overwrite(ByteBuffer header, Collection<Integer> roots) throws IOException {
+        // The trees scatter their pages, and a disk reads them far faster in the order of the file.
+        for (int number = 1; number <= pages; number++) {
+            read(number, other);
+        }
         treePages.add(1);
         treePages.addAll(roots);
         while (!treePages.isEmpty()) {

@@ -21,10 +21,10 @@ class LateAdmissionTest {
 
     private static final ActorId PEER = new ActorId(new UUID(1, 1));
 
-    private final LateAdmission shop = joining("shop", "item", 1);
-    private final LateAdmission billing = joining("billing", "cents", 2);
+    private final LateAdmission shop = joining("shop", "item", 1, false);
+    private final LateAdmission billing = joining("billing", "cents", 2, false);
 
-    private static LateAdmission joining(String application, String column, long second) {
+    private static LateAdmission joining(String application, String column, long second, boolean hasCopy) {
         ProposedSchema schema = new ProposedSchema(
                 List.of(new SchemaSource("test", "CREATE TABLE orders (id TEXT PRIMARY KEY, " + column + " TEXT)")),
                 application,
@@ -32,7 +32,7 @@ class LateAdmissionTest {
         return new LateAdmission(
                 new Admission(schema, ClusterTables.NONE, List.of(), DoubtfulConstraints.NONE, false),
                 schema.ofApplication(),
-                false);
+                hasCopy);
     }
 
     private static SyncState in(Phase phase) {
@@ -72,6 +72,15 @@ class LateAdmissionTest {
         assertThat(billing.refuses(ClusterTables.NONE.plus(ofShop))).isTrue();
         assertThat(billing.admits(ClusterTables.NONE, in(Phase.CURRENT))).isFalse();
         assertThat(billing.withheld()).isNotEmpty();
+    }
+
+    @Test
+    void nodeWithTheDataDoesNotWaitForANewOne() {
+        LateAdmission holder = joining("billing", "cents", 2, true);
+
+        holder.heard(PEER, true, List.of(), shop.withheld());
+
+        assertThat(holder.admits(ClusterTables.NONE, in(Phase.STALE))).isTrue();
     }
 
     @Test

@@ -193,7 +193,9 @@ final class Claim {
             }
             String node = run.author().node();
             Step wait = Step.waitFor("waits for the writes of " + run.author() + ", which has run it", false);
-            if (claims.stream().anyMatch(claim -> claim.author().equals(run.author()) && isLive(view, claim))) {
+            // An instance that cannot write cannot delete its claim, but has no further writes either.
+            if (claims.stream().anyMatch(claim -> claim.author().equals(run.author()) && isLive(view, claim))
+                    && peer(view, run).filter(Peer::isWritable).isPresent()) {
                 return wait;
             }
             NodeStatus.Versions versions = view.versions().get(node);
@@ -246,11 +248,12 @@ final class Claim {
             }
         }
         if (!sync.isCurrent() && !isUnconnected) {
-            // Once a lost member explains the state, the wait for that member is enough.
+            // If the last event was the loss of a member, the wait for that member is enough. One that has returned may
+            // have a record.
             long since = view.peers().stream()
+                    .max(Comparator.comparingLong(Peer::since))
                     .filter(peer -> peer.state() == Member.State.DOWN && sync.hasCaughtUp())
-                    .mapToLong(Peer::since)
-                    .max()
+                    .map(Peer::since)
                     .orElse(view.millis());
             Optional<Deadline> end = pending(view, "data", since);
             if (waits.isEmpty() && end.isPresent()) {
