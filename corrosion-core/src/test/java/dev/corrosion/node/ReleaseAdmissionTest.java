@@ -1,7 +1,6 @@
 package dev.corrosion.node;
 
 import static dev.corrosion.node.TestCluster.address;
-import static dev.corrosion.node.TestCluster.awaitCluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -33,6 +32,7 @@ class ReleaseAdmissionTest {
     private static final String ROW = "[a, 0301234567, Bonn, 0]";
 
     private final TestCluster cluster;
+    private String application = "clinic";
 
     ReleaseAdmissionTest(@TempDir Path directory) {
         cluster = new TestCluster(directory);
@@ -45,7 +45,7 @@ class ReleaseAdmissionTest {
 
     private CorrosionOptions.Builder options(String node, String schema) {
         return cluster.withoutSchema(node, TestCluster.NO_SECRET)
-                .application("clinic")
+                .application(application)
                 .schema(schema);
     }
 
@@ -69,7 +69,6 @@ class ReleaseAdmissionTest {
         Corrosion old = start("old", schema);
         old.write(Statement.of(insert));
         Corrosion volume = start("volume", schema);
-        awaitCluster(old, volume);
         awaitRows(volume, rows);
         await().until(() -> volume.syncState().synced());
         cluster.stop(volume);
@@ -133,11 +132,12 @@ class ReleaseAdmissionTest {
 
     @Test
     void releaseThatWasRolledBackIsNoBaselineWhileNoInstanceRuns() {
+        application = ""; // then a member warns as soon as it knows which releases run
         Corrosion mail = cluster.start(options("mail", "").application("mail"));
         Corrosion old = firstRelease();
         Corrosion next = cluster.start(options("next", NUMBER).allowDestructiveSchema(true));
+        await().until(() -> mail.status().warnings().toString().contains("owners"));
         for (Corrosion stopping : List.of(next, old)) {
-            await().until(() -> stopping.syncState().synced());
             cluster.stop(stopping);
             await().until(() -> mail.status().members().stream()
                     .anyMatch(member -> member.id().equals(stopping.actorId()) && member.state() == Member.State.LEFT));
