@@ -3,6 +3,7 @@ package dev.corrosion.simulation.scenarios;
 import dev.corrosion.CorrosionOptions;
 import dev.corrosion.MembershipOptions;
 import dev.corrosion.node.SimulatedNode;
+import dev.corrosion.schema.EarlierDeclarations;
 import dev.corrosion.simulation.invariants.Agreement;
 import dev.corrosion.simulation.scenarios.FleetFindings.Check;
 import dev.corrosion.simulation.simulator.Fault;
@@ -247,6 +248,10 @@ final class FleetScenario {
         rival.schema = random.nextBoolean()
                 ? "CREATE TABLE orders (id INTEGER PRIMARY KEY NOT NULL, dish TEXT, waiter TEXT);"
                 : "CREATE TABLE orders (day TEXT NOT NULL, id TEXT NOT NULL, state INTEGER, PRIMARY KEY (day, id));";
+        fleet.stop(shop());
+        EarlierDeclarations.add(shop().file(), rival.application, rival.schema);
+        shop().start();
+        world.run(Duration.ofSeconds(30));
         rival.start();
         outcome.checkConflictReported(shop(), rival);
     }

@@ -132,9 +132,10 @@ final class EarlyCatalog {
             return List.of();
         }
         if (EarlyDatabase.isDryRun(binder)) {
-            throw EarlyDatabase.endOfDryRun(
-                    "it would have to join in order to find the Config Server. For the dry run, set"
-                            + " spring.cloud.config.discovery.enabled=false, and import the server by its URL");
+            // The Config client would swallow an exception.
+            log.error("A dry run does not join the cluster, so it finds no Config Server. For the dry run, set"
+                    + " spring.cloud.config.discovery.enabled=false, and import the server by its URL");
+            return List.of();
         }
         String name = text("spring.application.name", "");
         CorrosionOptions options = EarlyOptions.of(

@@ -139,11 +139,12 @@ class ConfigServerDiscoveryTests {
     }
 
     @Test
-    void dryRunDoesNotJoinToFindTheServer() {
+    void dryRunDoesNotJoinToFindTheServer(CapturedOutput output) {
         respond("/");
         register("c1", server.getAddress().getPort());
         arguments.add("--corrosion.schema.dry-run=true");
-        assertThatThrownBy(this::runAndGetGreeting).hasStackTraceContaining("import the server by its URL");
+        assertThatThrownBy(this::runAndGetGreeting).hasMessageContaining("Could not locate PropertySource");
+        assertThat(output).contains("import the server by its URL");
         assertThat(peer.status().members()).isEmpty();
     }
 

@@ -180,7 +180,8 @@ class TableMoveTests {
     @Test
     void waitsForTheFormerReleaseAndReportsLaterWrites() {
         ConfigurableApplicationContext former = cluster.start("shop-1", ORDERS);
-        ConfigurableApplicationContext other = cluster.start("import-1", ORDERS);
+        ConfigurableApplicationContext other =
+                cluster.start("import-1", ORDERS.replaceFirst("\\(", "(/* @corrosion shared */ "));
         CompletableFuture<ConfigurableApplicationContext> moving = CompletableFuture.supplyAsync(
                 () -> cluster.start("shop-2", ORDERS, SHOP, MOVE), task -> new Thread(task).start());
         await().ignoreExceptions().until(() -> !values(own(former), "SELECT id FROM named_database_holders")
