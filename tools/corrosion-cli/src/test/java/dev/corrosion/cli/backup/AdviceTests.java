@@ -160,7 +160,7 @@ class AdviceTests {
                         "allow-destructive=true",
                         changeType,
                         t -> t.options.allowDestructiveSchema(true)),
-                new Case("other type, taken back", "Declare what the database has", changeType, t -> t.declare(SCHEMA)),
+                new Case("other type, taken back", "Declare the column as it was", changeType, t -> t.declare(SCHEMA)),
                 new Case(
                         "other key",
                         "declare a new table and copy the rows",
