@@ -202,7 +202,9 @@ class OperatingExamplesTests {
         Path classes = directory.resolve("classes");
         assertThat(JavaBlocks.errors(page, classes)).isEmpty();
         String schema = "--corrosion.schema.locations="
-                + Files.writeString(directory.resolve("schema.sql"), "CREATE TABLE reports (id TEXT PRIMARY KEY);")
+                + Files.writeString(
+                                directory.resolve("schema.sql"),
+                                "CREATE TABLE reports (/* @corrosion shared */ id TEXT PRIMARY KEY);")
                         .toUri();
         try (var examples = new URLClassLoader(
                         new URL[] {classes.toUri().toURL()}, getClass().getClassLoader());
