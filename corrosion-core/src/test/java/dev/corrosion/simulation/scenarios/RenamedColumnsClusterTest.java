@@ -114,7 +114,7 @@ class RenamedColumnsClusterTest {
     @CsvSource({"2, false", "1000, false", "2, true"})
     void subscriptionsFollowLocalName(int rows, boolean local) {
         cluster.start(release("telephone"), a, b);
-        b.process().node().migrate(release("phone"));
+        var unused = b.process().node().migrate(release("phone"));
         cluster.world.run(Duration.ofSeconds(2));
         AtomicReference<String> found = follow(b, "SELECT id FROM owners WHERE phone = 'x2'");
         AtomicReference<String> last = follow(b, "SELECT phone FROM owners WHERE id = " + rows);
