@@ -99,7 +99,7 @@ class DryRunExitCodeTests {
     @Test
     @Tag("long")
     void exitsWithTwoIfNobodyAnswers() throws IOException {
-        try (DatagramSocket silent = new DatagramSocket(0, InetAddress.getByName("127.0.0.1"))) {
+        try (DatagramSocket silent = new DatagramSocket(0, InetAddress.getByAddress(new byte[] {127, 0, 0, 1}))) {
             assertThat(dryRun(2, RELEASE, "--corrosion.cluster.bootstrap=127.0.0.1:" + silent.getLocalPort()))
                     .contains("could not compare", "create the table owners");
         }
