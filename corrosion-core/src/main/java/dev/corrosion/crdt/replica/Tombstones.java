@@ -11,6 +11,7 @@ import dev.corrosion.sql.PlainSql;
 import dev.corrosion.store.sqlite.PreparedStatements;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -27,6 +28,7 @@ public final class Tombstones {
     private static final String EPOCH_START = "epoch_start";
     private static final String SERVED = "served";
     private static final String BACKED_UP = "backed_up";
+    private static final String INCOMPLETE = "incomplete_millis";
 
     private static final List<String> TABLES = List.of(
             "__corrosion_horizon (actor BLOB PRIMARY KEY NOT NULL, version INTEGER NOT NULL)",
@@ -154,6 +156,17 @@ public final class Tombstones {
     /** Records that a backup was made before this database had a horizon. */
     public void backedUp() throws SQLException {
         InternalTables.putMeta(connection, BACKED_UP, 1);
+    }
+
+    /** Returns for how long nodes have run with this content while it lacked versions below its horizon. */
+    public Duration incompleteFor() throws SQLException {
+        Long millis = InternalTables.meta(connection, INCOMPLETE);
+        return Duration.ofMillis(millis == null ? 0 : millis);
+    }
+
+    /** Stores the value of {@link #incompleteFor}. */
+    public void keepIncompleteFor(Duration time) throws SQLException {
+        InternalTables.putMeta(connection, INCOMPLETE, time.toMillis());
     }
 
     /**

@@ -20,10 +20,12 @@ import dev.corrosion.schema.ClusterTables;
 import dev.corrosion.schema.KeptTables;
 import dev.corrosion.store.WriteTask;
 import dev.corrosion.store.sqlite.DatabaseBackup;
+import dev.corrosion.sync.SnapshotScheduler;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Clock;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -194,7 +196,11 @@ public final class SnapshotInstall implements WriteTask<LocalChangesTransfer.Res
             result = transfer.run(behind, ahead, clock.instant());
         }
         keepEpoch(collected);
-        horizons.installing(!there.horizon().isHeldBy(there.holds()));
+        // The source of an incomplete snapshot has stopped waiting. Otherwise each node of a rollout would wait anew.
+        collected.keepIncompleteFor(
+                there.horizon().isHeldBy(there.holds())
+                        ? Duration.ZERO
+                        : SnapshotScheduler.longestIncomplete(context.options().tombstoneRetention()));
         Optional<PreviousIdentity> previous = OwnActor.copyPrevious(connection, offline);
         if (previous.isPresent()) {
             // Without an entry in the ledger, the next start would count all versions of that actor as applied.

@@ -21,6 +21,7 @@ import dev.corrosion.transport.Peer;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Clock;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -73,7 +74,7 @@ public final class HorizonAlignment {
     private volatile HorizonFingerprint known;
 
     /** State in the database when it is opened. */
-    public record State(Horizon horizon, Epoch epoch, boolean hasServed, boolean hasBackup) {
+    public record State(Horizon horizon, Epoch epoch, boolean hasServed, boolean hasBackup, Duration incompleteFor) {
 
         public static State load(Connection connection, Replica replica, Ledger ledger, Clock clock)
                 throws SQLException {
@@ -86,7 +87,7 @@ public final class HorizonAlignment {
                 tombstones.keep(kept);
             }
             tombstones.dropNumbers(ledger.snapshot().keySet());
-            return new State(tombstones.horizon(), kept, tombstones.hasServed(), tombstones.hasBackup());
+            return new State(tombstones.horizon(), kept, tombstones.hasServed(), tombstones.hasBackup(), tombstones.incompleteFor());
         }
     }
 
@@ -95,7 +96,7 @@ public final class HorizonAlignment {
         this.database = context.database();
         this.replica = context.replica();
         this.ledger = context.ledger();
-        this.basis = new SnapshotBasis(context);
+        this.basis = new SnapshotBasis(context, state.incompleteFor());
         this.members = members;
         this.known = HorizonFingerprint.of(state.horizon());
         this.rule = new TombstoneRule(
@@ -310,17 +311,12 @@ public final class HorizonAlignment {
         return listener().isCopy() ? null : value;
     }
 
-    /** Records whether the snapshot that is about to replace the database lacks versions below its own horizon. */
-    public void installing(boolean isIncomplete) {
-        basis.installing(isIncomplete);
-    }
-
     /** Reloads the state after the database was replaced. On the writer thread, after the commit. */
     public void replaced(Connection connection) throws SQLException {
         Tombstones tombstones = replica.tombstones(connection);
         Epoch epoch = tombstones.epoch();
         rule.replaced(tombstones.horizon(), new TombstoneEpoch(epoch.passed(), epoch.startedAt()));
-        basis.installed();
+        basis.replaced(tombstones.incompleteFor());
         listener().report(new SnapshotEvent.Replaced());
     }
 

@@ -5,6 +5,7 @@ import dev.corrosion.ledger.Horizon;
 import dev.corrosion.node.runtime.MemberView;
 import dev.corrosion.node.runtime.NodeContext;
 import dev.corrosion.sync.SnapshotScheduler;
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -13,19 +14,31 @@ import org.jspecify.annotations.Nullable;
 /** Tells when a snapshot of this node would mislead a peer that has been away. Thread-safe. */
 final class SnapshotBasis {
 
+    /** How often the time waited is stored during a wait. */
+    private static final int STEPS = 5;
+
     private final NodeContext context;
+    private final Duration longestWait;
 
     /** Members that need a snapshot of this side. */
     private final Set<ActorId> returning = new HashSet<>();
 
     private long returns;
+
+    /** When the wait for the versions below the horizon would have begun if this node had run without a break. */
     private @Nullable Long incompleteSince;
 
-    /** Whether the snapshot that is being installed lacks versions below its horizon. */
-    private boolean installsIncomplete;
+    /** The time waited as the database has it. */
+    private Duration stored;
 
-    SnapshotBasis(NodeContext context) {
+    private boolean storing;
+
+    /** @param waited how long earlier runs have waited. The time between runs does not count, since nothing is fetched in it */
+    SnapshotBasis(NodeContext context, Duration waited) {
         this.context = context;
+        this.longestWait = SnapshotScheduler.longestIncomplete(context.options().tombstoneRetention());
+        this.stored = waited;
+        this.incompleteSince = since(waited);
     }
 
     synchronized void note(ActorId peer, boolean needsSnapshot) {
@@ -52,29 +65,55 @@ final class SnapshotBasis {
         return awaitsVersions(horizon.horizon()) ? null : List.of(horizon.fingerprint(), returns);
     }
 
-    synchronized void installing(boolean isIncomplete) {
-        installsIncomplete = isIncomplete;
+    /** Continues the wait of the snapshot that has replaced the database. */
+    synchronized void replaced(Duration waited) {
+        stored = waited;
+        incompleteSince = since(waited);
     }
 
-    /** The source of an incomplete snapshot has stopped waiting. Otherwise each node of a rollout would wait for the lost versions anew. */
-    synchronized void installed() {
-        if (installsIncomplete) {
-            incompleteSince = context.loop().now() - longestWait();
-        }
-    }
-
-    private long longestWait() {
-        return SnapshotScheduler.longestIncomplete(context.options().tombstoneRetention())
-                .toNanos();
+    private @Nullable Long since(Duration waited) {
+        return waited.isZero() ? null : context.loop().now() - waited.toNanos();
     }
 
     private boolean awaitsVersions(Horizon horizon) {
-        long now = context.loop().now();
         if (horizon.isHeldBy(context.committedVersions())) {
             incompleteSince = null;
         } else if (incompleteSince == null) {
-            incompleteSince = now;
+            incompleteSince = context.loop().now();
         }
-        return incompleteSince != null && now - incompleteSince < longestWait();
+        Duration waited = waited();
+        if (!storing && waited.toMillis() != stored.toMillis()) {
+            store();
+        }
+        return incompleteSince != null && waited.compareTo(longestWait) < 0;
+    }
+
+    /** Returns the time waited, in whole steps. */
+    private synchronized Duration waited() {
+        if (incompleteSince == null) {
+            return Duration.ZERO;
+        }
+        Duration step = longestWait.dividedBy(STEPS);
+        long steps = (context.loop().now() - incompleteSince) / step.toNanos();
+        return steps < STEPS ? step.multipliedBy(steps) : longestWait;
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored") // after a failure the next tick tries again
+    private void store() {
+        storing = true;
+        context.database()
+                .writeInternal(connection -> {
+                    Duration waited = waited(); // not earlier, since a snapshot may be installed first
+                    context.replica().tombstones(connection).keepIncompleteFor(waited);
+                    return waited;
+                })
+                .whenComplete((waited, failure) -> stored(waited));
+    }
+
+    private synchronized void stored(@Nullable Duration waited) {
+        storing = false;
+        if (waited != null) {
+            stored = waited;
+        }
     }
 }
