@@ -226,7 +226,8 @@ public final class SyncServer implements AutoCloseable {
         int frameBytes = bandwidth.frameBytes(VersionReader.FRAME_BYTES);
         admit(
                 peer.actorId(),
-                () -> new VersionSource(context, holdBack, peer.software(), fetch, frameBytes, requireUnchanged),
+                () -> new VersionSource(
+                        context, holdBack, peer.software(), fetch, frameBytes, requireUnchanged, horizons::isCopy),
                 responder);
     }
 

@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CancellationException;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,6 +48,7 @@ final class VersionSource implements StreamedResponse.Source {
     private final SyncFetch request;
     private final VersionReader reader;
     private final Runnable requireUnchanged;
+    private final BooleanSupplier isCopy;
     private final Deque<List<Message>> frames = new ArrayDeque<>();
 
     // As of the last read.
@@ -56,20 +58,25 @@ final class VersionSource implements StreamedResponse.Source {
 
     private boolean ended;
 
-    /** @param requireUnchanged throws if a concurrent change may have made what was read incomplete */
+    /**
+     * @param requireUnchanged throws if a concurrent change may have made what was read incomplete
+     * @param isCopy whether another database is known to have run with this actor ID
+     */
     VersionSource(
             NodeContext context,
             HoldBackStatus holdBack,
             Software receiver,
             SyncFetch request,
             int frameBytes,
-            Runnable requireUnchanged) {
+            Runnable requireUnchanged,
+            BooleanSupplier isCopy) {
         this.context = context;
         this.holdBack = holdBack;
         this.receiver = receiver;
         this.request = request;
         this.reader = new VersionReader(context.replica(), request.wanted(), frameBytes);
         this.requireUnchanged = requireUnchanged;
+        this.isCopy = isCopy;
     }
 
     @Override
@@ -126,9 +133,12 @@ final class VersionSource implements StreamedResponse.Source {
     }
 
     private ActorVersions versionsOf(ActorId actor) {
-        return actor.equals(context.self())
-                ? own
-                : Objects.requireNonNull(ledger).holds().getOrDefault(actor, ActorVersions.NONE);
+        if (!actor.equals(context.self())) {
+            return Objects.requireNonNull(ledger).holds().getOrDefault(actor, ActorVersions.NONE);
+        }
+        // The other database may have used the numbers after the fork. A peer that got them from here, even as empty
+        // versions, would never fetch those rows. This node's writes follow under its new ID (V10).
+        return isCopy.getAsBoolean() ? new ActorVersions(context.replica().own().fork(), RangeSet.EMPTY) : own;
     }
 
     /** @param large whether to add the size of the database, from which the peer can tell that a snapshot is less work */

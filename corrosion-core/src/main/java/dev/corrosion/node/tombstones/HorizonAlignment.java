@@ -87,7 +87,12 @@ public final class HorizonAlignment {
                 tombstones.keep(kept);
             }
             tombstones.dropNumbers(ledger.snapshot().keySet());
-            return new State(tombstones.horizon(), kept, tombstones.hasServed(), tombstones.hasBackup(), tombstones.incompleteFor());
+            return new State(
+                    tombstones.horizon(),
+                    kept,
+                    tombstones.hasServed(),
+                    tombstones.hasBackup(),
+                    tombstones.incompleteFor());
         }
     }
 
@@ -305,10 +310,15 @@ public final class HorizonAlignment {
         }
     }
 
+    /** See {@link Listener#isCopy}. */
+    public boolean isCopy() {
+        return listener().isCopy();
+    }
+
     /** See {@link SnapshotBasis#of}. Also null while this node is known to be a copy, whose ledger lists versions that it lacks. */
     public @Nullable Object snapshotBasis() {
         Object value = basis.of(known());
-        return listener().isCopy() ? null : value;
+        return isCopy() ? null : value;
     }
 
     /** Reloads the state after the database was replaced. On the writer thread, after the commit. */

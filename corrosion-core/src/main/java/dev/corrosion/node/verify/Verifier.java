@@ -10,6 +10,7 @@ import dev.corrosion.node.runtime.NodeContext;
 import dev.corrosion.node.runtime.RateLimiter;
 import dev.corrosion.node.security.WriteGuard;
 import dev.corrosion.node.tombstones.HorizonAlignment;
+import dev.corrosion.node.tombstones.HorizonFingerprint;
 import dev.corrosion.protocol.membership.MemberRecord;
 import dev.corrosion.protocol.sync.VerifyMessage;
 import dev.corrosion.store.sqlite.DatabaseClosedException;
@@ -28,6 +29,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /**
@@ -68,9 +70,9 @@ public final class Verifier {
             HorizonAlignment horizons,
             Subscriptions subscriptions,
             WriteGuard guard) {
-        this.parts =
-                new VerifyRound.Parts(context, executor, horizons::known, new RateLimiter(BYTES_PER_SECOND), guard);
-        this.server = new VerifyServer(context, executor, horizons::known, guard, this::told);
+        Supplier<HorizonFingerprint> horizon = () -> horizonUnlessCopy(horizons);
+        this.parts = new VerifyRound.Parts(context, executor, horizon, new RateLimiter(BYTES_PER_SECOND), guard);
+        this.server = new VerifyServer(context, executor, horizon, guard, this::told);
         this.subscriptions = subscriptions;
         this.members = members;
         this.clock = context.clock();
@@ -78,6 +80,17 @@ public final class Verifier {
         this.interval = context.options().verifyInterval();
         this.pause = context.options().syncInterval().multipliedBy(SYNC_INTERVALS);
         this.divergences = new DivergenceReport(clock);
+    }
+
+    /**
+     * Each step of a verification asks for the horizon, on both nodes. A known copy ends the verification there: its ledger lists
+     * versions whose rows it lacks, so these rows would count as diverged (V8).
+     */
+    private static HorizonFingerprint horizonUnlessCopy(HorizonAlignment horizons) {
+        if (horizons.isCopy()) {
+            throw new CancellationException("this node must first take a new identity");
+        }
+        return horizons.known();
     }
 
     public void start() {
