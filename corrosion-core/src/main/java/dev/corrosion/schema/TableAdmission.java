@@ -108,8 +108,8 @@ final class TableAdmission {
         if (baseline != null && objections.isEmpty()) {
             TableChange change = new TableChange(baseline.shape(), shape);
             for (Column column : change.removed()) {
-                possibleRename(column, change.added())
-                        .or(() -> neededByMember(column))
+                Optional<String> rename = allowDestructive ? Optional.empty() : possibleRename(column, change.added());
+                rename.or(() -> neededByMember(column))
                         .or(() -> allowDestructive ? Optional.empty() : nowGenerated(column))
                         .ifPresent(objections::add);
             }
@@ -298,7 +298,8 @@ final class TableAdmission {
                 .map(column -> nameOf(own) + " removes " + describe(removed) + ", and adds the column " + column
                         + ", in which the existing rows would have no value. If this is a rename, write"
                         + " '-- @corrosion renamed-from " + removed.name() + "' after the column " + column
-                        + ". Otherwise add the one column and remove the other in two releases");
+                        + ". Otherwise add the one column and remove the other in two releases. If the cluster has"
+                        + " missed the first of them, as after a restore, start that release once, " + ALLOW);
     }
 
     private String describe(Column column) {

@@ -197,7 +197,6 @@ class AdmissionTest {
                 "id INTEGER PRIMARY KEY, item TEXT",
                 "id TEXT, item TEXT, PRIMARY KEY (id, item)",
                 KEY + ", Item TEXT",
-                KEY + ", title VARCHAR(9)",
                 ITEM + ", at TEXT DEFAULT CURRENT_TIMESTAMP"
             })
     void someChangesCannotBeAllowed(String columns) {
@@ -253,12 +252,17 @@ class AdmissionTest {
         String title = KEY + ", title TEXT";
         runs("shop", ITEM);
         assertThat(objection("shop", title).orElseThrow()).contains("renamed-from item", "two releases");
+        assertThat(objection("shop", KEY + ", title VARCHAR(9)")).isPresent();
         assertThat(objection("shop", CENTS)).isEmpty();
         assertThat(objection("shop", title + " /* @corrosion renamed-from item */"))
                 .isEmpty();
         assertThat(objection("shop", CENTS + " /* @corrosion renamed-from iten */"))
                 .isPresent();
 
+        allowDestructive = true;
+        assertThat(objection("shop", title)).isEmpty();
+
+        allowDestructive = false;
         empty = Set.of("orders");
         assertThat(objection("shop", title)).isEmpty();
 

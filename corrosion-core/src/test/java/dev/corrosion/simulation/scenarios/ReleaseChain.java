@@ -111,8 +111,11 @@ final class ReleaseChain {
             Optional<ReleasedTable> table = change(kind, from).filter(ReleaseChain::isWellFormed);
             if (table.isPresent() && !table.get().equals(from)) {
                 boolean converts = kind == Kind.TYPE || kind == Kind.DEFAULT || kind == Kind.ADD_AGAIN_CHANGED;
-                return new Draft(
-                        kind, table.get(), random.nextInt(converts ? 3 : 10) == 0, history.contains(table.get()));
+                // With the permission, a column that lacks its comment is a new one, which ExpectedCells does not
+                // follow.
+                boolean allows = random.nextInt(converts ? 3 : 10) == 0
+                        && table.get().stored().stream().allMatch(Column::isLinked);
+                return new Draft(kind, table.get(), allows, history.contains(table.get()));
             }
         }
     }
@@ -277,8 +280,9 @@ final class ReleaseChain {
                 || removed.stream().anyMatch(Column::isRequired)
                 || added.stream()
                         .filter(one -> earlier().noneMatch(old -> old.id().equals(one.id())))
-                        .anyMatch(one ->
-                                isVarying(one) || removed.stream().anyMatch(old -> old.affinity() == one.affinity()))) {
+                        .anyMatch(one -> isVarying(one)
+                                || (!draft.allowDestructive()
+                                        && removed.stream().anyMatch(old -> old.affinity() == one.affinity())))) {
             return Demand.REFUSAL;
         }
         // Releases that a rollout has left behind, and the other application, may object too.
