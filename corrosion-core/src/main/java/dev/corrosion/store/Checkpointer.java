@@ -269,7 +269,11 @@ final class Checkpointer {
                     connection, "SELECT rootpage FROM sqlite_schema WHERE rootpage > 0", row -> row.getInt(1));
             UnusedSpace.overwrite(file, roots, () -> System.nanoTime() - begun > OVERWRITE_TIME.toNanos());
         } catch (IOException | SQLException e) {
-            log.info(LEFT_OVER, file, e.getMessage()); // the next stop tries again
+            log.warn(
+                    LEFT_OVER,
+                    file,
+                    e.getMessage()
+                            + ". The next stop tries again. To remove it for certain, start the node with an empty data directory, or restore a new backup");
         }
     }
 
