@@ -181,6 +181,35 @@ class ReleaseAdmissionTest {
     }
 
     @Test
+    void instancesThatReachOnlyEachOtherDoNotAdmitTheirRelease() {
+        Corrosion old = firstRelease();
+        String seed = address(old);
+        cluster.stop(old);
+        Corrosion one = cluster.start(options("one", NUMBER).bootstrap(List.of(seed)));
+        Corrosion other = cluster.start(options("other", NUMBER).bootstrap(List.of(seed, address(one))));
+        await().until(() -> one.unavailable().isEmpty());
+        one.write(Statement.of("INSERT INTO owners VALUES ('b', 1, 'Jena', 0)"));
+        awaitRows(other, "[b, 1, Jena, 0]");
+
+        old = start("old", FIRST);
+
+        for (Corrosion late : List.of(one, other)) {
+            await().until(() -> late.syncState().stopsRollout() || hasOwner(late, "a"));
+            assertThat(late.syncState().reason()).contains("type INTEGER instead of TEXT");
+        }
+        assertThat(rows(old)).isEqualTo(ROW);
+        assertThatThrownBy(() -> start("empty", NUMBER)).hasMessageContaining("type INTEGER instead of TEXT");
+    }
+
+    private static boolean hasOwner(Corrosion node, String id) {
+        try {
+            return rows(node).contains("[" + id + ",");
+        } catch (CorrosionException e) {
+            return false;
+        }
+    }
+
+    @Test
     void volumeThatHasMissedADeclarationIsRefusedWhenItHearsOfIt() {
         Corrosion old = firstRelease();
         List<String> seeds = List.of(address(old));

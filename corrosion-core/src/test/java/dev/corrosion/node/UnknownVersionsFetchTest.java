@@ -11,6 +11,7 @@ import dev.corrosion.ledger.Fingerprint;
 import dev.corrosion.ledger.Horizon;
 import dev.corrosion.ledger.RangeSet;
 import dev.corrosion.node.runtime.ClusterBinding;
+import dev.corrosion.node.runtime.DeafListener;
 import dev.corrosion.protocol.Wire;
 import dev.corrosion.protocol.broadcast.Changes;
 import dev.corrosion.protocol.broadcast.EmptyVersions;
@@ -19,11 +20,7 @@ import dev.corrosion.protocol.sync.SyncBuckets;
 import dev.corrosion.protocol.sync.SyncFetch;
 import dev.corrosion.protocol.sync.SyncHolds;
 import dev.corrosion.transport.ExchangeHandler;
-import dev.corrosion.transport.ExchangeResponder;
-import dev.corrosion.transport.Peer;
 import dev.corrosion.transport.Transport;
-import dev.corrosion.transport.TransportListener;
-import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.UUID;
@@ -74,7 +71,7 @@ class UnknownVersionsFetchTest {
         CompletableFuture<Void> done = new CompletableFuture<>();
         try (Transport asker = new ProcessHost()
                 .openTransport(options, ClusterBinding.of(options, List::of), new ActorId(UUID.randomUUID()))) {
-            asker.start(new IgnoringListener());
+            asker.start(new DeafListener());
             Fingerprint horizon = Horizon.NONE.fingerprint();
             SyncFetch question = new SyncFetch(List.of(wanted), horizon, new SyncBuckets(List.of(0L), horizon));
             asker.exchange(node.status().address(), Wire.payload(question), new ExchangeHandler() {
@@ -97,27 +94,5 @@ class UnknownVersionsFetchTest {
             done.join();
         }
         return answers.stream().filter(answer -> !(answer instanceof SyncHolds)).toList();
-    }
-
-    private static final class IgnoringListener implements TransportListener {
-
-        @Override
-        public void onDatagram(Peer from, byte[] payload) {}
-
-        @Override
-        public CompletionStage<?> onFrame(Peer from, byte[] frame) {
-            return CompletableFuture.completedFuture(null);
-        }
-
-        @Override
-        public void onExchange(Peer from, byte[] request, ExchangeResponder responder) {
-            responder.end();
-        }
-
-        @Override
-        public void onShed(InetSocketAddress to) {}
-
-        @Override
-        public void onRefused(InetSocketAddress address, String reason) {}
     }
 }

@@ -41,6 +41,10 @@ final class LateAdmission {
 
     private boolean heardAny;
     private boolean heardCluster;
+
+    /** Whether a peer has had other tables. Instances of one release need not know of each other's declarations. */
+    private boolean heardOther;
+
     private Admission.Members members = Admission.Members.UNKNOWN;
 
     /** The digest of the declarations about which the members were last asked, or need not be. */
@@ -106,9 +110,14 @@ final class LateAdmission {
         }
         heardAny = true;
         heardCluster |= !isNew;
+        heardOther |= !ids(proposed).equals(ids(withheld));
         told = told.plus(stored);
-        Set<Long> ids = stored.stream().map(TableDeclaration::id).collect(Collectors.toSet());
+        Set<Long> ids = ids(stored);
         withheld = withheld.stream().filter(one -> !ids.contains(one.id())).toList();
+    }
+
+    private static Set<Long> ids(List<TableDeclaration> declarations) {
+        return declarations.stream().map(TableDeclaration::id).collect(Collectors.toSet());
     }
 
     void gone(ActorId peer) {
@@ -189,9 +198,16 @@ final class LateAdmission {
         return isBlocked(cluster) ? Set.of() : heardCluster ? null : Set.copyOf(proposals.keySet());
     }
 
-    /** Admits the tables if nothing can object any more, and returns whether that has happened now. */
-    boolean admits(ClusterTables cluster, SyncState state) {
-        boolean isDue = heardAny ? hasCopy || state.may(SyncState.Permission.ANSWER) : state.hasCaughtUp();
+    /**
+     * Admits the tables if nothing can object any more, and returns whether that has happened now. New instances of one release that reach
+     * only each other may be a rollout that is cut off from its cluster, so they wait for evidence.
+     *
+     * @param isConfirmed whether the node has evidence that its copy is that of the cluster
+     */
+    boolean admits(ClusterTables cluster, SyncState state, boolean isConfirmed) {
+        boolean knowsCluster = isConfirmed || heardCluster || heardOther;
+        boolean isDue =
+                heardAny ? hasCopy || (knowsCluster && state.may(SyncState.Permission.ANSWER)) : state.hasCaughtUp();
         if (admission == null || !isDue || isBlocked(cluster)) {
             return false;
         }

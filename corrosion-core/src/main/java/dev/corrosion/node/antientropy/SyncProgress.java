@@ -31,6 +31,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
@@ -70,6 +71,7 @@ public final class SyncProgress {
     private final boolean strict;
     private final DataGate gate;
     private final Sinks.Many<SyncState> states = Sinks.many().replay().latest();
+    private final CompletableFuture<Void> evidence = new CompletableFuture<>();
     private final AtomicLong completed = new AtomicLong();
     private final AtomicLong failed = new AtomicLong();
     private volatile @Nullable Instant last;
@@ -279,6 +281,9 @@ public final class SyncProgress {
         if (unconfirmed && machine.isConfirmed()) {
             unconfirmed = false;
             retry(SyncMarks::confirm, () -> {});
+        }
+        if (machine.isConfirmed()) {
+            evidence.complete(null);
         }
         if (marked && machine.hasFirstCopy()) {
             clearMark();
@@ -504,6 +509,11 @@ public final class SyncProgress {
     public boolean hasData() {
         SyncPhase now = confirmedPhase;
         return now == SyncPhase.COMPLETE || now == SyncPhase.COPYING;
+    }
+
+    /** Completes when {@link SyncStateMachine#isConfirmed} holds. */
+    CompletableFuture<Void> confirmed() {
+        return evidence;
     }
 
     /** See {@link dev.corrosion.internal.NodeFacts#awaitsSeeds}. Any thread. */

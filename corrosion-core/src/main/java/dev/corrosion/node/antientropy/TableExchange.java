@@ -150,6 +150,7 @@ public final class TableExchange {
         leave = onRefusal;
         decide(List.of());
         progress.states().takeUntil(state -> !isOpen()).subscribe(state -> decide(List.of()));
+        var unused = progress.confirmed().thenRun(() -> decide(List.of()));
     }
 
     private synchronized boolean isOpen() {
@@ -176,7 +177,7 @@ public final class TableExchange {
         } else if (late.refuses(cluster)) {
             guard.refuseOwn(late.refusal().orElseThrow());
             leave.run();
-        } else if (late.admits(cluster, progress.state())) {
+        } else if (late.admits(cluster, progress.state(), progress.confirmed().isDone())) {
             shared = known;
             state++;
             context.database().writeInternal(UnadmittedTables::admit);
@@ -363,6 +364,10 @@ public final class TableExchange {
         take(from, theirs).whenComplete((done, failure) -> {
             if (isOffer) {
                 release(from.actorId());
+            }
+            if (isRefused()) {
+                responder.fail(); // without its proposals, it would pass for a new node of another application
+                return;
             }
             KnownTables answer = message(theirs.digest() != shared.digest(), null);
             responder.sendLast(Wire.encode(answer, from.software()));

@@ -41,7 +41,8 @@ class LateAdmissionTest {
 
     @Test
     void nodeThatHasStoppedWaitingExchangesNoRowsUntilItHasCompared() {
-        assertThat(billing.admits(ClusterTables.NONE, in(Phase.UNCONNECTED))).isFalse();
+        assertThat(billing.admits(ClusterTables.NONE, in(Phase.UNCONNECTED), false))
+                .isFalse();
         assertThat(billing.partners(ClusterTables.NONE)).isEmpty();
 
         billing.heard(PEER, true, List.of(), List.of());
@@ -51,7 +52,7 @@ class LateAdmissionTest {
         billing.heard(PEER, false, cluster.all(), List.of());
         assertThat(billing.beginsSurvey(cluster)).isTrue();
         assertThat(billing.partners(cluster)).isEmpty();
-        assertThat(billing.admits(cluster, in(Phase.UNCONNECTED))).isFalse();
+        assertThat(billing.admits(cluster, in(Phase.UNCONNECTED), false)).isFalse();
 
         billing.surveyed(Admission.Members.UNKNOWN, List.of());
         assertThat(billing.refuses(cluster)).isTrue();
@@ -68,10 +69,24 @@ class LateAdmissionTest {
         assertThat(billing.delay(ClusterTables.NONE)).isPresent();
         assertThat(billing.refuses(ClusterTables.NONE)).isFalse();
 
-        assertThat(shop.admits(ClusterTables.NONE, in(Phase.CURRENT))).isTrue();
+        assertThat(shop.admits(ClusterTables.NONE, in(Phase.CURRENT), false)).isTrue();
         assertThat(billing.refuses(ClusterTables.NONE.plus(ofShop))).isTrue();
-        assertThat(billing.admits(ClusterTables.NONE, in(Phase.CURRENT))).isFalse();
+        assertThat(billing.admits(ClusterTables.NONE, in(Phase.CURRENT), false)).isFalse();
         assertThat(billing.withheld()).isNotEmpty();
+    }
+
+    @Test
+    void instancesOfOneReleaseWaitForEvidenceOrAnotherApplication() {
+        LateAdmission twin = joining("shop", "item", 2, false);
+        shop.heard(PEER, true, List.of(), twin.withheld());
+        twin.heard(PEER, true, List.of(), shop.withheld());
+
+        assertThat(shop.admits(ClusterTables.NONE, in(Phase.CURRENT), false)).isFalse();
+        assertThat(shop.partners(ClusterTables.NONE)).containsExactly(PEER);
+        assertThat(shop.admits(ClusterTables.NONE, in(Phase.CURRENT), true)).isTrue();
+
+        twin.heard(new ActorId(new UUID(2, 2)), true, List.of(), List.of());
+        assertThat(twin.admits(ClusterTables.NONE, in(Phase.CURRENT), false)).isTrue();
     }
 
     @Test
@@ -80,7 +95,7 @@ class LateAdmissionTest {
 
         holder.heard(PEER, true, List.of(), shop.withheld());
 
-        assertThat(holder.admits(ClusterTables.NONE, in(Phase.STALE))).isTrue();
+        assertThat(holder.admits(ClusterTables.NONE, in(Phase.STALE), false)).isTrue();
     }
 
     @Test

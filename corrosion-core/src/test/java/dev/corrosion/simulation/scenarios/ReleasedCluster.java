@@ -252,14 +252,28 @@ final class ReleasedCluster implements AutoCloseable {
         Duration silence =
                 Duration.ofMillis(1100 + random.nextInt(random.nextInt(4) == 0 && !isMending ? 20_000 : 2500));
         boolean isLong = late && silence.compareTo(LONG_SILENCE) > 0;
-        // Two new nodes that hear only each other for so long begin a cluster of their own.
+        // New nodes of two releases that hear only each other for so long begin a cluster of their own.
         boolean witnessed = random.nextBoolean() && late && !isLong;
         if (late) {
             separate(next.machine, silence);
         }
         boolean opened = open(next, allowDestructive);
-        Instance witness = witnessed ? startWitness(others.get(0), next, silence.multipliedBy(2)) : null;
+        Instance witness = witnessed
+                ? startBeside(next, others.get(0).application, others.get(0).table, false, silence.multipliedBy(2))
+                : null;
+        Instance twin = opened && isLong && platform == Platform.DEPLOYMENT
+                ? startBeside(next, next.application, next.table, allowDestructive, silence)
+                : null;
+        if (twin != null) {
+            world.run(silence.plus(Duration.ofSeconds(40))); // until then the two may be current on their own
+        }
         Verdict verdict = opened ? awaitVerdict(next) : Verdict.REFUSED;
+        if (twin != null) {
+            assertThat(awaitVerdict(twin))
+                    .as("another instance of the release. %s", reason())
+                    .isEqualTo(verdict);
+            stop(twin.machine);
+        }
         if (late) {
             reason += " (its seed nodes were late)";
         }
@@ -287,12 +301,19 @@ final class ReleasedCluster implements AutoCloseable {
         return verdict;
     }
 
-    /** Starts another instance of a running release, which for a while can get its first copy only from the node in doubt. */
-    private Instance startWitness(Instance running, Instance doubtful, Duration silence) {
-        Instance witness = new Instance(running.application, world.add(), running.table);
+    /** Starts another instance, which for a while can get its first copy only from the node in doubt. */
+    private Instance startBeside(
+            Instance doubtful,
+            String application,
+            @Nullable ReleasedTable table,
+            boolean allowDestructive,
+            Duration silence) {
+        Instance witness = new Instance(application, world.add(), table);
         separate(witness.machine, silence);
         link(witness.machine, doubtful.machine, false);
-        assertThat(open(witness, false)).as("the witness starts. %s", reason()).isTrue();
+        assertThat(open(witness, allowDestructive))
+                .as("the witness starts. %s", reason())
+                .isTrue();
         return witness;
     }
 
