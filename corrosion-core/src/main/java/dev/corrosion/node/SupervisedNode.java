@@ -1,10 +1,12 @@
 package dev.corrosion.node;
 
 import dev.corrosion.CorrosionException;
+import dev.corrosion.internal.DeclaredTables;
 import dev.corrosion.internal.DiskWait;
 import dev.corrosion.internal.LocalCorrosion;
 import dev.corrosion.internal.NodeFacts;
 import dev.corrosion.internal.NodeInternals;
+import dev.corrosion.schema.ClusterTables;
 import dev.corrosion.store.Database;
 import java.net.InetAddress;
 import java.time.Duration;
@@ -97,6 +99,11 @@ interface SupervisedNode extends LocalCorrosion {
                 parts().antiEntropy().progress().awaitsSeeds(),
                 hasDiskFailure,
                 parts().damage().isDamaged());
+    }
+
+    @Override
+    default DeclaredTables declaredTables() {
+        return parts().context().database().read(ClusterTables::read).ofApplications();
     }
 
     @Override

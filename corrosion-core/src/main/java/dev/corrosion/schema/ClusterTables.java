@@ -1,5 +1,6 @@
 package dev.corrosion.schema;
 
+import dev.corrosion.internal.DeclaredTables;
 import dev.corrosion.internal.NodeLog;
 import dev.corrosion.ledger.Fingerprint;
 import dev.corrosion.protocol.KnownTables;
@@ -202,6 +203,16 @@ public final class ClusterTables {
     /** Returns the declarations of this node's present schema. */
     public List<TableDeclaration> ownDeclarations() {
         return own.stream().flatMap(id -> find(id).stream()).toList();
+    }
+
+    public DeclaredTables ofApplications() {
+        var names = Collectors.filtering(
+                ProposedSchema::isOfApplication,
+                Collectors.mapping(
+                        (TableDeclaration one) -> SqlNames.lower(one.shape().name()), Collectors.toSet()));
+        return new DeclaredTables(
+                ownDeclarations().stream().collect(names),
+                all().stream().collect(Collectors.groupingBy(TableDeclaration::application, names)));
     }
 
     public long digest() {

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** Tests when the instance {@code b} of the application {@code shop} runs a one-time job. */
@@ -33,7 +34,13 @@ class ClaimTest {
 
     private RunRecord note(String kind, String node) {
         RunRecord note = new RunRecord(
-                -1 - notes.size(), kind, "job", "shop", 10, now, new RunRecord.Author(node, 1, "shop", "host-" + node));
+                -1 - notes.size(),
+                kind,
+                "job",
+                new JobOrigin("shop", "Job", Set.of()),
+                10,
+                now,
+                new RunRecord.Author(node, 1, "shop", "host-" + node));
         notes.add(note);
         return note;
     }

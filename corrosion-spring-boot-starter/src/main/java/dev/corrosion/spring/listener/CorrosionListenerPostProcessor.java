@@ -2,6 +2,7 @@ package dev.corrosion.spring.listener;
 
 import dev.corrosion.Internal;
 import dev.corrosion.Statement;
+import dev.corrosion.delivery.OneTimeJob;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -163,7 +164,11 @@ public final class CorrosionListenerPostProcessor implements BeanPostProcessor, 
             withListeners(listeners -> listeners
                     .sharedCalls()
                     .declared(settings(listener, annotation).name()));
-            job(beanName, method).found(listener, scheduled -> register(scheduled, annotation));
+            job(beanName, method)
+                    .found(
+                            listener,
+                            oneTimeJob(type, annotation.name(), annotation.group()),
+                            scheduled -> register(scheduled, annotation));
         } else {
             register(listener, annotation);
         }
@@ -334,8 +339,17 @@ public final class CorrosionListenerPostProcessor implements BeanPostProcessor, 
                 annotation.startFrom());
     }
 
+    /** Takes the attributes of {@link OncePerCluster}. A lambda or a generated subclass counts as the class that it comes from. */
+    OneTimeJob oneTimeJob(Class<?> type, String name, String group) {
+        return new OneTimeJob(
+                Objects.requireNonNull(beans.resolveEmbeddedValue(name)),
+                group(group),
+                !"".equals(beans.resolveEmbeddedValue(group)),
+                type.getName().replaceFirst("\\$\\$.*", ""));
+    }
+
     /** Returns the application to which the name of a shared listener, job or runner belongs. */
-    String group(String attribute) {
+    private String group(String attribute) {
         String group = Objects.requireNonNull(beans.resolveEmbeddedValue(attribute));
         return group.isEmpty()
                 ? Objects.requireNonNullElse(beans.resolveEmbeddedValue("${spring.application.name:}"), "")

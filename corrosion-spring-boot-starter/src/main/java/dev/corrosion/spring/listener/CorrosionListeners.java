@@ -25,7 +25,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.CompletionException;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -287,12 +286,6 @@ public final class CorrosionListeners implements NodeFollower, AutoCloseable {
         return oneTimeRuns;
     }
 
-    /** Returns the call of a one-time job, which does nothing if the job has run. */
-    Mono<Void> once(ListenerMethod method, Mono<Void> call) {
-        ListenerSettings settings = Objects.requireNonNull(settings(method));
-        return oneTimeRuns.job(settings.name(), settings.group(), call);
-    }
-
     /** Returns the name under which the cluster knows a shared listener; null while it is not running. */
     synchronized @Nullable String storedName(ListenerMethod method) {
         String name = started ? name(method) : null;
@@ -305,15 +298,10 @@ public final class CorrosionListeners implements NodeFollower, AutoCloseable {
         return name != null && calls.waiting(name) > 0;
     }
 
-    private @Nullable String name(ListenerMethod method) {
-        ListenerSettings settings = settings(method);
-        return settings == null ? null : settings.name();
-    }
-
-    private synchronized @Nullable ListenerSettings settings(ListenerMethod method) {
+    private synchronized @Nullable String name(ListenerMethod method) {
         return listeners.stream()
                 .filter(listener -> listener.method().equals(method))
-                .map(Listener::settings)
+                .map(listener -> listener.settings().name())
                 .findFirst()
                 .orElse(null);
     }

@@ -103,7 +103,9 @@ final class JobSchedule implements Runnable {
             }
         } else if (!job.isOneTime()) {
             requestAtStart(runs);
-        } else if (!runs.wasRequested()) {
+        } else if (runs.wasRequested()) {
+            job.checkRequest(runs.task());
+        } else {
             Instant time = Instant.now();
             job.write(runs.request(null, time, null, time)).block();
         }

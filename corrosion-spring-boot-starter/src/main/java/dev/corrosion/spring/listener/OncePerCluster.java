@@ -69,7 +69,8 @@ public @interface OncePerCluster {
 
     /**
      * Application to which the name belongs; by default {@code spring.application.name}. Applications that give the same group
-     * and name share the runs. Placeholders are resolved.
+     * and name share the runs. Without it, a job that runs once is refused if another application may have run the same job, as
+     * after a renaming. Placeholders are resolved.
      */
     @AliasFor(annotation = CorrosionListener.class)
     String group() default "";

@@ -1,6 +1,7 @@
 package dev.corrosion.spring.listener;
 
 import dev.corrosion.Internal;
+import dev.corrosion.delivery.OneTimeJob;
 import dev.corrosion.spring.CorrosionTemplate;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
@@ -9,7 +10,6 @@ import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.aopalliance.intercept.MethodInterceptor;
@@ -176,14 +176,13 @@ public final class OneTimePostProcessor implements SmartInstantiationAwareBeanPo
         String label =
                 type.isHidden() ? "run of bean " + beanName : ListenerMethod.name(type, run) + " of bean " + beanName;
         requireSupported(label, bean, type, run, factoryMethod(beanName));
-        String name = Objects.requireNonNull(beans.resolveEmbeddedValue(annotation.value()));
-        String group = postProcessor().group(annotation.group());
-        postProcessor().withListeners(listeners -> listeners.addRunner(label, name));
+        OneTimeJob job = postProcessor().oneTimeJob(type, annotation.value(), annotation.group());
+        postProcessor().withListeners(listeners -> listeners.addRunner(label, job.name()));
         if (bean instanceof Advised proxy) {
-            addRecording(proxy, run, name);
+            addRecording(proxy, run, job.name());
         }
         return call -> {
-            runs().runner(name, group, call);
+            runs().runner(job, call);
             return null;
         };
     }

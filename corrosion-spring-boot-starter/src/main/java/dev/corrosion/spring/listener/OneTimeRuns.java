@@ -2,6 +2,7 @@ package dev.corrosion.spring.listener;
 
 import dev.corrosion.Corrosion;
 import dev.corrosion.Statement;
+import dev.corrosion.delivery.OneTimeJob;
 import dev.corrosion.delivery.OneTimeRun;
 import dev.corrosion.internal.NodeInternals;
 import dev.corrosion.internal.Pool;
@@ -13,6 +14,7 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -29,6 +31,7 @@ final class OneTimeRuns {
 
     private final Supplier<Corrosion> node;
     private final Map<String, Attempt> attempts = new ConcurrentHashMap<>();
+    private final Map<String, OneTimeRun.Delay> refusals = new ConcurrentHashMap<>();
     private volatile boolean isClosed;
 
     OneTimeRuns(Supplier<Corrosion> node) {
@@ -50,9 +53,9 @@ final class OneTimeRuns {
 
         volatile boolean isOvertaken;
 
-        Attempt(String name, String group, boolean isScheduled) {
-            this.name = name;
-            this.run = new OneTimeRun(node.get(), name, group, isScheduled);
+        Attempt(OneTimeJob job, boolean isScheduled) {
+            this.name = job.name();
+            this.run = new OneTimeRun(node.get(), job, isScheduled);
             attempts.put(name, this);
         }
 
@@ -67,8 +70,8 @@ final class OneTimeRuns {
     }
 
     /** Calls the method of a runner unless it has run, and returns when this node has its writes. */
-    void runner(String name, String group, MethodInvocation call) throws Throwable {
-        Attempt attempt = new Attempt(name, group, false);
+    void runner(OneTimeJob job, MethodInvocation call) throws Throwable {
+        Attempt attempt = new Attempt(job, false);
         try {
             while (attempt.run.begin(() -> isClosed)) {
                 attempt.isRunning = true;
@@ -89,14 +92,14 @@ final class OneTimeRuns {
                 }
             }
         } finally {
-            attempts.remove(name, attempt);
+            attempts.remove(job.name(), attempt);
         }
     }
 
     /** Subscribes to the call of a scheduled job unless it has run. Blocks the subscribing thread until that is decided. */
-    Mono<Void> job(String name, String group, Mono<Void> call) {
+    Mono<Void> job(OneTimeJob job, Mono<Void> call) {
         return Mono.using(
-                () -> new Attempt(name, group, true),
+                () -> new Attempt(job, true),
                 attempt -> {
                     try {
                         if (!attempt.run.begin(() -> isClosed || attempt.isStopping)) {
@@ -111,7 +114,15 @@ final class OneTimeRuns {
                             .onErrorResume(e -> blocking(() -> attempt.run.release(() -> isClosed))
                                     .then(attempt.isOvertaken ? Mono.empty() : Mono.error(e)));
                 },
-                attempt -> attempts.remove(name, attempt));
+                attempt -> attempts.remove(job.name(), attempt));
+    }
+
+    /** Reports a scheduled job that will get no call, although it has not run. */
+    void checkRequest(OneTimeJob job, String task) {
+        new OneTimeRun(node.get(), job, true).passedOver(task).ifPresent(refusal -> {
+            log.warn("{}", refusal.text());
+            refusals.put(job.name(), refusal);
+        });
     }
 
     private static Mono<Void> blocking(Runnable step) {
@@ -162,8 +173,9 @@ final class OneTimeRuns {
     }
 
     List<OneTimeRun.Delay> delays() {
-        return attempts.values().stream()
-                .flatMap(attempt -> attempt.run.delay().stream())
+        return Stream.concat(
+                        attempts.values().stream().flatMap(attempt -> attempt.run.delay().stream()),
+                        refusals.values().stream())
                 .toList();
     }
 

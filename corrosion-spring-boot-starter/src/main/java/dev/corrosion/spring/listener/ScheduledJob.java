@@ -1,7 +1,9 @@
 package dev.corrosion.spring.listener;
 
 import dev.corrosion.Statement;
+import dev.corrosion.delivery.OneTimeJob;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
@@ -26,6 +28,7 @@ final class ScheduledJob {
     private final List<JobSchedule> schedules = new CopyOnWriteArrayList<>();
     private final AtomicReference<@Nullable Runnable> registration = new AtomicReference<>();
     private volatile @Nullable ListenerMethod listener;
+    private volatile @Nullable OneTimeJob identity;
     private volatile boolean isOneTime;
 
     ScheduledJob(BeanFactory beans, String name) {
@@ -34,7 +37,8 @@ final class ScheduledJob {
     }
 
     /** Sets the method, and what registers it as a listener. With scoped beans this may come after the first schedule. */
-    void found(ListenerMethod method, Consumer<ListenerMethod> register) {
+    void found(ListenerMethod method, OneTimeJob identity, Consumer<ListenerMethod> register) {
+        this.identity = identity;
         ListenerMethod scheduled = method.within(this::run);
         listener = scheduled;
         registration.set(() -> register.accept(scheduled));
@@ -65,7 +69,17 @@ final class ScheduledJob {
     }
 
     private Mono<Void> run(Mono<Void> call) {
-        return isOneTime ? listeners.get().once(listener(), Mono.defer(() -> onScheduler(call))) : onScheduler(call);
+        return isOneTime
+                ? listeners
+                        .get()
+                        .oneTimeRuns()
+                        .job(Objects.requireNonNull(identity), Mono.defer(() -> onScheduler(call)))
+                : onScheduler(call);
+    }
+
+    /** See {@link OneTimeRuns#checkRequest}. */
+    void checkRequest(String task) {
+        listeners.get().oneTimeRuns().checkRequest(Objects.requireNonNull(identity), task);
     }
 
     private Mono<Void> onScheduler(Mono<Void> call) {

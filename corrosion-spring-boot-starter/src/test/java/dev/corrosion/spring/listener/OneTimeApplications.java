@@ -19,6 +19,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
+import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.Banner;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
@@ -114,8 +115,10 @@ final class OneTimeApplications implements AutoCloseable {
     })
     static class Shop {
         @Bean
-        static CorrosionSchema prices() {
-            return new CorrosionSchema("prices", "CREATE TABLE prices (id TEXT NOT NULL PRIMARY KEY, n INTEGER);");
+        static CorrosionSchema prices(@Value("${table:prices}") String table) {
+            return new CorrosionSchema(
+                    "prices",
+                    "CREATE TABLE " + table + " (\n-- @corrosion shared\nid TEXT NOT NULL PRIMARY KEY, n INTEGER);");
         }
     }
 

@@ -103,25 +103,6 @@ class RunnerSetupTests {
     }
 
     @Test
-    void nameBelongsToItsApplicationOrGroup() {
-        shop.start("a", List.of(Final.class)).whenReady().context().close();
-        shop.start("a", List.of(Final.class), "spring.application.name=billing").whenReady();
-
-        assertThat(shop.calls.names).containsExactly("record", "record");
-    }
-
-    @Test
-    void applicationThatGetsANameKeepsItsRecords() {
-        shop.start("a", List.of(Final.class), "spring.application.name=")
-                .whenReady()
-                .context()
-                .close();
-        shop.start("a", List.of(Final.class)).whenReady();
-
-        assertThat(shop.calls.names).containsExactly("record");
-    }
-
-    @Test
     void instanceWithoutListenersLeavesItToOthersAndOneWithoutCorrosionRunsIt() {
         shop.start("a", List.of(Final.class), "corrosion.listener.enabled=false")
                 .whenReady();

@@ -135,6 +135,9 @@ public interface NodeInternals extends PositionSupport {
     /** Does not block. */
     NodeFacts facts();
 
+    /** Blocks, and fails without an open node in this process. */
+    DeclaredTables declaredTables();
+
     /** Lets the node of a named database advertise the address to which the global node has moved. Does not block. */
     void moveTo(InetAddress address);
 

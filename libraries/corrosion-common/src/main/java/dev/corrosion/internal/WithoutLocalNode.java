@@ -158,6 +158,11 @@ public class WithoutLocalNode implements NodeInternals {
     }
 
     @Override
+    public DeclaredTables declaredTables() {
+        throw new CorrosionException("No node is open in this process");
+    }
+
+    @Override
     public void moveTo(InetAddress address) {}
 
     @Override

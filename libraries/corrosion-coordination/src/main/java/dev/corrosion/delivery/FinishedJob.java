@@ -35,12 +35,14 @@ public record FinishedJob(
     static final String HAS_FAILED = "EXISTS (SELECT 1 FROM " + DeliveryTables.FAILED
             + " WHERE listener = t.task AND NOT " + DeliveryTables.WAITING + ")";
 
+    static final String IS_ONE_TIME =
+            "EXISTS (SELECT 1 FROM corrosion_scheduled_runs WHERE " + DeliveryTables.isOneTimeSchedule("t.task") + ")";
+
     private static final String RECORDS = "SELECT * FROM corrosion_listener_queries WHERE query < 0 AND sql = '"
             + Note.RAN + "' ORDER BY key_columns DESC LIMIT " + MAX_LISTED;
 
-    private static final String MARKS = "SELECT task, requested_at FROM corrosion_scheduled_runs t WHERE EXISTS ("
-            + "SELECT 1 FROM corrosion_scheduled_runs WHERE " + DeliveryTables.isOneTimeSchedule("t.task") + ") AND "
-            + IS_MARKED + " AND NOT " + HAS_FAILED + " LIMIT " + MAX_LISTED;
+    private static final String MARKS = "SELECT task, requested_at FROM corrosion_scheduled_runs t WHERE " + IS_ONE_TIME
+            + " AND " + IS_MARKED + " AND NOT " + HAS_FAILED + " LIMIT " + MAX_LISTED;
 
     /**
      * Returns the runs that a node knows, the latest first. None if it has no tables of jobs, or still waits for its data.
@@ -57,14 +59,15 @@ public record FinishedJob(
         for (Row row : ModuleSql.query(node, Statement.of(RECORDS))) {
             RunRecord run = RunRecord.of(row);
             RunRecord.Author author = run.author();
+            String group = run.origin().group();
             jobs.add(new FinishedJob(
                     run.name(),
-                    run.group().isEmpty() ? null : run.group(),
+                    group.isEmpty() ? null : group,
                     Instant.ofEpochMilli(run.millis()),
                     author.name(),
                     author.node(),
                     author.address()));
-            recorded.addAll(List.of(run.name(), run.group() + "/" + run.name()));
+            recorded.addAll(List.of(run.name(), group + "/" + run.name()));
         }
         for (Row row : ModuleSql.query(node, Statement.of(MARKS))) {
             String task = String.valueOf(row.get("task"));

@@ -3,6 +3,7 @@ package dev.corrosion.delivery;
 import dev.corrosion.Statement;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -43,11 +44,15 @@ record Names(DeliveryOptions options, int query, List<Note> notes) {
 
     /** Returns the application that owns the plain name; empty if this one has left it to nameless instances. */
     String ownerOfPlainName() {
+        return owner(notes, plain()).orElse(has(Note.YIELDS) ? "" : options.group());
+    }
+
+    /** Returns the application that has claimed a name first. */
+    static Optional<String> owner(List<Note> notes, String name) {
         return notes.stream()
-                .filter(note -> note.is(plain(), Note.CLAIMS))
+                .filter(note -> note.is(name, Note.CLAIMS))
                 .min(Note.ORDER)
-                .map(Note::author)
-                .orElse(has(Note.YIELDS) ? "" : options.group());
+                .map(Note::author);
     }
 
     boolean ownsPlainName() {

@@ -13,6 +13,7 @@ import dev.corrosion.SchemaException;
 import dev.corrosion.Statement;
 import dev.corrosion.SyncState;
 import dev.corrosion.internal.AddressText;
+import dev.corrosion.internal.DeclaredTables;
 import dev.corrosion.internal.MemberQuery;
 import dev.corrosion.internal.ModuleSql;
 import dev.corrosion.internal.NodeInternals;
@@ -53,10 +54,6 @@ public final class OneTimeRun {
     /** A node asks no more members about one write. It chooses others in the next round. */
     private static final int MAX_ASKED = 64;
 
-    private static final String REQUEST = "SELECT " + FinishedJob.IS_MARKED + " AS marked, " + FinishedJob.HAS_FAILED
-            + " AS failed, EXISTS (SELECT 1 FROM (" + ListenerQueries.INSTANCES + ") WHERE listener = t.task) AS served"
-            + " FROM corrosion_scheduled_runs t WHERE task = ? AND run <> 0";
-
     /**
      * What an instance waits for.
      *
@@ -66,7 +63,7 @@ public final class OneTimeRun {
     public record Delay(String text, boolean isTrouble) {}
 
     private final Corrosion node;
-    private final DeliveryOptions job;
+    private final OneTimeJob job;
     private final boolean isScheduled;
     private final Claim claim;
 
@@ -74,27 +71,15 @@ public final class OneTimeRun {
     private volatile String logged = "";
     private volatile @Nullable RunRecord claimed;
     private volatile long version;
+    private volatile DeclaredTables tables = new DeclaredTables(Set.of(), Map.of());
     private final long recordId = newId();
 
-    /**
-     * @param group application to which the name belongs; empty if it has no name
-     * @param isScheduled whether this attempt serves a request in {@code corrosion_scheduled_runs}
-     */
-    public OneTimeRun(Corrosion node, String name, String group, boolean isScheduled) {
+    /** @param isScheduled whether this attempt serves a request in {@code corrosion_scheduled_runs} */
+    public OneTimeRun(Corrosion node, OneTimeJob job, boolean isScheduled) {
         this.node = node;
-        this.job = new DeliveryOptions(
-                name,
-                Statement.of(REQUEST, name),
-                List.of("task"),
-                1,
-                1,
-                Duration.ZERO,
-                Duration.ZERO,
-                Duration.ZERO,
-                group,
-                DeliveryOptions.Kind.RUNS);
+        this.job = job;
         this.isScheduled = isScheduled;
-        this.claim = new Claim(group);
+        this.claim = new Claim(job.group());
     }
 
     private static long newId() {
@@ -112,13 +97,14 @@ public final class OneTimeRun {
      * @return whether to run it. Then {@link #finish} or {@link #release} must follow
      * @throws CancellationException if the wait is cancelled or interrupted
      * @throws SchemaException if the cluster has rejected the node
+     * @throws IllegalStateException if another application has run a job that may be the same
      */
     public boolean begin(BooleanSupplier isCancelled) {
         try {
             while (true) {
                 requireWanted(isCancelled);
                 try {
-                    Claim.Action action = step();
+                    Claim.Action action = step(false);
                     if (action == Claim.Action.BEGIN) {
                         log.info("One-time job {} runs on this instance", job.name());
                         return true;
@@ -140,13 +126,14 @@ public final class OneTimeRun {
         }
     }
 
-    private Claim.Action step() {
-        Claim.View view = view();
+    private Claim.Action step(boolean hasApplied) {
+        SyncState sync = node.syncState().unlessRejected();
+        JobHistory history = history();
+        Claim.View view = view(sync, history);
         Claim.Step step = claim.next(view);
-        if (step.action() == Claim.Action.BEGIN) {
+        if (step.action() == Claim.Action.BEGIN && !hasApplied) {
             applyReceived(view);
-            view = view();
-            step = claim.next(view);
+            return step(true);
         }
         report(step.reason(), step.isTrouble());
         List<Statement> statements =
@@ -155,7 +142,8 @@ public final class OneTimeRun {
             ModuleSql.write(node, statements.toArray(Statement[]::new));
         } else if (step.action() == Claim.Action.CLAIM) {
             // Each round writes the whole claim, since a member confirms only the version that it is asked about.
-            RunRecord next = new RunRecord(newId(), Note.RUNS, job.name(), job.group(), 0, view.millis(), view.self());
+            RunRecord next =
+                    new RunRecord(newId(), Note.RUNS, job.name(), history.origin(), 0, view.millis(), view.self());
             statements.add(next.insert());
             long present = view.peers().stream()
                     .filter(peer -> peer.isPresent() && peer.isWritable())
@@ -172,8 +160,26 @@ public final class OneTimeRun {
                             .map(member -> member.id().toString())
                             .toList(),
                     System.nanoTime());
+        } else if (step.action() == Claim.Action.BEGIN) {
+            // Decided last, since only now it is certain that no record of this job is on its way.
+            Optional<String> refusal = history.refusal();
+            if (refusal.isPresent()) {
+                ModuleSql.write(node, Objects.requireNonNull(claimed).delete());
+                throw new IllegalStateException(refusal.get());
+            }
+        } else if (step.action() == Claim.Action.SKIP) {
+            adopt(history);
         }
         return step.action();
+    }
+
+    /** Gives a record the new name of its application, so that it still counts after the class or the tables have changed. */
+    private void adopt(JobHistory history) {
+        if (!job.group().isEmpty() && node.syncState().may(SyncState.Permission.WRITE)) {
+            history.notes().stream()
+                    .filter(note -> !note.isClaim() && note.origin().group().isEmpty())
+                    .forEach(note -> ModuleSql.write(node, note.moveTo(job.group())));
+        }
     }
 
     /** A claim of another instance may wait in a queue of this node. */
@@ -198,11 +204,12 @@ public final class OneTimeRun {
         }
     }
 
-    private Claim.View view() {
-        SyncState sync = node.syncState().unlessRejected();
-        List<Row> rows = ModuleSql.query(node, notes());
-        Names names = names(rows);
-        List<Row> request = ModuleSql.query(node, Statement.of(REQUEST, names.choose(Set.of())));
+    private JobHistory history() {
+        tables = NodeInternals.of(node).declaredTables();
+        return new JobHistory(job, tables, statement -> ModuleSql.query(node, statement));
+    }
+
+    private Claim.View view(SyncState sync, JobHistory history) {
         NodeStatus status = node.status();
         Map<String, NodeStatus.Versions> versions = new HashMap<>();
         status.versions().forEach((actor, known) -> versions.put(actor.toString(), known));
@@ -214,32 +221,12 @@ public final class OneTimeRun {
                         AddressText.numeric(status.address())),
                 sync,
                 peers(status.actorId()),
-                own(rows),
-                request.stream().anyMatch(row -> row.getBoolean("marked") && !row.getBoolean("failed")),
-                !isScheduled && request.stream().anyMatch(row -> !row.getBoolean("marked") && row.getBoolean("served")),
+                history.notes(),
+                history.isMarked(),
+                !isScheduled && history.isRequested(),
                 versions,
                 System.currentTimeMillis(),
                 System.nanoTime());
-    }
-
-    private Statement notes() {
-        return Note.select(job.name(), job.name());
-    }
-
-    private Names names(List<Row> notes) {
-        return new Names(job, 0, notes.stream().map(Note::of).toList());
-    }
-
-    /** Returns the claims and records of this application. Instances without an application name may be another release of it. */
-    private List<RunRecord> own(List<Row> notes) {
-        boolean ownsName = names(notes).ownsPlainName();
-        return notes.stream()
-                .filter(RunRecord::isOne)
-                .map(RunRecord::of)
-                .filter(note -> note.group().equals(job.group())
-                        || job.group().isEmpty()
-                        || (note.group().isEmpty() && ownsName))
-                .toList();
     }
 
     private List<Claim.Peer> peers(ActorId self) {
@@ -258,9 +245,25 @@ public final class OneTimeRun {
     }
 
     private Statement record() {
-        RunRecord.Author self = Objects.requireNonNull(claimed).author();
-        return new RunRecord(recordId, Note.RAN, job.name(), job.group(), version, System.currentTimeMillis(), self)
+        RunRecord own = Objects.requireNonNull(claimed);
+        return new RunRecord(
+                        recordId, Note.RAN, job.name(), own.origin(), version, System.currentTimeMillis(), own.author())
                 .insert();
+    }
+
+    /** Returns why a scheduled job gets no call: an application without a name shares the request of the plain name with its owner. */
+    public Optional<Delay> passedOver(String task) {
+        JobHistory history = history();
+        adopt(history);
+        if (history.isPassedOver(task)) {
+            delay = new Delay(
+                    history.refusal()
+                            .orElse("One-time job " + job.name() + " does not run, since another application has run a"
+                                    + " job of that name, and one of the two had no spring.application.name. Give the job"
+                                    + " another name"),
+                    true);
+        }
+        return delay();
     }
 
     /**
@@ -269,7 +272,9 @@ public final class OneTimeRun {
      * @return false if another instance has taken over and finished meanwhile, so that the transaction must be rolled back
      */
     public boolean recordIn(Function<Statement, List<Row>> query, Consumer<Statement> write) {
-        if (own(query.apply(notes())).stream().anyMatch(note -> !note.isClaim() && note.id() != recordId)) {
+        JobHistory history = new JobHistory(job, tables, query);
+        if (history.refusal().isPresent()
+                || history.notes().stream().anyMatch(note -> !note.isClaim() && note.id() != recordId)) {
             return false;
         }
         write.accept(record());
@@ -278,7 +283,7 @@ public final class OneTimeRun {
 
     /** Returns whether this attempt has a committed record. */
     public boolean isRecorded() {
-        return own(ModuleSql.query(node, notes())).stream().anyMatch(note -> note.id() == recordId);
+        return history().records().anyMatch(note -> note.id() == recordId);
     }
 
     /** Records the run unless its transaction has, and deletes the claim. Tries until that succeeds or is cancelled. */

@@ -37,6 +37,7 @@
  *
  * <p>A data migration must not be repeated. So a runner, and the call of a job without a repeating schedule, go through
  * {@link dev.corrosion.delivery.OneTimeRun}, which keeps a claim and a record among the notes of the listener.
+ * {@code JobHistory} picks those that concern it from the notes of all applications.
  */
 @Internal
 @NullMarked

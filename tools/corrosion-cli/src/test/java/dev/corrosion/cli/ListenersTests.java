@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.corrosion.cli.TestAgent.Result;
 import dev.corrosion.delivery.DeliveryTables;
+import dev.corrosion.delivery.OneTimeJob;
 import dev.corrosion.delivery.OneTimeRun;
 import java.nio.file.Path;
 import org.jspecify.annotations.NullUnmarked;
@@ -70,7 +71,7 @@ class ListenersTests {
 
     @Test
     void statusListsOneTimeJobs() {
-        OneTimeRun run = new OneTimeRun(agent.node, "to-cents", "shop", false);
+        OneTimeRun run = new OneTimeRun(agent.node, new OneTimeJob("to-cents", "shop", false, "ToCents"), false);
         assertThat(run.begin(() -> false)).isTrue();
         assertThat(agent.run("status").out()).doesNotContain("to-cents");
         run.finish(() -> false);

@@ -1,6 +1,7 @@
 package dev.corrosion.spring.autoconfigure.lifecycle;
 
 import dev.corrosion.Statement;
+import dev.corrosion.internal.DeclaredTables;
 import dev.corrosion.internal.NodeFacts;
 import dev.corrosion.internal.NodeInternals;
 import dev.corrosion.internal.OpenTransaction;
@@ -30,6 +31,11 @@ abstract class ForwardingInternals extends JoiningCorrosion {
     @Override
     public NodeFacts facts() {
         return ofOpenNode().facts();
+    }
+
+    @Override
+    public DeclaredTables declaredTables() {
+        return ofOpenNode().declaredTables();
     }
 
     @Override
