@@ -280,7 +280,8 @@ class PartialFailureTest {
                 world.run(STEP);
                 awaited.removeIf(one -> !healthy.contains(one.reader()) || hasArrived(one));
             }
-            return (world.time.now() - begin) / 1e9;
+            // A step can end some microseconds late.
+            return Duration.ofNanos(world.time.now() - begin).toMillis() / 1e3;
         }
 
         private boolean hasArrived(Awaited one) {
