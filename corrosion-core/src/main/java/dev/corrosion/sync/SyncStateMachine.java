@@ -258,7 +258,10 @@ public final class SyncStateMachine {
         initial.update(facts.sync(), now);
         if (confirmation != null) {
             confirmation.update(facts.sync(), now);
-            confirmation = confirmation.phase() == SyncPhase.COMPLETE ? null : confirmation;
+            if (confirmation.phase() == SyncPhase.COMPLETE) {
+                confirmation = null;
+                hasFitted &= hidden().isEmpty(); // so far it may have caught up only with other new nodes
+            }
         }
         if (canCatchUp()) {
             catchUp.update(facts.sync(), now);

@@ -201,6 +201,22 @@ class ReleaseAdmissionTest {
         assertThatThrownBy(() -> start("empty", NUMBER)).hasMessageContaining("type INTEGER instead of TEXT");
     }
 
+    @Test
+    void instancesThatReachOnlyEachOtherDoNotStayReadyWithHiddenRows() {
+        Corrosion old = firstRelease();
+        String seed = address(old);
+        cluster.stop(old);
+        String stricter = FIRST.replace("NOT NULL", "NOT NULL CHECK (city <> 'Bonn')");
+        Corrosion one = cluster.start(options("one", stricter).bootstrap(List.of(seed)));
+        cluster.start(options("other", stricter).bootstrap(List.of(seed, address(one))));
+        await().until(() -> one.syncState().hasCaughtUp());
+
+        start("old", FIRST);
+
+        await().until(() -> one.syncState().phase() == SyncState.Phase.UNFIT);
+        assertThat(one.syncState().reason()).contains("owners");
+    }
+
     private static boolean hasOwner(Corrosion node, String id) {
         try {
             return rows(node).contains("[" + id + ",");
