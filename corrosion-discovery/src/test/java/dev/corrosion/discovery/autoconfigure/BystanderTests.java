@@ -112,7 +112,7 @@ class BystanderTests {
 
         @Bean
         static CorrosionSchema schema() {
-            return new CorrosionSchema("t", "CREATE TABLE t (k INTEGER PRIMARY KEY, v);");
+            return new CorrosionSchema("t", "CREATE TABLE t (k INTEGER PRIMARY KEY, v /* @corrosion shared */);");
         }
     }
 
