@@ -217,6 +217,27 @@ class ReleaseAdmissionTest {
         assertThat(one.syncState().reason()).contains("owners");
     }
 
+    /** A seed node never answers, so the first release is still undecided when the second one starts. */
+    @Test
+    void undecidedReleaseInServiceIsTheBaselineOfTheNextOne() {
+        Corrosion absent = start("absent", FIRST);
+        String seed = address(absent);
+        cluster.stop(absent);
+        String first = FIRST + "CREATE TABLE pets (id TEXT PRIMARY KEY);";
+        Corrosion volume = cluster.start(options("volume", first).bootstrap(List.of(seed)));
+        Corrosion old = cluster.start(options("old", first).bootstrap(List.of(seed, address(volume))));
+        await().until(() -> old.unavailable().isEmpty());
+        old.write(Statement.of("INSERT INTO owners VALUES ('a', '0301234567', 'Bonn', 0)"));
+        awaitRows(volume, ROW);
+        cluster.stop(volume);
+
+        Corrosion next = cluster.start(
+                options("volume", first.replace(" city TEXT NOT NULL,", "")).bootstrap(List.of(seed, address(old))));
+
+        await().untilAsserted(() -> assertThat(next.syncState().reason()).contains("Drop NOT NULL first"));
+        assertThat(old.syncState().stopsRollout()).isFalse();
+    }
+
     private static boolean hasOwner(Corrosion node, String id) {
         try {
             return rows(node).contains("[" + id + ",");

@@ -5,6 +5,7 @@ import dev.corrosion.SyncState;
 import dev.corrosion.protocol.TableDeclaration;
 import dev.corrosion.schema.Admission;
 import dev.corrosion.schema.ClusterTables;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -171,10 +172,7 @@ final class LateAdmission {
         if (surveying) {
             return Optional.of("this node is asking the members which releases they run");
         }
-        List<TableDeclaration> earlier = proposals.values().stream()
-                .flatMap(List::stream)
-                .filter(theirs -> ORDER.compare(theirs, withheld.get(0)) < 0)
-                .toList();
+        List<TableDeclaration> earlier = earlier();
         if (earlier.isEmpty()) {
             return Optional.empty();
         }
@@ -184,6 +182,24 @@ final class LateAdmission {
                 .objection(
                         cluster.plus(earlier), new Admission.Members(running, members.stopped(), members.emptyTables()))
                 .map(objection -> "this node waits for another new node to join, since " + objection);
+    }
+
+    /** A proposal is as old as its newest declaration, since a volume keeps the times of the tables that a release has not changed. */
+    private List<TableDeclaration> earlier() {
+        return proposals.values().stream()
+                .filter(theirs -> !theirs.isEmpty() && !withheld.isEmpty())
+                .filter(theirs -> ORDER.compare(Collections.max(theirs, ORDER), Collections.max(withheld, ORDER)) < 0)
+                .flatMap(List::stream)
+                .toList();
+    }
+
+    /** An earlier release may have been in service for long. It is admitted first, or it would be judged as the successor of this one. */
+    private boolean awaitsEarlierRelease() {
+        Set<Long> own = ids(withheld);
+        return !heardCluster
+                && earlier().stream()
+                        .filter(theirs -> !own.contains(theirs.id()))
+                        .anyMatch(theirs -> tables().contains(theirs.shape().name()));
     }
 
     private boolean isBlocked(ClusterTables cluster) {
@@ -208,7 +224,7 @@ final class LateAdmission {
         boolean knowsCluster = isConfirmed || heardCluster || heardOther;
         boolean isDue =
                 heardAny ? hasCopy || (knowsCluster && state.may(SyncState.Permission.ANSWER)) : state.hasCaughtUp();
-        if (admission == null || !isDue || isBlocked(cluster)) {
+        if (admission == null || !isDue || isBlocked(cluster) || awaitsEarlierRelease()) {
             return false;
         }
         admission = null;

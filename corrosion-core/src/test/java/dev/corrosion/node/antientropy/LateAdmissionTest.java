@@ -25,12 +25,17 @@ class LateAdmissionTest {
     private final LateAdmission billing = joining("billing", "cents", 2, false);
 
     private static LateAdmission joining(String application, String column, long second, boolean hasCopy) {
+        return joining(application, column, second, hasCopy, false);
+    }
+
+    private static LateAdmission joining(
+            String application, String column, long second, boolean hasCopy, boolean allowDestructive) {
         ProposedSchema schema = new ProposedSchema(
                 List.of(new SchemaSource("test", "CREATE TABLE orders (id TEXT PRIMARY KEY, " + column + " TEXT)")),
                 application,
                 Instant.ofEpochSecond(second));
         return new LateAdmission(
-                new Admission(schema, ClusterTables.NONE, List.of(), DoubtfulConstraints.NONE, false),
+                new Admission(schema, ClusterTables.NONE, List.of(), DoubtfulConstraints.NONE, allowDestructive),
                 schema.ofApplication(),
                 hasCopy);
     }
@@ -87,6 +92,23 @@ class LateAdmissionTest {
 
         twin.heard(new ActorId(new UUID(2, 2)), true, List.of(), List.of());
         assertThat(twin.admits(ClusterTables.NONE, in(Phase.CURRENT), false)).isTrue();
+    }
+
+    /** Otherwise the release in service would be judged as if it followed the new one. */
+    @Test
+    void laterReleaseIsAdmittedAfterTheEarlierOne() {
+        LateAdmission next = joining("shop", "item TEXT NOT NULL DEFAULT '', note", 2, false, true);
+        next.heard(PEER, true, List.of(), shop.withheld());
+
+        assertThat(next.delay(ClusterTables.NONE)).isEmpty();
+        assertThat(next.admits(ClusterTables.NONE, in(Phase.CURRENT), false)).isFalse();
+
+        List<TableDeclaration> ofShop = shop.withheld();
+        shop.heard(PEER, true, List.of(), next.withheld());
+        assertThat(shop.admits(ClusterTables.NONE, in(Phase.CURRENT), false)).isTrue();
+        next.heard(PEER, false, ofShop, List.of());
+        assertThat(next.admits(ClusterTables.NONE.plus(ofShop), in(Phase.CURRENT), false))
+                .isTrue();
     }
 
     @Test
