@@ -103,7 +103,7 @@ interface SupervisedNode extends LocalCorrosion {
 
     @Override
     default DeclaredTables declaredTables() {
-        return parts().context().database().read(ClusterTables::read).ofApplications();
+        return parts().context().database().read(ClusterTables::ofApplications);
     }
 
     @Override

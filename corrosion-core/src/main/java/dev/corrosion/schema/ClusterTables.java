@@ -5,6 +5,7 @@ import dev.corrosion.internal.NodeLog;
 import dev.corrosion.ledger.Fingerprint;
 import dev.corrosion.protocol.KnownTables;
 import dev.corrosion.protocol.TableDeclaration;
+import dev.corrosion.sql.InsertStatement;
 import dev.corrosion.sql.PlainSql;
 import dev.corrosion.sql.SqlNames;
 import java.nio.ByteBuffer;
@@ -205,14 +206,16 @@ public final class ClusterTables {
         return own.stream().flatMap(id -> find(id).stream()).toList();
     }
 
-    public DeclaredTables ofApplications() {
+    public static DeclaredTables ofApplications(Connection connection) throws SQLException {
+        ClusterTables known = read(connection);
         var names = Collectors.filtering(
                 ProposedSchema::isOfApplication,
                 Collectors.mapping(
                         (TableDeclaration one) -> SqlNames.lower(one.shape().name()), Collectors.toSet()));
         return new DeclaredTables(
-                ownDeclarations().stream().collect(names),
-                all().stream().collect(Collectors.groupingBy(TableDeclaration::application, names)));
+                known.ownDeclarations().stream().collect(names),
+                known.all().stream().collect(Collectors.groupingBy(TableDeclaration::application, names)),
+                !InsertStatement.isClustered(connection));
     }
 
     public long digest() {

@@ -73,12 +73,11 @@ final class OneTimeRuns {
     void runner(OneTimeJob job, MethodInvocation call) throws Throwable {
         Attempt attempt = new Attempt(job, false);
         try {
-            while (attempt.run.begin(() -> isClosed)) {
+            if (attempt.run.begin(() -> isClosed)) {
                 attempt.isRunning = true;
                 try {
                     call.proceed();
                     attempt.succeeded();
-                    return;
                 } catch (Throwable e) {
                     attempt.isRunning = false;
                     try {
@@ -86,7 +85,9 @@ final class OneTimeRuns {
                     } catch (RuntimeException other) {
                         e.addSuppressed(other);
                     }
-                    if (!attempt.isOvertaken) {
+                    // Waits for the writes of the other instance. The call cannot be repeated: it has used up its
+                    // advice.
+                    if (!attempt.isOvertaken || attempt.run.begin(() -> isClosed)) {
                         throw e;
                     }
                 }
@@ -151,13 +152,13 @@ final class OneTimeRuns {
         Object result;
         try {
             result = call.proceed();
+            attempt.isOvertaken = !attempt.run.recordIn(
+                    query -> calls.query(transaction, query), write -> transaction.write(new Statement[] {write}));
         } catch (Exception e) {
             Transactions.preventCommit(name, e);
             throw e;
         }
-        if (!attempt.run.recordIn(
-                query -> calls.query(transaction, query), write -> transaction.write(new Statement[] {write}))) {
-            attempt.isOvertaken = true;
+        if (attempt.isOvertaken) {
             log.warn(
                     "One-time job {} is rolled back here, since another instance has taken over and finished it", name);
             IllegalStateException overtaken = new IllegalStateException("another instance has run " + name);

@@ -4,10 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import dev.corrosion.Statement;
+import dev.corrosion.spring.CorrosionTemplate;
 import dev.corrosion.spring.listener.OneTimeApplications.Calls;
 import dev.corrosion.spring.listener.OneTimeApplications.Instance;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -19,6 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.CommandLineRunner;
 import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
+import org.springframework.transaction.annotation.Transactional;
 
 /** Tests one-time jobs of one name in applications that are renamed, have no name, or are unrelated. */
 @Tag("medium")
@@ -26,6 +30,10 @@ class JobOwnerTests {
 
     private static final String STORE = "spring.application.name=store";
     private static final String UNNAMED = "spring.application.name=";
+
+    private static final String RECORD_OF_STORE =
+            "INSERT INTO corrosion_listener_queries VALUES ('seed', -7, 'ran', 'store', '0',"
+                    + " '1, 4998c3a1-4718-48d8-84bf-1f6d23b27087, 1, store, 127.0.0.1:1, Seed, prices')";
 
     private final OneTimeApplications cluster;
     private final CountDownLatch mayEnd = new CountDownLatch(1);
@@ -128,6 +136,51 @@ class JobOwnerTests {
         assertThat(renamed.query("SELECT error FROM corrosion_failed_deliveries"))
                 .asString()
                 .contains("group = \"shop\"");
+    }
+
+    /** Such a node forgets the tables that it has declared under its former name. */
+    @Test
+    void markOfTheFormerNameCountsOnANodeThatRunsAlone() {
+        Instance old = afterJob();
+        old.write("DELETE FROM corrosion_listener_queries WHERE sql = 'ran'");
+        old.context().close();
+
+        assertThatThrownBy(() -> startAndStop(Runner.class, STORE)).hasStackTraceContaining("group = \"shop\"");
+        assertThat(cluster.calls.names).containsExactly("job");
+    }
+
+    @EnableScheduling
+    static class Transacted {
+        private final CorrosionTemplate template;
+
+        Transacted(CorrosionTemplate template) {
+            this.template = template;
+        }
+
+        @Scheduled(initialDelay = 0)
+        @Transactional
+        @OncePerCluster("seed")
+        public void run() {
+            // Another thread, whose write is no part of this transaction.
+            CompletableFuture.runAsync(
+                            () -> template.corrosion().write(Statement.of(RECORD_OF_STORE)),
+                            task -> new Thread(task).start())
+                    .join();
+            template.execute("INSERT INTO prices VALUES ('tea', 5)").block();
+        }
+    }
+
+    @Test
+    void jobThatIsRefusedAtTheEndOfItsTransactionIsListedAsFailed() {
+        Instance instance = cluster.start("a", List.of(Transacted.class)).whenReady();
+
+        await().until(() ->
+                !instance.query("SELECT 1 FROM corrosion_deliveries").isEmpty());
+
+        assertThat(instance.price()).isZero();
+        assertThat(instance.query("SELECT error FROM corrosion_failed_deliveries"))
+                .asString()
+                .contains("group = \"store\"");
     }
 
     @ParameterizedTest

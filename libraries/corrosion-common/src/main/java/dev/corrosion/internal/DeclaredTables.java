@@ -8,5 +8,6 @@ import java.util.Set;
  *
  * @param own those of this node's present schema
  * @param byApplication those of all releases that the node has heard of
+ * @param isAlone whether the database has never been in a cluster, and so keeps only the present declarations
  */
-public record DeclaredTables(Set<String> own, Map<String, Set<String>> byApplication) {}
+public record DeclaredTables(Set<String> own, Map<String, Set<String>> byApplication, boolean isAlone) {}

@@ -63,13 +63,13 @@ final class JobHistory {
         return notes.stream().filter(note -> !note.isClaim());
     }
 
-    /** Returns the origins of the runs that have left only a mark. */
+    /** Returns the origins of the runs that have left only a mark. On a node that is alone, they have had its tables. */
     private Stream<JobOrigin> marks() {
         return requests.stream()
                 .filter(JobHistory::isDone)
                 .filter(request -> (request.getBoolean("once") || group(request).equals(job.group()))
                         && records().noneMatch(run -> explains(run.origin().group(), request)))
-                .map(request -> new JobOrigin(group(request), "", Set.of()));
+                .map(request -> new JobOrigin(group(request), "", tables.isAlone() ? tables.own() : Set.of()));
     }
 
     private static boolean isDone(Row request) {

@@ -71,7 +71,7 @@ public final class OneTimeRun {
     private volatile String logged = "";
     private volatile @Nullable RunRecord claimed;
     private volatile long version;
-    private volatile DeclaredTables tables = new DeclaredTables(Set.of(), Map.of());
+    private volatile DeclaredTables tables = new DeclaredTables(Set.of(), Map.of(), false);
     private final long recordId = newId();
 
     /** @param isScheduled whether this attempt serves a request in {@code corrosion_scheduled_runs} */
@@ -270,13 +270,16 @@ public final class OneTimeRun {
      * Writes the record in the transaction of the job, as its last statement.
      *
      * @return false if another instance has taken over and finished meanwhile, so that the transaction must be rolled back
+     * @throws IllegalStateException if another application has meanwhile run a job that may be the same
      */
     public boolean recordIn(Function<Statement, List<Row>> query, Consumer<Statement> write) {
         JobHistory history = new JobHistory(job, tables, query);
-        if (history.refusal().isPresent()
-                || history.notes().stream().anyMatch(note -> !note.isClaim() && note.id() != recordId)) {
+        if (history.notes().stream().anyMatch(note -> !note.isClaim() && note.id() != recordId)) {
             return false;
         }
+        history.refusal().ifPresent(refusal -> {
+            throw new IllegalStateException(refusal);
+        });
         write.accept(record());
         return true;
     }
