@@ -4,6 +4,7 @@ import dev.corrosion.ActorId;
 import dev.corrosion.CorrosionOptions;
 import dev.corrosion.Member;
 import dev.corrosion.SchemaException;
+import dev.corrosion.crdt.replica.HiddenRows;
 import dev.corrosion.crdt.replica.Replica;
 import dev.corrosion.internal.SeedRegistry;
 import dev.corrosion.node.antientropy.SchemaInquiry;
@@ -105,7 +106,9 @@ record SchemaCheck(
     static Local read(Connection connection, ProposedSchema schema, boolean allowDestructive, @Nullable ActorId self)
             throws SQLException {
         boolean clustered = InsertStatement.isClustered(connection);
-        ClusterTables all = ClusterTables.readIfPresent(connection);
+        // A release that hides rows stops its rollout, so it is no baseline for an instance on an empty directory
+        // either.
+        ClusterTables all = ClusterTables.readIfPresent(connection).withoutOwn(HiddenRows.tablesIn(connection));
         List<TableDeclaration> unadmitted = clustered ? UnadmittedTables.declarations(connection) : all.all();
         List<TableDeclaration> unbinding =
                 clustered ? UnadmittedTables.unbinding(connection, SyncMarks.isJoining(connection)) : all.all();

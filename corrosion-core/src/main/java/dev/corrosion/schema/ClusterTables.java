@@ -145,6 +145,18 @@ public final class ClusterTables {
         return new ClusterTables(List.copyOf(rest.values()), own);
     }
 
+    /** Returns the same declarations, of which those of these tables no longer count as this node's. */
+    public ClusterTables withoutOwn(Set<String> tables) {
+        return tables.isEmpty()
+                ? this
+                : new ClusterTables(
+                        all(),
+                        ownDeclarations().stream()
+                                .filter(one -> !tables.contains(one.shape().name()))
+                                .map(TableDeclaration::id)
+                                .collect(Collectors.toSet()));
+    }
+
     /** Adds the present schema of this node. */
     ClusterTables declaring(List<TableDeclaration> schema) {
         return new ClusterTables(

@@ -147,6 +147,17 @@ class ReleaseAdmissionTest {
     }
 
     @Test
+    void releaseThatHasHiddenRowsIsNoBaselineForItsVolume() {
+        firstRelease();
+        String stricter = NUMBER.replace("NOT NULL", "NOT NULL CHECK (city <> 'Bonn')");
+        Corrosion stuck = cluster.start(options("volume", stricter).allowDestructiveSchema(true));
+        await().until(() -> stuck.syncState().phase() == SyncState.Phase.UNFIT);
+        cluster.stop(stuck);
+
+        assertRefused(NUMBER, "type INTEGER instead of TEXT");
+    }
+
+    @Test
     void columnWithVaryingDefaultReturnsInARollback() {
         String timed = "CREATE TABLE owners (id TEXT PRIMARY KEY, since TEXT DEFAULT CURRENT_TIMESTAMP);";
         firstRelease(timed, "INSERT INTO owners VALUES ('a', 'long ago')", "[a, long ago]");

@@ -6,7 +6,9 @@ import dev.corrosion.crdt.PackedKey;
 import dev.corrosion.internal.NodeLog;
 import dev.corrosion.internal.Texts;
 import dev.corrosion.sql.PlainSql;
+import dev.corrosion.sql.TableColumn;
 import dev.corrosion.store.sqlite.PreparedStatements;
+import dev.corrosion.store.sqlite.SqlErrors;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -64,6 +66,20 @@ public final class HiddenRows {
 
     static boolean exist(Connection connection, String table) throws SQLException {
         return PlainSql.numberOrNull(connection, "SELECT 1 FROM " + TABLE + " WHERE tbl = ? LIMIT 1", table) != null;
+    }
+
+    /** Returns the tables that hide rows in any database; none if damage is in the way, since its node must start in order to heal. */
+    public static Set<String> tablesIn(Connection connection) throws SQLException {
+        try {
+            return TableColumn.read(connection, TABLE).isEmpty()
+                    ? Set.of()
+                    : Set.copyOf(PlainSql.texts(connection, "SELECT DISTINCT tbl FROM " + TABLE));
+        } catch (SQLException e) {
+            if (!SqlErrors.isDamaged(e)) {
+                throw e;
+            }
+            return Set.of();
+        }
     }
 
     /** Stores a change whose key the table cannot hold (rule A3). Returns whether it won over what was stored. */

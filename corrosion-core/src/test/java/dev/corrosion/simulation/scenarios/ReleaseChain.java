@@ -105,10 +105,15 @@ final class ReleaseChain {
     }
 
     /** Draws a release that its authors have derived from this one. */
-    Draft next(ReleasedTable from) {
+    Draft next(ReleasedTable from, ReleasedTable running) {
         while (true) {
             Kind kind = pick(KINDS);
-            Optional<ReleasedTable> table = change(kind, from).filter(ReleaseChain::isWellFormed);
+            Optional<ReleasedTable> table = change(kind, from)
+                    .filter(ReleaseChain::isWellFormed)
+                    // Without its comment, a column that the running release lacks is simply a new one.
+                    .filter(one -> one.stored().stream()
+                            .allMatch(column -> column.isLinked()
+                                    || running.stored(column.id()).isPresent()));
             if (table.isPresent() && !table.get().equals(from)) {
                 boolean converts = kind == Kind.TYPE || kind == Kind.DEFAULT || kind == Kind.ADD_AGAIN_CHANGED;
                 // With the permission, a column that lacks its comment is a new one, which ExpectedCells does not

@@ -107,7 +107,7 @@ class ReleasesTest {
         ReleasedTable running = chain.first();
         ReleasedTable edited = running;
         for (int i = 0; i < RELEASES; i++) {
-            Draft draft = chain.next(edited);
+            Draft draft = chain.next(edited, running);
             Demand demand = chain.demand(draft, running, sharing);
             Verdict verdict = judge(draft, demand, clusters, cluster -> cluster.rollOut(draft));
             if (verdict != Verdict.REFUSED) {
