@@ -1,0 +1,214 @@
+package dev.corrosion.sql.syntax;
+
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** An expression. */
+public sealed interface Expr extends Node {
+
+    /** Returns this expression without the parentheses around it. */
+    default Expr bare() {
+        Expr at = this;
+        while (at instanceof Parentheses parentheses && parentheses.items().size() == 1) {
+            at = parentheses.items().get(0);
+        }
+        return at;
+    }
+
+    /**
+     * A constant without a sign.
+     *
+     * @param text as it is written
+     */
+    record Literal(Span span, Kind kind, String text) implements Expr {
+        public enum Kind {
+            NULL,
+            NUMBER,
+            TEXT,
+            BLOB
+        }
+    }
+
+    /** {@code CURRENT_DATE}, {@code CURRENT_TIME} or {@code CURRENT_TIMESTAMP}, with the keyword in upper case. */
+    record CurrentTime(Span span, String keyword) implements Expr {}
+
+    /** A parameter as it is written, such as {@code ?1}. */
+    record Parameter(Span span, String text) implements Expr {}
+
+    /** A name. If no column has it, SQLite takes {@code TRUE} and {@code FALSE} for numbers, and a name in double quotes for a text. */
+    record Name(
+            Span span, @Nullable String schema, @Nullable String table, String column, boolean isQuoted)
+            implements Expr {}
+
+    record Unary(Span span, Kind kind, Expr operand) implements Expr {
+        public enum Kind {
+            MINUS,
+            PLUS,
+            BIT_NOT,
+            NOT
+        }
+
+        @Override
+        public List<Node> children() {
+            return Children.of(operand);
+        }
+    }
+
+    record Binary(Span span, Expr left, Operator operator, Expr right) implements Expr {
+
+        @Override
+        public List<Node> children() {
+            return Children.of(left, right);
+        }
+    }
+
+    /**
+     * A match with a pattern.
+     *
+     * @param keyword {@code LIKE}, {@code GLOB}, {@code MATCH} or {@code REGEXP}
+     */
+    record Like(
+            Span span,
+            Expr value,
+            boolean negated,
+            String keyword,
+            Expr pattern,
+            @Nullable Expr escape) implements Expr {
+
+        @Override
+        public List<Node> children() {
+            return Children.of(value, pattern, escape);
+        }
+    }
+
+    record Between(Span span, Expr value, boolean negated, Expr low, Expr high) implements Expr {
+
+        @Override
+        public List<Node> children() {
+            return Children.of(value, low, high);
+        }
+    }
+
+    /**
+     * A test for membership.
+     *
+     * @param members {@link Parentheses}, which may be empty, a {@link Select} or a {@link From.Table}
+     */
+    record In(Span span, Expr value, boolean negated, Node members) implements Expr {
+
+        @Override
+        public List<Node> children() {
+            return Children.of(value, members);
+        }
+    }
+
+    /** {@code ISNULL}, {@code NOTNULL} or {@code NOT NULL}. {@code IS NULL} is a {@link Binary}. */
+    record NullTest(Span span, Expr value, boolean negated) implements Expr {
+
+        @Override
+        public List<Node> children() {
+            return Children.of(value);
+        }
+    }
+
+    record Collate(Span span, Expr value, String collation) implements Expr {
+
+        @Override
+        public List<Node> children() {
+            return Children.of(value);
+        }
+    }
+
+    /**
+     * A conversion.
+     *
+     * @param type as it is written; may be empty
+     */
+    record Cast(Span span, Expr value, String type) implements Expr {
+
+        @Override
+        public List<Node> children() {
+            return Children.of(value);
+        }
+    }
+
+    record Case(
+            Span span,
+            @Nullable Expr subject,
+            List<When> branches,
+            @Nullable Expr otherwise) implements Expr {
+
+        @Override
+        public List<Node> children() {
+            return Children.of(subject, branches, otherwise);
+        }
+    }
+
+    record When(Span span, Expr condition, Expr result) implements Node {
+
+        @Override
+        public List<Node> children() {
+            return Children.of(condition, result);
+        }
+    }
+
+    /**
+     * A call of a function.
+     *
+     * @param arguments empty for {@code *}
+     */
+    record Call(
+            Span span,
+            String name,
+            boolean distinct,
+            List<Expr> arguments,
+            List<Select.SortKey> order,
+            @Nullable Expr filter,
+            Select.@Nullable Window over)
+            implements Expr {
+
+        @Override
+        public List<Node> children() {
+            return Children.of(arguments, order, filter, over);
+        }
+    }
+
+    /** One expression in parentheses, a row value, a row of {@code VALUES}, or the list of an {@link In}. */
+    record Parentheses(Span span, List<Expr> items) implements Expr {
+
+        @Override
+        public List<Node> children() {
+            return Children.of(items);
+        }
+    }
+
+    /** A query whose first row is the value. */
+    record Subquery(Span span, Select select) implements Expr {
+
+        @Override
+        public List<Node> children() {
+            return Children.of(select);
+        }
+    }
+
+    record Exists(Span span, Select select) implements Expr {
+
+        @Override
+        public List<Node> children() {
+            return Children.of(select);
+        }
+    }
+
+    /**
+     * Ends a trigger.
+     *
+     * @param action {@code IGNORE}, {@code ROLLBACK}, {@code ABORT} or {@code FAIL}
+     */
+    record Raise(Span span, String action, @Nullable Expr message) implements Expr {
+
+        @Override
+        public List<Node> children() {
+            return Children.of(message);
+        }
+    }
+}
