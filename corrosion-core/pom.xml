@@ -27,10 +27,6 @@
       <artifactId>corrosion-common</artifactId>
     </dependency>
     <dependency>
-      <groupId>dev.corrosion</groupId>
-      <artifactId>corrosion-parser</artifactId>
-    </dependency>
-    <dependency>
       <groupId>org.xerial</groupId>
       <artifactId>sqlite-jdbc</artifactId>
     </dependency>

@@ -32,11 +32,6 @@
       </dependency>
       <dependency>
         <groupId>dev.corrosion</groupId>
-        <artifactId>corrosion-parser</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>dev.corrosion</groupId>
         <artifactId>corrosion-core</artifactId>
         <version>${project.version}</version>
       </dependency>

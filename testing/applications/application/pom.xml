@@ -82,12 +82,7 @@
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-starter-data-jdbc</artifactId>
     </dependency>
-    <!-- Older versions of libraries that Corrosion uses too, and that Spring Boot does not manage. -->
-    <dependency>
-      <groupId>org.antlr</groupId>
-      <artifactId>antlr4-runtime</artifactId>
-      <version>4.9</version>
-    </dependency>
+    <!-- An older version of a library that Corrosion uses too, and that Spring Boot does not manage. -->
     <dependency>
       <groupId>com.google.re2j</groupId>
       <artifactId>re2j</artifactId>

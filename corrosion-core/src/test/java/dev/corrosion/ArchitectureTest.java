@@ -10,7 +10,6 @@ import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ImportOption;
-import com.tngtech.archunit.core.importer.Location;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
@@ -18,17 +17,8 @@ import dev.corrosion.build.Project;
 import java.io.IOException;
 
 /** Checks the dependencies between packages that docs/internals/architecture.md lists. */
-@AnalyzeClasses(
-        packages = "dev.corrosion",
-        importOptions = {ImportOption.DoNotIncludeTests.class, ArchitectureTest.WithoutAntlr.class})
+@AnalyzeClasses(packages = "dev.corrosion", importOptions = ImportOption.DoNotIncludeTests.class)
 class ArchitectureTest {
-
-    static final class WithoutAntlr implements ImportOption {
-        @Override
-        public boolean includes(Location location) {
-            return !location.contains("/dev/corrosion/shaded/");
-        }
-    }
 
     /** Matches calls and method references that make a result depend on the time or on unseeded random numbers. */
     private static final DescribedPredicate<JavaAccess<?>> READS_CLOCK_OR_CHANCE =

@@ -14,7 +14,7 @@ record PackageTable(Map<String, List<String>> mayUse) {
 
     private static final String ROOT = "dev.corrosion";
     private static final Pattern CODE = Pattern.compile("`([^`]+)`");
-    private static final Set<String> FOR_ALL = Set.of("", "spi", "der", "values", "internal", "memory", "shaded");
+    private static final Set<String> FOR_ALL = Set.of("", "spi", "der", "values", "internal", "memory");
 
     static PackageTable read(Path page) throws IOException {
         Map<String, List<String>> mayUse = new HashMap<>();

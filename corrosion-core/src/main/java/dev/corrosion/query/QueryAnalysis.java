@@ -13,7 +13,6 @@ import dev.corrosion.query.plan.ReadSet;
 import dev.corrosion.query.plan.RerunPlan;
 import dev.corrosion.query.plan.ResultKey;
 import dev.corrosion.query.routing.Routing;
-import dev.corrosion.sql.FixedQuery;
 import dev.corrosion.sql.SqlToken;
 import dev.corrosion.sql.SqlTokenizer;
 import java.sql.Connection;
@@ -49,13 +48,12 @@ public final class QueryAnalysis {
     static QueryAnalysis of(Connection connection, DatabaseSchema schema, Statement query) throws SQLException {
         CompiledQuery compiled = CompiledQuery.of(connection, schema, query);
         String sql = compiled.sql();
-        FixedQuery fixed = FixedQuery.withText(sql);
         Map<String, ParsedSelect> parsed = new HashMap<>();
         Supplier<ParsedSelect> text = () -> parsed.computeIfAbsent(sql, ParsedSelect::parse);
         return new QueryAnalysis(
                 compiled,
-                Routing.of(connection, schema, fixed, text, compiled.readSet()),
-                Plan.of(connection, schema, fixed, text, compiled.rerun()),
+                Routing.of(connection, schema, text, compiled.readSet()),
+                Plan.of(connection, schema, text, compiled.rerun()),
                 schema);
     }
 

@@ -16,7 +16,7 @@ import dev.corrosion.query.plan.ReadSet;
 import dev.corrosion.query.rows.Cause;
 import dev.corrosion.query.rows.ChangedRows;
 import dev.corrosion.query.rows.WrittenRow;
-import dev.corrosion.sql.FixedQuery;
+import dev.corrosion.sql.ModuleQuery;
 import dev.corrosion.subscription.Subscriber.State;
 import dev.corrosion.subscription.journal.JournalTables.Stored;
 import java.sql.Connection;
@@ -106,7 +106,7 @@ final class SharedQuery {
         this.kept = kept;
         this.meter = meter;
         this.updater = updater;
-        this.lockstep = !identity.durable() && FixedQuery.withText(statement.sql()) != null;
+        this.lockstep = !identity.durable() && ModuleQuery.is(statement.sql());
         this.state = stateOf(id, new ChangeLog(kept, 0));
         this.idleSince = now;
     }

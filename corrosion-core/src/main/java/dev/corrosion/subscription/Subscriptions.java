@@ -27,7 +27,7 @@ import dev.corrosion.memory.Heap;
 import dev.corrosion.query.Evaluation;
 import dev.corrosion.query.QueryEngine;
 import dev.corrosion.query.plan.ReadSet;
-import dev.corrosion.sql.FixedQuery;
+import dev.corrosion.sql.ModuleQuery;
 import dev.corrosion.sql.SqlNames;
 import dev.corrosion.store.Database;
 import dev.corrosion.store.sqlite.Statements;
@@ -176,7 +176,7 @@ public final class Subscriptions implements AutoCloseable {
 
     /**
      * See {@link dev.corrosion.Corrosion#subscribe}. A subscriber that never blocks may have a {@link DeliveryScheduler} in its
-     * context, and for {@link FixedQuery fixed queries} a {@link StepListener}.
+     * context, and for a {@link ModuleQuery} a {@link StepListener}.
      */
     public Flux<SubscriptionEvent> subscribe(Statement statement, SubscriptionOptions options) {
         Flux<SubscriptionEvent> events = open(statement, options, (query, sink) -> {
@@ -514,7 +514,7 @@ public final class Subscriptions implements AutoCloseable {
 
     /** An agent gets only the text of a client's query, and so knows the catalogue and the configuration by their tables. */
     private QueryUpdater updater(Statement statement, Evaluation evaluation) {
-        return FixedQuery.withText(statement.sql()) != null
+        return ModuleQuery.is(statement.sql())
                         || (!evaluation.reruns()
                                 && libraryTables.containsAll(
                                         evaluation.analysis().readSet().tables()))

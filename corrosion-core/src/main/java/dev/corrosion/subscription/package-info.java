@@ -11,7 +11,7 @@
  *   <dd>The queries in the {@code UpdateQueue} that wait for a turn, differ only in their constants, and cost about the same. The lines
  *       are served in rotation, so thousands of queries of one text do not delay a query of another.
  *   <dt>lockstep
- *   <dd>The mode of Corrosion's own {@code FixedQuery} subscriptions, such as those of the service catalogue. They share one turn, so
+ *   <dd>The mode of the subscriptions to a {@code ModuleQuery}, such as those of the service catalogue. They share one turn, so
  *       their results always show the same commit.
  * </dl>
  */

@@ -14,7 +14,7 @@ import dev.corrosion.SubscriptionEvent.RowChange;
 import dev.corrosion.Timing;
 import dev.corrosion.internal.DeliveryScheduler;
 import dev.corrosion.internal.NodeInternals;
-import dev.corrosion.sql.FixedQuery;
+import dev.corrosion.sql.ModuleQuery;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -243,7 +243,7 @@ class ManyUsersTest {
             task.run();
         });
         List<SubscriptionEvent> events = new CopyOnWriteArrayList<>();
-        node.subscribe(FixedQuery.select("id", "marks").statement())
+        node.subscribe(ModuleQuery.of("SELECT id FROM marks"))
                 .contextWrite(Context.of(Scheduler.class, scheduler, Runnable.class, (Runnable) () -> used.add("task")))
                 .subscribe(events::add);
         await().until(() -> events.size() == 2);

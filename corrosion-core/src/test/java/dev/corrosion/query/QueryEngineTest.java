@@ -61,6 +61,10 @@ class QueryEngineTest {
                 "2 | SELECT * FROM services s JOIN nodes n ON n.id = s.node",
                 "2 | SELECT * FROM services s, nodes n LEFT JOIN nodes m ON m.id = s.node WHERE n.id = s.node AND m.id"
                         + " IS NULL",
+                "2 | SELECT s.id FROM services s LEFT JOIN nodes m ON m.id = s.node JOIN nodes n ON n.id = s.port",
+                "4 | SELECT s.id FROM services s LEFT JOIN nodes m ON m.id = s.node JOIN nodes n ON n.id = 'm'.'first'",
+                "1 | SELECT id left_, port + NOT node FROM 'services' WHERE service IN ('a') COLLATE NOCASE",
+                "4 | SELECT port + 1 AS next FROM services WHERE \"next\" = 2",
                 "2 | SELECT a.id FROM services a JOIN services b ON a.service = b.service AND a.id < b.id",
                 "3 | SELECT service, count(*) FROM services GROUP BY service HAVING count(*) > 1 ORDER BY 2",
                 "3 | SELECT n.name AS x, count(s.id), max(s.port) FROM nodes n LEFT JOIN services s ON s.node = n.id"

@@ -1,11 +1,7 @@
 package dev.corrosion.query.plan;
 
-import dev.corrosion.query.grammar.SQLiteParser.Function_callContext;
-import dev.corrosion.query.grammar.SQLiteParser.Primary_functionContext;
-import dev.corrosion.query.grammar.SQLiteParser.Primary_literalContext;
-import dev.corrosion.query.grammar.SQLiteParser.Relation_collateContext;
-import dev.corrosion.query.grammar.SQLiteParser.Relation_signContext;
-import dev.corrosion.shaded.antlr.ParserRuleContext;
+import dev.corrosion.sql.SqlNames;
+import dev.corrosion.sql.syntax.Expr;
 import java.util.Set;
 
 /**
@@ -14,23 +10,26 @@ import java.util.Set;
  *
  * @param collations the COLLATE clauses after the term
  */
-public record BareTerm(ParserRuleContext core, String collations) {
+public record BareTerm(Expr core, String collations) {
 
     private static final Set<String> LOOKED_THROUGH = Set.of("likely", "unlikely", "likelihood");
 
     /** @throws NotFollowed if the term is a number or name in an unsupported form */
-    static BareTerm of(ParsedSelect parsed, ParserRuleContext term) {
+    static BareTerm of(Expr term) {
         StringBuilder collations = new StringBuilder();
-        ParserRuleContext at = Expressions.unwrap(term);
-        while (at instanceof Relation_collateContext collate) {
-            collations.insert(0, " COLLATE " + parsed.text(collate.name()));
-            at = Expressions.unwrap(collate.relation());
+        Expr at = term.bare();
+        while (at instanceof Expr.Collate collate) {
+            collations.insert(0, " COLLATE " + SqlNames.quote(collate.collation()));
+            at = collate.value().bare();
         }
-        if (at instanceof Relation_signContext sign
-                && Expressions.unwrap(sign.relation()) instanceof Primary_literalContext) {
+        Expr unsigned = at;
+        while (unsigned instanceof Expr.Unary sign) {
+            unsigned = sign.operand().bare();
+        }
+        if (at instanceof Expr.Unary && unsigned instanceof Expr.Literal) {
             throw new NotFollowed("it orders or groups by a number with a sign");
         }
-        if (at instanceof Primary_functionContext function && isLookedThrough(function.function_call())) {
+        if (at instanceof Expr.Call call && isLookedThrough(call)) {
             throw new NotFollowed("it orders or groups by a likelihood");
         }
         return new BareTerm(at, collations.toString());
@@ -41,7 +40,7 @@ public record BareTerm(ParserRuleContext core, String collations) {
         return collations.isEmpty() ? expression : "(" + expression + ")" + collations;
     }
 
-    public static boolean isLookedThrough(Function_callContext call) {
+    public static boolean isLookedThrough(Expr.Call call) {
         return LOOKED_THROUGH.contains(Expressions.functionName(call));
     }
 }

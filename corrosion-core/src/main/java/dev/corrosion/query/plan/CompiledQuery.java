@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** What SQLite's compiler says about a query, without the grammar. */
+/** What SQLite's compiler says about a query, without its syntax tree. */
 public record CompiledQuery(
         String sql,
         List<String> columns,

@@ -94,7 +94,7 @@ public record GroupPlan(
     }
 
     /** Returns this plan with SQLite's answer for {@link #indexed}. */
-    GroupPlan withIndex(Connection connection) throws SQLException {
+    private GroupPlan withIndex(Connection connection) throws SQLException {
         boolean found = isSearched(connection, one());
         return new GroupPlan(rows, select, groupBy, columns, expressions, collations, order, found);
     }

@@ -1,6 +1,6 @@
 package dev.corrosion.query.plan;
 
-import dev.corrosion.shaded.antlr.ParserRuleContext;
+import dev.corrosion.sql.syntax.Expr;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -37,7 +37,7 @@ public record KeyedPlan(
 
     static KeyedPlan of(Connection connection, DatabaseSchema catalog, SelectParts parts, int columns)
             throws SQLException {
-        if (parts.core().having != null || Aggregates.isIn(parts.statement(), catalog)) {
+        if (parts.core().having() != null || Aggregates.isIn(parts.parsed().tree(), catalog)) {
             throw new NotFollowed("an aggregate without GROUP BY is one row, made of all rows");
         }
         Ordering ordering = Ordering.of(connection, catalog, parts);
@@ -76,12 +76,11 @@ public record KeyedPlan(
     /** Collects the conditions that do not depend on optional tables. Returns whether there are others. */
     private static boolean splitWhere(SelectParts parts, List<String> independent) {
         boolean depends = false;
-        for (ParserRuleContext conjunct : parts.conjuncts()) {
-            String text = parts.parsed().text(conjunct);
-            if (Expressions.mayReferToOptional(text, parts.sources(), parts.aliases())) {
+        for (Expr conjunct : parts.conjuncts()) {
+            if (Expressions.mayReferToOptional(conjunct, parts.sources(), parts.aliases())) {
                 depends = true;
             } else {
-                independent.add("(" + text + ")");
+                independent.add("(" + parts.parsed().text(conjunct) + ")");
             }
         }
         return depends;

@@ -6,7 +6,7 @@ package dev.corrosion.query.plan;
  */
 public final class NotFollowed extends RuntimeException {
 
-    /** Reason for a query that the parser and the planners, which are recursive, have no stack for. */
+    /** Reason for a query for which the planners, which are recursive, have no time or no stack. */
     public static final String TOO_DEEP = "it is very long or deeply nested";
 
     public NotFollowed(String because) {

@@ -1,18 +1,15 @@
 package dev.corrosion.query.plan;
 
-import dev.corrosion.query.grammar.SQLiteParser.LiteralContext;
-import dev.corrosion.query.grammar.SQLiteParser.Order_by_stmtContext;
-import dev.corrosion.query.grammar.SQLiteParser.Ordering_termContext;
-import dev.corrosion.query.grammar.SQLiteParser.Primary_columnContext;
-import dev.corrosion.query.grammar.SQLiteParser.Primary_literalContext;
 import dev.corrosion.query.plan.SelectParts.Output;
 import dev.corrosion.query.plan.SortOrder.Term;
 import dev.corrosion.sql.SqlNames;
-import dev.corrosion.sql.SqlTokenizer;
+import dev.corrosion.sql.syntax.Expr;
+import dev.corrosion.sql.syntax.Select;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Order of a query.
@@ -24,79 +21,68 @@ record Ordering(SortOrder order, List<String> expressions) {
 
     private static final Ordering NONE = new Ordering(SortOrder.NONE, List.of());
 
-    /** Expression of ORDER BY with its direction. */
-    private record Asked(String expression, Ordering_termContext tree, String direction) {}
-
     /** @throws NotFollowed if the order cannot be computed outside of SQLite */
     static Ordering of(Connection connection, DatabaseSchema catalog, SelectParts parts) throws SQLException {
-        Order_by_stmtContext clause = parts.statement().order_by_stmt();
-        if (clause == null) {
+        if (parts.order().isEmpty()) {
             return NONE;
         }
         if (!catalog.utf8()) {
             throw new NotFollowed("it orders texts of a database that is not in UTF-8");
         }
-        List<Asked> asked = new ArrayList<>();
-        for (Ordering_termContext term : clause.ordering_term()) {
-            asked.add(asked(parts, term));
-        }
         List<Term> terms = new ArrayList<>();
-        for (Asked term : asked) {
-            terms.add(term(connection, catalog, parts, term));
+        List<String> expressions = new ArrayList<>();
+        for (Select.SortKey key : parts.order()) {
+            BareTerm bare = BareTerm.of(key.value());
+            Output output = output(parts, bare.core());
+            if (output == null) {
+                parts.requireNoAlias(key.value(), "it orders by an expression of ");
+            }
+            String expression = output == null ? parts.parsed().text(key.value()) : bare.collated(output.expression());
+            Expr tree = output == null ? key.value() : output.tree();
+            terms.add(
+                    tree != null && Aggregates.isIn(tree, catalog)
+                            ? ofAggregate(key, tree)
+                            : ofRows(connection, parts, key, expression));
+            expressions.add(expression);
         }
-        return new Ordering(
-                new SortOrder(List.copyOf(terms)),
-                asked.stream().map(Asked::expression).toList());
+        return new Ordering(new SortOrder(List.copyOf(terms)), List.copyOf(expressions));
     }
 
-    private static Asked asked(SelectParts parts, Ordering_termContext term) {
-        String text = parts.parsed().text(term.expr());
-        String direction = parts.parsed().text(term).substring(text.length());
-        BareTerm bare = BareTerm.of(parts.parsed(), term.expr());
-        if (bare.core() instanceof Primary_literalContext literal
-                && literal.literal().NUMERIC_LITERAL() != null) {
-            return new Asked(bare.collated(number(parts, literal.literal())), term, direction);
+    /** Returns the column of the result that a term gives by its number or name, if any. */
+    private static @Nullable Output output(SelectParts parts, Expr term) {
+        if (term instanceof Expr.Literal literal && literal.kind() == Expr.Literal.Kind.NUMBER) {
+            int position = Expressions.position(term);
+            if (position == 0 || position > parts.outputs().size()) {
+                throw new NotFollowed("it orders by a constant");
+            }
+            return parts.outputs().get(position - 1);
         }
-        if (bare.core() instanceof Primary_columnContext column && column.table == null) {
-            String name = Expressions.columnName(column);
+        if (term instanceof Expr.Name name && name.table() == null) {
             for (Output output : parts.outputs()) {
-                if (SqlNames.same(name, output.alias())) {
-                    return new Asked(bare.collated(output.expression()), term, direction);
+                if (SqlNames.same(name.column(), output.alias())) {
+                    return output;
                 }
             }
         }
-        parts.requireNoAlias(SqlTokenizer.tokenize(text), "it orders by an expression of ");
-        return new Asked(text, term, direction);
+        return null;
     }
 
-    /** Returns the expression of a column given by its number. */
-    private static String number(SelectParts parts, LiteralContext literal) {
-        try {
-            int number = Integer.parseInt(literal.getText());
-            if (number > 0 && number <= parts.outputs().size()) {
-                return parts.outputs().get(number - 1).expression();
-            }
-        } catch (NumberFormatException e) {
-            // a constant, which orders nothing
-        }
-        throw new NotFollowed("it orders by a constant");
-    }
-
-    private static Term term(Connection connection, DatabaseSchema catalog, SelectParts parts, Asked asked)
+    private static Term ofRows(Connection connection, SelectParts parts, Select.SortKey key, String expression)
             throws SQLException {
-        boolean aggregate = Aggregates.isIn(asked.expression(), catalog);
-        if (!aggregate) {
-            return SortOrder.of(connection, parts.from(), List.of(asked.expression()), List.of(asked.direction()))
-                    .map(order -> order.terms().get(0))
-                    .orElseThrow(() -> new NotFollowed("it orders by " + asked.expression()));
-        }
-        // the result of a function has no collation unless one is written
-        if (SqlTokenizer.tokenize(asked.expression()).stream().anyMatch(token -> token.is("COLLATE"))) {
+        String direction = parts.parsed()
+                .sql()
+                .text()
+                .substring(key.value().span().end(), key.span().end());
+        return SortOrder.of(connection, parts.from(), List.of(expression), List.of(direction))
+                .map(order -> order.terms().get(0))
+                .orElseThrow(() -> new NotFollowed("it orders by " + expression));
+    }
+
+    /** The result of a function has no collation unless one is written. */
+    private static Term ofAggregate(Select.SortKey key, Expr aggregate) {
+        if (key.has(Expr.Collate.class) || aggregate.has(Expr.Collate.class)) {
             throw new NotFollowed("it orders by an aggregate with a collation");
         }
-        Ordering_termContext tree = asked.tree();
-        boolean descending = tree.DESC_() != null;
-        boolean nullsLast = tree.LAST_() != null || (tree.NULLS_() == null && descending);
-        return new Term(Collation.BINARY, descending, nullsLast != descending);
+        return new Term(Collation.BINARY, key.descending(), key.nullsLast() != key.descending());
     }
 }

@@ -1,99 +1,54 @@
 package dev.corrosion.query.plan;
 
-import dev.corrosion.query.grammar.SQLiteLexer;
-import dev.corrosion.query.grammar.SQLiteParser;
-import dev.corrosion.query.grammar.SQLiteParser.ParseContext;
-import dev.corrosion.shaded.antlr.BaseErrorListener;
-import dev.corrosion.shaded.antlr.CharStreams;
-import dev.corrosion.shaded.antlr.CommonTokenStream;
-import dev.corrosion.shaded.antlr.ParserRuleContext;
-import dev.corrosion.shaded.antlr.RecognitionException;
-import dev.corrosion.shaded.antlr.Recognizer;
-import dev.corrosion.shaded.antlr.misc.ParseCancellationException;
-import dev.corrosion.shaded.antlr.tree.ParseTree;
 import dev.corrosion.sql.SqlToken;
-import dev.corrosion.sql.SqlTokenizer;
-import java.util.ArrayList;
+import dev.corrosion.sql.syntax.Node;
+import dev.corrosion.sql.syntax.ParsedSql;
+import dev.corrosion.sql.syntax.Select;
+import dev.corrosion.sql.syntax.UnknownSyntaxException;
+import dev.corrosion.sql.syntax.View;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Syntax tree of a query. It only serves to choose a plan: SQLite decides what the text means, and every piece that is
+ * A query with its syntax tree. The tree only serves to choose a plan: SQLite decides what the text means, and every piece that is
  * executed is a piece of the original text.
+ *
+ * @param columns the names that a view gives the columns; otherwise empty
  */
-public record ParsedSelect(String sql, ParseContext tree) {
+public record ParsedSelect(ParsedSql sql, Select tree, List<String> columns) {
 
-    /** Maximum length of a parsed text, in characters. */
+    /** Maximum length of an analysed text, in characters. */
     static final int MAX_LENGTH = 64 * 1024;
 
-    /** Maximum nesting of parentheses, since the parser is recursive. */
-    static final int MAX_DEPTH = 64;
-
     /**
-     * Parses a query.
+     * Parses a query, or the statement that has created a view.
      *
-     * @throws NotFollowed if the grammar does not cover the syntax
+     * @throws NotFollowed if it has no tree
      */
-    public static ParsedSelect parse(String sql) {
-        if (sql.length() > MAX_LENGTH || depth(sql) > MAX_DEPTH) {
+    public static ParsedSelect parse(String text) {
+        if (text.length() > MAX_LENGTH) {
             throw new NotFollowed(NotFollowed.TOO_DEEP);
         }
-        Fail fail = new Fail();
-        SQLiteLexer lexer = new SQLiteLexer(CharStreams.fromString(sql));
-        lexer.removeErrorListeners();
-        lexer.addErrorListener(fail);
-        SQLiteParser parser = new SQLiteParser(new CommonTokenStream(lexer));
-        parser.removeErrorListeners();
-        parser.addErrorListener(fail);
         try {
-            return new ParsedSelect(sql, parser.parse());
-        } catch (ParseCancellationException e) {
-            throw new NotFollowed("it has a syntax that is not taken apart, at " + e.getMessage());
+            ParsedSql sql = ParsedSql.of(text);
+            if (sql.tree() instanceof View view) {
+                return new ParsedSelect(sql, view.select(), view.columns());
+            }
+            if (sql.tree() instanceof Select select) {
+                return new ParsedSelect(sql, select, List.of());
+            }
+            throw new NotFollowed("it is not a query");
+        } catch (UnknownSyntaxException e) {
+            throw new NotFollowed(String.valueOf(e.getMessage()));
         }
     }
 
-    /** Returns the original text of a part. The parser counts code points. */
-    public String text(ParserRuleContext part) {
-        int from = sql.offsetByCodePoints(0, part.getStart().getStartIndex());
-        return sql.substring(from, sql.offsetByCodePoints(0, part.getStop().getStopIndex() + 1));
+    /** Returns the original text of a part. */
+    public String text(Node part) {
+        return sql.text(part);
     }
 
-    /** Returns all nodes of a type within a part, including the part itself. */
-    public static <T extends ParserRuleContext> List<T> all(ParseTree within, Class<T> kind) {
-        List<T> found = new ArrayList<>();
-        collect(within, kind, found);
-        return found;
-    }
-
-    private static int depth(String sql) {
-        int depth = 0;
-        int deepest = 0;
-        for (SqlToken token : SqlTokenizer.tokenize(sql)) {
-            depth += token.is("(") || token.is("CASE") ? 1 : token.is(")") || token.is("END") ? -1 : 0;
-            deepest = Math.max(deepest, depth);
-        }
-        return deepest;
-    }
-
-    private static <T extends ParserRuleContext> void collect(ParseTree part, Class<T> kind, List<T> found) {
-        if (kind.isInstance(part)) {
-            found.add(kind.cast(part));
-        }
-        for (int i = 0; i < part.getChildCount(); i++) {
-            collect(part.getChild(i), kind, found);
-        }
-    }
-
-    private static final class Fail extends BaseErrorListener {
-        @Override
-        public void syntaxError(
-                Recognizer<?, ?> recognizer,
-                @Nullable Object symbol,
-                int line,
-                int column,
-                String message,
-                @Nullable RecognitionException e) {
-            throw new ParseCancellationException("line " + line + ", column " + (column + 1));
-        }
+    /** Returns a text by which parts are compared. */
+    String normal(Node part) {
+        return SqlToken.normalize(sql.tokens(part));
     }
 }

@@ -1,6 +1,5 @@
 package dev.corrosion.query.plan;
 
-import dev.corrosion.sql.FixedQuery;
 import dev.corrosion.sql.PlainSql;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -25,22 +24,14 @@ public sealed interface Plan permits KeyedPlan, GroupPlan, RerunPlan {
     /** Returns all statements that the plan may execute, so that SQLite can check them in advance. */
     List<String> statements();
 
-    /**
-     * Returns the best plan for a query that SQLite accepts.
-     *
-     * @param fixed the parts of the query; null to parse its text
-     */
-    static Plan of(
-            Connection connection,
-            DatabaseSchema catalog,
-            @Nullable FixedQuery fixed,
-            Supplier<ParsedSelect> text,
-            RerunPlan rerun)
+    /** Returns the best plan for a query that SQLite accepts. */
+    static Plan of(Connection connection, DatabaseSchema catalog, Supplier<ParsedSelect> text, RerunPlan rerun)
             throws SQLException {
         try {
-            Plan plan = fixed == null
-                    ? parsed(connection, catalog, text.get(), rerun)
-                    : new FixedPlans(connection, catalog, fixed).plan(rerun.columns());
+            SelectParts parts = SelectParts.of(catalog, text.get());
+            Plan plan = parts.core().groupBy().isEmpty()
+                    ? KeyedPlan.of(connection, catalog, parts, rerun.columns().size())
+                    : GroupPlan.of(connection, catalog, parts, rerun.columns().size());
             for (String statement : plan.statements()) {
                 PlainSql.prepare(connection, statement).close();
             }
@@ -52,13 +43,5 @@ public sealed interface Plan permits KeyedPlan, GroupPlan, RerunPlan {
         } catch (SQLException e) {
             return rerun.because("SQLite does not accept it in parts");
         }
-    }
-
-    private static Plan parsed(Connection connection, DatabaseSchema catalog, ParsedSelect text, RerunPlan rerun)
-            throws SQLException {
-        SelectParts parts = SelectParts.of(connection, catalog, text);
-        return parts.core().group_by.isEmpty()
-                ? KeyedPlan.of(connection, catalog, parts, rerun.columns().size())
-                : GroupPlan.of(connection, catalog, parts, rerun.columns().size());
     }
 }

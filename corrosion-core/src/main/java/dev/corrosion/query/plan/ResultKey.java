@@ -1,15 +1,11 @@
 package dev.corrosion.query.plan;
 
 import dev.corrosion.SubscriptionPlan;
-import dev.corrosion.query.grammar.SQLiteParser.Predicate_equalityContext;
-import dev.corrosion.query.grammar.SQLiteParser.Predicate_inContext;
-import dev.corrosion.query.grammar.SQLiteParser.Predicate_isContext;
-import dev.corrosion.query.grammar.SQLiteParser.Primary_columnContext;
-import dev.corrosion.shaded.antlr.CharStream;
-import dev.corrosion.shaded.antlr.ParserRuleContext;
-import dev.corrosion.shaded.antlr.misc.Interval;
 import dev.corrosion.sql.SqlNames;
 import dev.corrosion.sql.TimeSql;
+import dev.corrosion.sql.syntax.Expr;
+import dev.corrosion.sql.syntax.Node;
+import dev.corrosion.sql.syntax.Operator;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -29,7 +25,7 @@ public final class ResultKey {
         }
         // SQLite decides whether two expressions are the same: they compile to the same program.
         List<Program> outputs = new ArrayList<>();
-        SelectParts parts = SelectParts.of(connection, catalog, ParsedSelect.parse(query.sql()));
+        SelectParts parts = SelectParts.of(catalog, ParsedSelect.parse(query.sql()));
         for (SelectParts.Output output : parts.outputs()) {
             outputs.add(Program.of(connection, "SELECT " + output.expression() + " FROM " + rows.from()));
         }
@@ -43,11 +39,12 @@ public final class ResultKey {
     /** Returns the key columns of all tables, except for those that a condition fixes. */
     private static List<String> varyingKeys(SelectParts parts) {
         List<Expressions.ResolvedColumn> fixed = new ArrayList<>();
-        for (ParserRuleContext conjunct : parts.conjuncts()) {
-            ParserRuleContext condition = Expressions.unwrap(conjunct);
-            ParserRuleContext time = timeFixedBy(condition);
-            if ((time == null ? fixedBy(condition) : time) instanceof Primary_columnContext name) {
-                Expressions.resolve(name, parts.sources()).ifPresent(fixed::add);
+        for (Expr conjunct : parts.conjuncts()) {
+            Expr condition = conjunct.bare();
+            Node value =
+                    isOneTime(parts.parsed(), condition) ? condition.children().get(0) : fixedBy(condition);
+            if (value instanceof Expr expression) {
+                Expressions.resolve(expression, parts.sources()).ifPresent(fixed::add);
             }
         }
         List<String> keys = new ArrayList<>();
@@ -67,41 +64,28 @@ public final class ResultKey {
         return keys;
     }
 
-    /** Returns the expression that a condition compares with the forms of one time, or null. */
-    private static @Nullable ParserRuleContext timeFixedBy(ParserRuleContext condition) {
-        CharStream text = condition.getStop().getInputStream();
-        int end = condition.getStop().getStopIndex();
-        if (!text.getText(Interval.of(end, end + TimeSql.ONE_VALUE.length())).endsWith(TimeSql.ONE_VALUE)) {
-            return null;
-        }
-        ParserRuleContext left = condition.getChild(ParserRuleContext.class, 0);
-        boolean constant =
-                ParsedSelect.all(condition, Primary_columnContext.class).size() == 1;
-        return constant ? Expressions.unwrap(left) : null;
+    /** Returns whether a condition compares its first operand with the forms of one time. */
+    private static boolean isOneTime(ParsedSelect parsed, Expr condition) {
+        return parsed.sql()
+                        .text()
+                        .startsWith(TimeSql.ONE_VALUE, condition.span().end())
+                && !condition.children().isEmpty()
+                && condition.all(Expr.Name.class).size() == 1;
     }
 
     /** Returns the expression that a condition equates with one constant, or null. */
-    private static @Nullable ParserRuleContext fixedBy(ParserRuleContext condition) {
-        if (condition instanceof Predicate_equalityContext equal && (equal.ASSIGN() != null || equal.EQ() != null)) {
-            return besideConstant(equal.predicate(), equal.relation());
+    private static @Nullable Expr fixedBy(Expr condition) {
+        if (condition instanceof Expr.Binary equal
+                && (equal.operator() == Operator.EQUAL || equal.operator() == Operator.IS)) {
+            return Expressions.isConstant(equal.right())
+                    ? equal.left()
+                    : Expressions.isConstant(equal.left()) ? equal.right() : null;
         }
-        if (condition instanceof Predicate_isContext is && is.NOT_() == null && is.DISTINCT_() == null) {
-            return besideConstant(is.predicate(), is.relation());
-        }
-        if (condition instanceof Predicate_inContext in
-                && in.NOT_() == null
-                && in.in_list() != null
-                && in.in_list().expr().size() == 1
-                && Expressions.isConstant(Expressions.unwrap(in.in_list().expr(0)))) {
-            return Expressions.unwrap(in.predicate());
-        }
-        return null;
-    }
-
-    private static @Nullable ParserRuleContext besideConstant(ParserRuleContext left, ParserRuleContext right) {
-        if (Expressions.isConstant(Expressions.unwrap(right))) {
-            return Expressions.unwrap(left);
-        }
-        return Expressions.isConstant(Expressions.unwrap(left)) ? Expressions.unwrap(right) : null;
+        return condition instanceof Expr.In in
+                        && !in.negated()
+                        && in.members() instanceof Expr.Parentheses list
+                        && Expressions.isConstant(list)
+                ? in.value()
+                : null;
     }
 }

@@ -1,7 +1,7 @@
 /**
  * Analysis of a query: what it reads, and the plan by which its result is maintained.
  *
- * <p>SQLite's compiled program says what a query reads. The grammar only says how to maintain its result. A query with
+ * <p>SQLite's compiled program says what a query reads. The syntax tree only says how to maintain its result. A query with
  * unknown syntax runs again instead of being misread.
  */
 @Internal

@@ -1,38 +1,19 @@
 package dev.corrosion.query.routing;
 
-import dev.corrosion.query.grammar.SQLiteParser.ExprContext;
-import dev.corrosion.query.grammar.SQLiteParser.Expr_andContext;
-import dev.corrosion.query.grammar.SQLiteParser.Expr_notContext;
-import dev.corrosion.query.grammar.SQLiteParser.Expr_orContext;
-import dev.corrosion.query.grammar.SQLiteParser.Function_callContext;
-import dev.corrosion.query.grammar.SQLiteParser.In_listContext;
-import dev.corrosion.query.grammar.SQLiteParser.In_tableContext;
-import dev.corrosion.query.grammar.SQLiteParser.NestedContext;
-import dev.corrosion.query.grammar.SQLiteParser.Over_clauseContext;
-import dev.corrosion.query.grammar.SQLiteParser.Predicate_equalityContext;
-import dev.corrosion.query.grammar.SQLiteParser.Predicate_inContext;
-import dev.corrosion.query.grammar.SQLiteParser.Predicate_isContext;
-import dev.corrosion.query.grammar.SQLiteParser.Predicate_nullContext;
-import dev.corrosion.query.grammar.SQLiteParser.Primary_columnContext;
-import dev.corrosion.query.grammar.SQLiteParser.Primary_parenthesesContext;
-import dev.corrosion.query.grammar.SQLiteParser.Primary_subqueryContext;
-import dev.corrosion.query.grammar.SQLiteParser.Select_stmtContext;
-import dev.corrosion.query.grammar.SQLiteParser.SubqueryContext;
-import dev.corrosion.query.grammar.SQLiteParser.Values_clauseContext;
 import dev.corrosion.query.plan.Aggregates;
 import dev.corrosion.query.plan.DatabaseSchema;
 import dev.corrosion.query.plan.Expressions;
 import dev.corrosion.query.plan.LongLists;
 import dev.corrosion.query.plan.NotFollowed;
 import dev.corrosion.query.plan.ParsedSelect;
-import dev.corrosion.shaded.antlr.ParserRuleContext;
-import dev.corrosion.shaded.antlr.tree.ParseTree;
-import dev.corrosion.sql.Nesting;
 import dev.corrosion.sql.PlainSql;
 import dev.corrosion.sql.SqlNames;
-import dev.corrosion.sql.SqlToken;
-import dev.corrosion.sql.SqlTokenizer;
 import dev.corrosion.sql.SqlValues;
+import dev.corrosion.sql.syntax.Expr;
+import dev.corrosion.sql.syntax.From;
+import dev.corrosion.sql.syntax.Node;
+import dev.corrosion.sql.syntax.Operator;
+import dev.corrosion.sql.syntax.Select;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -40,7 +21,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the equalities in the expressions of one SELECT. Each expression must be passed once, so that its subqueries are analysed. */
@@ -49,13 +29,10 @@ final class ExpressionFacts {
     /** Analyses the sources of rows within expressions. */
     interface Subqueries {
         /** Analyses a subquery. Of a scalar one, only the first row counts. */
-        Relation select(SubqueryContext subquery, boolean scalar) throws SQLException;
+        Relation select(Select subquery, boolean scalar) throws SQLException;
 
-        Relation table(In_tableContext table) throws SQLException;
+        Relation table(From.Table table) throws SQLException;
     }
-
-    private static final Set<SqlToken.Kind> CONSTANT_TOKENS =
-            Set.of(SqlToken.Kind.PARAMETER, SqlToken.Kind.LITERAL, SqlToken.Kind.NUMBER);
 
     private final Connection connection;
     private final DatabaseSchema catalog;
@@ -85,76 +62,84 @@ final class ExpressionFacts {
     }
 
     /** Returns what holds if a condition is true. */
-    Facts whenTrue(@Nullable ParserRuleContext condition) throws SQLException {
+    Facts whenTrue(@Nullable Expr condition) throws SQLException {
         if (condition == null) {
             return Facts.NONE;
         }
-        ParserRuleContext at = Expressions.unwrap(condition);
-        if (at instanceof Expr_andContext and) {
-            return whenTrue(and.expr(0)).and(whenTrue(and.expr(1)));
+        Expr at = condition.bare();
+        if (at instanceof Expr.Binary binary) {
+            return whenTrue(binary.left(), binary.operator(), binary.right());
         }
-        if (at instanceof Expr_orContext or) {
-            return whenTrue(or.expr(0)).or(whenTrue(or.expr(1)));
+        if (at instanceof Expr.NullTest test && !test.negated()) {
+            return nullable(test.value()).is(literal(null));
         }
-        if (at instanceof Predicate_equalityContext equal && (equal.ASSIGN() != null || equal.EQ() != null)) {
-            return isConstant(equal.predicate()) && isConstant(equal.relation())
-                    ? value(equal.predicate()).is(value(equal.relation()))
-                    : equal(row(equal.predicate()), row(equal.relation()));
+        if (at instanceof Expr.In in && !in.negated()) {
+            List<Operand> left = row(in.value());
+            return in.members() instanceof Expr.Parentheses list ? inList(left, list) : inSelect(left, in.members());
         }
-        if (at instanceof Predicate_isContext is && (is.NOT_() == null) == (is.DISTINCT_() == null)) {
-            Boolean truth = truth(is.relation());
-            return truth == null
-                    ? nullable(is.predicate()).is(nullable(is.relation()))
-                    : value(is.predicate()).hasTruth(truth);
+        if (at instanceof Expr.Unary not && not.kind() == Expr.Unary.Kind.NOT) {
+            return value(not.operand()).hasTruth(false);
         }
-        if (at instanceof Predicate_nullContext test && test.ISNULL_() != null) {
-            return nullable(test.predicate()).is(literal(null));
-        }
-        if (at instanceof Predicate_inContext in && in.NOT_() == null) {
-            return in.in_list() == null ? inSelect(in) : inList(row(in.predicate()), in.in_list());
-        }
-        if (at instanceof Expr_notContext not) {
-            return value(not.expr()).hasTruth(false);
-        }
-        if (at instanceof Primary_columnContext) {
+        if (at instanceof Expr.Name) {
             return Objects.equals(truth(at), false) ? Facts.NEVER : value(at).hasTruth(true);
         }
-        if (at instanceof Primary_subqueryContext exists && exists.EXISTS_() != null) {
-            return subqueries.select(exists.subquery(), false).facts();
+        if (at instanceof Expr.Exists exists) {
+            return subqueries.select(exists.select(), false).facts();
         }
         visit(at);
         return Facts.NONE;
     }
 
+    private Facts whenTrue(Expr left, Operator operator, Expr right) throws SQLException {
+        return switch (operator) {
+            case AND -> whenTrue(left).and(whenTrue(right));
+            case OR -> whenTrue(left).or(whenTrue(right));
+            case EQUAL ->
+                isConstant(left) && isConstant(right) ? value(left).is(value(right)) : equal(row(left), row(right));
+            case IS -> {
+                Boolean truth = truth(right);
+                yield truth == null
+                        ? nullable(left).is(nullable(right))
+                        : value(left).hasTruth(truth);
+            }
+            default -> {
+                visit(left);
+                visit(right);
+                yield Facts.NONE;
+            }
+        };
+    }
+
     /** The constant of a subquery's column is NULL in an aggregate of no rows. */
-    private Operand nullable(ParserRuleContext expression) throws SQLException {
+    private Operand nullable(Expr expression) throws SQLException {
         Operand value = value(expression);
         return value instanceof Operand.Constants && !isConstant(expression) ? Operand.unknown() : value;
     }
 
-    private static boolean isConstant(ParserRuleContext expression) {
-        return Expressions.isConstant(Expressions.unwrap(expression)) || truth(expression) != null;
+    private static boolean isConstant(Expr expression) {
+        return Expressions.isConstant(expression) || truth(expression) != null;
     }
 
     /** Returns null unless the expression is the literal TRUE or FALSE. */
-    private static @Nullable Boolean truth(ParserRuleContext expression) {
-        String text = Expressions.unwrap(expression) instanceof Primary_columnContext name ? name.getText() : null;
-        return Expressions.isTruth(text) ? SqlNames.same("true", text) : null;
+    private static @Nullable Boolean truth(Expr expression) {
+        if (!(expression.bare() instanceof Expr.Name name) || name.table() != null || name.isQuoted()) {
+            return null;
+        }
+        return Expressions.isTruth(name.column()) ? SqlNames.same("true", name.column()) : null;
     }
 
     private static Operand literal(@Nullable Object value) {
         return new Operand.Constants(List.of(new Equality.Constant(value, 0)));
     }
 
-    private Facts inSelect(Predicate_inContext in) throws SQLException {
-        List<Operand> left = row(in.predicate());
-        List<List<Operand>> listed =
-                in.subquery() == null ? List.of() : constantRows(in.subquery().select_stmt());
+    private Facts inSelect(List<Operand> left, Node members) throws SQLException {
+        List<List<Operand>> listed = members instanceof Select select ? constantRows(select) : List.of();
         if (!listed.isEmpty()) {
             return inRows(left, listed, false);
         }
-        Relation right =
-                in.subquery() == null ? subqueries.table(in.in_table()) : subqueries.select(in.subquery(), false);
+        Relation right = members instanceof Select select
+                ? subqueries.select(select, false)
+                : subqueries.table((From.Table) members);
         return right.facts()
                 .and(equal(
                         left,
@@ -162,32 +147,33 @@ final class ExpressionFacts {
     }
 
     /** Returns the rows of a VALUES that has nothing but parameters and literals; otherwise none. */
-    private List<List<Operand>> constantRows(Select_stmtContext select) throws SQLException {
-        Values_clauseContext values = select.select_term(0).values_clause();
-        if (values == null || select.getChildCount() > 1 || values.nested().size() > LongLists.MAX_VALUES) {
+    private List<List<Operand>> constantRows(Select select) throws SQLException {
+        if (select.children().size() > 1
+                || !(select.terms().get(0) instanceof Select.Values values)
+                || values.rows().size() > LongLists.MAX_VALUES) {
             return List.of();
         }
         List<List<Operand>> rows = new ArrayList<>();
-        for (NestedContext nested : values.nested()) {
+        for (Expr.Parentheses items : values.rows()) {
             List<Operand> row = new ArrayList<>();
-            for (List<SqlToken> item : Nesting.items(SqlTokenizer.tokenizeStored(parsed.text(nested)), 0)) {
-                if (item.size() != 1 || !CONSTANT_TOKENS.contains(item.get(0).kind())) {
+            for (Expr item : items.items()) {
+                if (!(item instanceof Expr.Parameter || item instanceof Expr.Literal)) {
                     return List.of();
                 }
-                row.add(constant(item.get(0).text()));
+                row.add(constant(item));
             }
             rows.add(row);
         }
         return rows;
     }
 
-    private Facts inList(List<Operand> left, In_listContext list) throws SQLException {
-        if (list.expr().size() > LongLists.MAX_VALUES) {
+    private Facts inList(List<Operand> left, Expr.Parentheses list) throws SQLException {
+        if (list.items().size() > LongLists.MAX_VALUES) {
             visit(list);
             return Facts.NONE;
         }
         List<List<Operand>> rows = new ArrayList<>();
-        for (ExprContext item : list.expr()) {
+        for (Expr item : list.items()) {
             rows.add(row(item));
         }
         return rows.isEmpty() ? Facts.NEVER : inRows(left, rows, LongLists.isShortened(parsed.text(list)));
@@ -240,103 +226,78 @@ final class ExpressionFacts {
     }
 
     /** Returns the parts of a row value, or the single value. */
-    private List<Operand> row(ParserRuleContext expression) throws SQLException {
-        if (!(Expressions.unwrap(expression) instanceof Primary_parenthesesContext row)) {
-            return List.of(value(expression));
-        }
+    private List<Operand> row(Expr expression) throws SQLException {
         List<Operand> parts = new ArrayList<>();
-        for (ExprContext part : row.expr()) {
+        for (Expr part : expression.bare() instanceof Expr.Parentheses row ? row.items() : List.of(expression)) {
             parts.add(value(part));
         }
         return parts;
     }
 
-    Operand value(ParserRuleContext expression) throws SQLException {
-        ParserRuleContext at = Expressions.unwrap(expression);
+    Operand value(Expr expression) throws SQLException {
+        Expr at = expression.bare();
         Boolean truth = truth(at);
         if (truth != null) {
             return literal(truth ? 1L : 0L);
         }
-        if (at instanceof Primary_columnContext name) {
-            return name.schema != null
-                    ? Operand.unknown()
-                    : scope.resolve(
-                            name.table == null ? null : Expressions.unquote(name.table.getText()),
-                            Expressions.columnName(name));
+        if (at instanceof Expr.Name name) {
+            return name.schema() != null ? Operand.unknown() : scope.resolve(name.table(), name.column());
         }
         if (Expressions.isConstant(at)) {
-            String date = Expressions.markedDate(at);
+            Expr date = Expressions.markedDate(at);
             return date == null
-                    ? constant(at.getText())
+                    ? constant(at)
                     : new Operand.Constants(constant(date).values(), true);
         }
-        if (at instanceof Primary_subqueryContext scalar && scalar.EXISTS_() == null) {
-            Relation relation = subqueries.select(scalar.subquery(), true);
+        if (at instanceof Expr.Subquery scalar) {
+            Relation relation = subqueries.select(scalar.select(), true);
             return relation.columns().size() == 1 ? relation.column(0).nullUnless(relation.facts()) : Operand.unknown();
         }
         visit(at);
         return Operand.unknown();
     }
 
-    private Operand.Constants constant(String text) throws SQLException {
+    private Operand.Constants constant(Expr constant) throws SQLException {
         return new Operand.Constants(
-                text.startsWith("?")
-                        ? List.of(new Equality.Constant(null, Integer.parseInt(text.substring(1))))
+                constant instanceof Expr.Parameter parameter
+                        ? List.of(new Equality.Constant(
+                                null, Integer.parseInt(parameter.text().substring(1))))
                         : PlainSql.list(
-                                connection, "SELECT " + text, row -> new Equality.Constant(SqlValues.read(row, 1), 0)));
+                                connection,
+                                "SELECT " + parsed.text(constant),
+                                row -> new Equality.Constant(SqlValues.read(row, 1), 0)));
     }
 
     /** Looks for subqueries, aggregates and windows in a part whose value does not matter. */
-    void visit(@Nullable ParseTree part) throws SQLException {
-        if (part instanceof SubqueryContext subquery) {
+    void visit(@Nullable Node part) throws SQLException {
+        if (part instanceof Select subquery) {
             subqueries.select(subquery, true);
-        } else if (part instanceof In_tableContext table) {
+        } else if (part instanceof From.Table table) {
             subqueries.table(table);
-        } else if (part instanceof Primary_columnContext name) {
+        } else if (part instanceof Expr.Name name) {
             value(name);
-        } else if (part instanceof NestedContext nested) {
-            requireNoTable(nested);
+        } else if (part instanceof Select.Window window) {
+            requirePlain(window);
+            partitions.add(
+                    !window.partition().isEmpty() && window.partition().get(0) instanceof Expr.Name name
+                            ? value(name)
+                            : Operand.unknown());
         } else if (part != null) {
             int resolved = scope.resolved;
-            for (int i = 0; i < part.getChildCount(); i++) {
-                visit(part.getChild(i));
+            for (Node child : part.children()) {
+                visit(child);
             }
-            if (part instanceof Over_clauseContext over) {
-                partitions.add(over.nested() == null ? Operand.unknown() : partition(over.nested()));
-            }
-            if (part instanceof Function_callContext call
-                    && call.over_clause() == null
-                    && Aggregates.is(call, catalog)) {
+            if (part instanceof Expr.Call call && call.over() == null && Aggregates.is(call, catalog)) {
                 hasAggregate = true;
-                mayAggregateOuterRows |= resolved == scope.resolved
-                        && !ParsedSelect.all(call, Primary_columnContext.class).isEmpty();
+                mayAggregateOuterRows |= resolved == scope.resolved && call.has(Expr.Name.class);
             }
         }
     }
 
-    private Operand partition(NestedContext window) {
-        List<SqlToken> tokens = SqlTokenizer.tokenizeStored(parsed.text(window));
-        if (tokens.size() < 5
-                || !tokens.get(1).is("PARTITION")
-                || !tokens.get(2).is("BY")) {
-            return Operand.unknown();
-        }
-        int column = tokens.get(4).is(".") ? 5 : 3;
-        SqlToken name = tokens.get(column);
-        boolean alone = Stream.of(",", "ORDER", ")").anyMatch(tokens.get(column + 1)::is);
-        return alone && name.isName()
-                ? scope.resolve(
-                        column == 3 ? null : Expressions.unquote(tokens.get(3).text()), name.name())
-                : Operand.unknown();
-    }
-
-    /** The grammar does not take such parentheses apart. */
-    private void requireNoTable(NestedContext nested) {
-        String text = parsed.text(nested);
-        if (SqlTokenizer.tokenizeStored(text).stream().anyMatch(token -> token.is("SELECT") || token.is("IN"))
-                || Aggregates.isIn(text, catalog)) {
-            throw new NotFollowed(
-                    "it has a subquery, IN or an aggregate in a window, in VALUES or in a table function");
+    /** Refuses a part that is not analysed, if it depends on other rows than the present one. */
+    void requirePlain(Node part) {
+        if (Expressions.hasSubquery(part) || Aggregates.isIn(part, catalog)) {
+            throw new NotFollowed("it has a subquery or an aggregate in a window, in VALUES or in a table function");
         }
     }
 }

@@ -2,22 +2,18 @@ package dev.corrosion.query.routing;
 
 import dev.corrosion.query.plan.Column;
 import dev.corrosion.query.plan.DatabaseSchema;
-import dev.corrosion.query.plan.FixedPlans;
 import dev.corrosion.query.plan.NotFollowed;
 import dev.corrosion.query.plan.ParsedSelect;
 import dev.corrosion.query.plan.ReadSet;
 import dev.corrosion.query.plan.Table;
-import dev.corrosion.sql.FixedQuery;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Which changed rows can affect a query, whatever its tier.
@@ -36,24 +32,12 @@ public record Routing(ReadSet readSet, Shape shape, List<Equality> slots, String
 
     public record Route(Table table, RowCondition condition) {}
 
-    /**
-     * Finds the conditions of a query.
-     *
-     * @param fixed the parts of the query; null to parse its text
-     */
-    public static Routing of(
-            Connection connection,
-            DatabaseSchema catalog,
-            @Nullable FixedQuery fixed,
-            Supplier<ParsedSelect> text,
-            ReadSet read)
+    /** Finds the conditions of a query. */
+    public static Routing of(Connection connection, DatabaseSchema catalog, Supplier<ParsedSelect> text, ReadSet read)
             throws SQLException {
         String obstacle;
         try {
-            List<TableUse> uses = fixed == null
-                    ? TableUses.of(connection, catalog, text.get())
-                    : uses(fixed, new FixedPlans(connection, catalog, fixed));
-            return of(connection, uses, fixed, read);
+            return of(connection, TableUses.of(connection, catalog, text.get()), read);
         } catch (NotFollowed e) {
             obstacle = String.valueOf(e.getMessage());
         } catch (StackOverflowError e) {
@@ -62,8 +46,7 @@ public record Routing(ReadSet readSet, Shape shape, List<Equality> slots, String
         return new Routing(read, new Shape(read.tables(), read.everything(), Map.of(), 0), List.of(), obstacle);
     }
 
-    private static Routing of(Connection connection, List<TableUse> uses, @Nullable FixedQuery fixed, ReadSet read)
-            throws SQLException {
+    private static Routing of(Connection connection, List<TableUse> uses, ReadSet read) throws SQLException {
         RowConditions conditions = new RowConditions(connection, read);
         Map<String, Route> routes = new TreeMap<>();
         for (String table : read.tables()) {
@@ -74,8 +57,8 @@ public record Routing(ReadSet readSet, Shape shape, List<Equality> slots, String
                 routes.put(table, new Route(own.get(0).table(), condition));
             }
         }
-        // The parser has seen all virtual tables, and these read only their arguments.
-        ReadSet known = fixed == null ? new ReadSet(read.columns(), false) : read;
+        // The analysis has seen all virtual tables, and these read only their arguments.
+        ReadSet known = new ReadSet(read.columns(), false);
         return new Routing(
                 known,
                 new Shape(
@@ -85,22 +68,6 @@ public record Routing(ReadSet readSet, Shape shape, List<Equality> slots, String
                         conditions.slots().size()),
                 conditions.slots(),
                 "no equality restricts all its uses of the table");
-    }
-
-    /** Returns the uses of the tables. Only the first has conditions, since the text of a join needs the parser. */
-    private static List<TableUse> uses(FixedQuery query, FixedPlans parts) throws SQLException {
-        List<TableUse> uses = new ArrayList<>();
-        parts.sources().forEach(source -> uses.add(new TableUse(source.table())));
-        TableUse first = uses.get(0);
-        for (int i = 0; i < query.equal().size(); i++) {
-            first.restrict(Facts.of(new Facts.Equal(
-                    first,
-                    new Equality(
-                            parts.column(query.equal().get(i)),
-                            parts.collation(query.equalColumn(i)),
-                            List.of(new Equality.Constant(null, i + 1))))));
-        }
-        return uses;
     }
 
     /** Says for each table whether its writes are routed; completes "writes are ...". */

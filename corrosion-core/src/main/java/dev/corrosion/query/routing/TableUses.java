@@ -1,28 +1,5 @@
 package dev.corrosion.query.routing;
 
-import dev.corrosion.query.grammar.SQLiteParser.Column_aliasContext;
-import dev.corrosion.query.grammar.SQLiteParser.Common_tableContext;
-import dev.corrosion.query.grammar.SQLiteParser.Derived_tableContext;
-import dev.corrosion.query.grammar.SQLiteParser.ExprContext;
-import dev.corrosion.query.grammar.SQLiteParser.Function_callContext;
-import dev.corrosion.query.grammar.SQLiteParser.In_tableContext;
-import dev.corrosion.query.grammar.SQLiteParser.Join_clauseContext;
-import dev.corrosion.query.grammar.SQLiteParser.Join_constraintContext;
-import dev.corrosion.query.grammar.SQLiteParser.Join_operatorContext;
-import dev.corrosion.query.grammar.SQLiteParser.NameContext;
-import dev.corrosion.query.grammar.SQLiteParser.Name_listContext;
-import dev.corrosion.query.grammar.SQLiteParser.Named_tableContext;
-import dev.corrosion.query.grammar.SQLiteParser.NestedContext;
-import dev.corrosion.query.grammar.SQLiteParser.Order_by_stmtContext;
-import dev.corrosion.query.grammar.SQLiteParser.Primary_columnContext;
-import dev.corrosion.query.grammar.SQLiteParser.Relation_collateContext;
-import dev.corrosion.query.grammar.SQLiteParser.Result_columnContext;
-import dev.corrosion.query.grammar.SQLiteParser.Select_coreContext;
-import dev.corrosion.query.grammar.SQLiteParser.Select_stmtContext;
-import dev.corrosion.query.grammar.SQLiteParser.Select_termContext;
-import dev.corrosion.query.grammar.SQLiteParser.SubqueryContext;
-import dev.corrosion.query.grammar.SQLiteParser.Table_functionContext;
-import dev.corrosion.query.grammar.SQLiteParser.Table_or_subqueryContext;
 import dev.corrosion.query.plan.BareTerm;
 import dev.corrosion.query.plan.Column;
 import dev.corrosion.query.plan.DatabaseSchema;
@@ -31,16 +8,16 @@ import dev.corrosion.query.plan.NotFollowed;
 import dev.corrosion.query.plan.ParsedSelect;
 import dev.corrosion.query.plan.SelectParts;
 import dev.corrosion.query.plan.Table;
-import dev.corrosion.shaded.antlr.ParserRuleContext;
 import dev.corrosion.sql.SqlNames;
-import dev.corrosion.sql.SqlToken;
-import dev.corrosion.sql.SqlTokenizer;
+import dev.corrosion.sql.syntax.Expr;
+import dev.corrosion.sql.syntax.From;
+import dev.corrosion.sql.syntax.Select;
 import dev.corrosion.store.sqlite.UserSql;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -63,7 +40,7 @@ final class TableUses {
     /** A text, and the common tables that are visible at a place in it. */
     private record Place(
             ParsedSelect parsed,
-            List<Common_tableContext> tables,
+            List<Select.CommonTable> tables,
             @Nullable Place outer) {}
 
     private final Connection connection;
@@ -71,7 +48,7 @@ final class TableUses {
     private final List<TableUse> uses = new ArrayList<>();
 
     /** Common tables that are being analysed, and whether each has turned out to be recursive. */
-    private final Map<Common_tableContext, Boolean> expanding = new HashMap<>();
+    private final Map<Select.CommonTable, Boolean> expanding = new IdentityHashMap<>();
 
     private int parts;
 
@@ -91,68 +68,65 @@ final class TableUses {
     }
 
     private Relation statement(ParsedSelect parsed) throws SQLException {
-        return select(parsed.tree().select_stmt(), new Place(parsed, List.of(), null), null);
+        return select(parsed.tree(), new Place(parsed, List.of(), null), null).renamed(parsed.columns());
     }
 
-    private Relation select(Select_stmtContext select, Place around, @Nullable NameScope outer) throws SQLException {
-        Place place = select.with_clause() == null
-                ? around
-                : new Place(around.parsed(), select.with_clause().common_table(), around);
+    private Relation select(Select select, Place around, @Nullable NameScope outer) throws SQLException {
+        Place place = select.with().isEmpty() ? around : new Place(around.parsed(), select.with(), around);
         ExpressionFacts withoutTables = expressions(place, new NameScope(null, Set.of()));
         int first = uses.size();
         // The ORDER BY of a compound can only repeat result columns.
-        Order_by_stmtContext order = select.compound_operator().isEmpty() ? select.order_by_stmt() : null;
+        List<Select.SortKey> order = select.compounds().isEmpty() ? select.order() : List.of();
         List<Relation> terms = new ArrayList<>();
-        for (Select_termContext term : select.select_term()) {
+        for (Select.Term term : select.terms()) {
             countPart();
-            withoutTables.visit(term.values_clause());
-            terms.add(term.select_core() == null ? Relation.UNKNOWN : core(term.select_core(), order, place, outer));
+            if (term instanceof Select.Core core) {
+                terms.add(core(core, order, place, outer));
+            } else {
+                withoutTables.requirePlain(term);
+                terms.add(Relation.UNKNOWN);
+            }
         }
-        if (select.limit_stmt() != null) {
-            withoutTables.visit(select.limit_stmt());
+        if (select.limit() != null) {
+            withoutTables.visit(select.limit());
             TableUse.isolate(since(first));
         }
         Relation all = terms.stream().reduce(Relation::union).orElseThrow();
         // With a COLLATE in ORDER BY, SQLite may take other rows of a compound for equal.
-        boolean collated = terms.size() > 1
-                && select.order_by_stmt() != null
-                && !ParsedSelect.all(select.order_by_stmt(), Relation_collateContext.class)
-                        .isEmpty();
+        boolean collated = terms.size() > 1 && select.order().stream().anyMatch(key -> key.has(Expr.Collate.class));
         return collated ? all.map(value -> Operand.unknown()) : all;
     }
 
-    private Relation core(
-            Select_coreContext core, @Nullable Order_by_stmtContext order, Place place, @Nullable NameScope outer)
+    private Relation core(Select.Core core, List<Select.SortKey> order, Place place, @Nullable NameScope outer)
             throws SQLException {
         int first = uses.size();
         Set<String> aliases = SelectParts.aliases(core);
         aliases.forEach(TableUses::requireNoTruth);
         NameScope scope = new NameScope(outer, aliases);
         ExpressionFacts expressions = expressions(place, scope);
-        Facts joined =
-                core.join_clause() == null ? Facts.NONE : from(core.join_clause(), place, outer, scope, expressions);
-        Facts facts = joined.and(expressions.whenTrue(core.where));
+        Facts joined = core.from() == null ? Facts.NONE : from(core.from(), place, outer, scope, expressions);
+        Facts facts = joined.and(expressions.whenTrue(core.where()));
         List<TableUse> input = since(first);
 
         // A column of an outer SELECT is unknown outside: in a compound, it would be taken for present in every term.
         Relation rows = new Relation(outputs(core, scope, expressions), facts)
                 .map(value -> isMadeOf(value, input) ? value : Operand.unknown());
         List<Operand> groups = new ArrayList<>();
-        for (ExprContext term : core.group_by) {
-            groups.add(
-                    term.getText().matches("[0-9]{1,4}")
-                            ? rows.column(Integer.parseInt(term.getText()) - 1)
-                            : expressions.value(term));
+        for (Expr term : core.groupBy()) {
+            int position = Expressions.position(term);
+            groups.add(position > 0 ? rows.column(position - 1) : expressions.value(term));
         }
-        expressions.visit(core.having);
-        expressions.visit(core.window_clause());
-        expressions.visit(order);
+        expressions.visit(core.having());
+        core.windows().forEach(expressions::requirePlain);
+        for (Select.SortKey key : order) {
+            expressions.visit(key);
+        }
         if (depth > 0 && expressions.mayAggregateOuterRows) {
             throw new NotFollowed("a subquery may aggregate the rows of an outer SELECT");
         }
 
         // An aggregate without GROUP BY has a row even if no row meets its conditions.
-        boolean oneRow = groups.isEmpty() && (expressions.hasAggregate || core.having != null);
+        boolean oneRow = groups.isEmpty() && (expressions.hasAggregate || core.having() != null);
         (oneRow ? input : since(first)).forEach(use -> use.restrict(facts));
         Set<Operand> partitions = expressions.partitions;
         if (!oneRow
@@ -184,40 +158,39 @@ final class TableUses {
     }
 
     /** Returns the column of {@code SELECT max(column)} or {@code min}, since the result is its value in some row. */
-    private static Operand extreme(Select_coreContext core, ExpressionFacts expressions) throws SQLException {
-        ExprContext only =
-                core.result_column().size() == 1 ? core.result_column(0).expr() : null;
-        if (only != null
-                && Expressions.unwrap(only).getChild(0) instanceof Function_callContext call
+    private static Operand extreme(Select.Core core, ExpressionFacts expressions) throws SQLException {
+        if (core.results().size() == 1
+                && core.results().get(0) instanceof Select.ResultColumn only
+                && only.value().bare() instanceof Expr.Call call
                 && Set.of("min", "max").contains(Expressions.functionName(call))
-                && call.over_clause() == null
-                && call.expr().size() == 1
-                && Expressions.unwrap(call.expr(0)) instanceof Primary_columnContext name) {
+                && call.over() == null
+                && call.arguments().size() == 1
+                && call.arguments().get(0).bare() instanceof Expr.Name name) {
             return expressions.value(name);
         }
         return Operand.unknown();
     }
 
     /** Returns the result columns; empty if their number or a name that could hide another is unknown. */
-    private static List<Relation.Output> outputs(Select_coreContext core, NameScope scope, ExpressionFacts expressions)
+    private static List<Relation.Output> outputs(Select.Core core, NameScope scope, ExpressionFacts expressions)
             throws SQLException {
         List<Relation.Output> outputs = new ArrayList<>();
         boolean known = true;
-        for (Result_columnContext item : core.result_column()) {
-            if (item.expr() == null) {
-                List<Relation.Output> all = scope.all(unquoted(item.name(), null));
+        for (Select.Result result : core.results()) {
+            if (!(result instanceof Select.ResultColumn item)) {
+                List<Relation.Output> all = scope.all(((Select.AllColumns) result).table());
                 known &= !all.isEmpty();
                 outputs.addAll(all);
                 continue;
             }
-            String name = SelectParts.alias(item);
-            ParserRuleContext bare = Expressions.unwrap(item.expr());
-            if (name == null && bare instanceof Primary_columnContext column) {
-                name = Expressions.columnName(column);
+            String name = item.alias();
+            Expr bare = item.value().bare();
+            if (name == null && bare instanceof Expr.Name column) {
+                name = column.column();
                 known &= !Expressions.isRowid(name);
             } else if (name == null) {
-                known &= !(bare instanceof Relation_collateContext)
-                        && !(bare.getChild(0) instanceof Function_callContext call && BareTerm.isLookedThrough(call));
+                known &= !(bare instanceof Expr.Collate)
+                        && !(bare instanceof Expr.Call call && BareTerm.isLookedThrough(call));
             }
             outputs.add(new Relation.Output(name, expressions.value(bare)));
         }
@@ -226,16 +199,12 @@ final class TableUses {
 
     /** Fills the scope, and returns what holds for each joined row. */
     private Facts from(
-            Join_clauseContext clause,
-            Place place,
-            @Nullable NameScope outer,
-            NameScope scope,
-            ExpressionFacts expressions)
+            From clause, Place place, @Nullable NameScope outer, NameScope scope, ExpressionFacts expressions)
             throws SQLException {
         List<List<TableUse>> within = new ArrayList<>();
-        for (Table_or_subqueryContext item : clause.table_or_subquery()) {
+        for (From.Item item : clause.items()) {
             int first = uses.size();
-            scope.sources.add(source(item, place, outer));
+            scope.sources.add(source(item.source(), place, outer));
             within.add(since(first));
         }
         scope.joined = 1;
@@ -244,21 +213,19 @@ final class TableUses {
         boolean merges = false;
         boolean hasRightJoin = false;
         for (int i = 1; i < scope.sources.size(); i++) {
-            Join_operatorContext operator = clause.join_operator(i - 1);
-            Join_constraintContext constraint = clause.join_constraint(i - 1);
-            boolean keepsLeft = !operator.LEFT_().isEmpty() || !operator.FULL_().isEmpty();
-            boolean keepsRight =
-                    !operator.RIGHT_().isEmpty() || !operator.FULL_().isEmpty();
-            boolean byNames = !operator.NATURAL_().isEmpty() || constraint.USING_() != null;
+            From.Item item = clause.items().get(i);
+            boolean keepsLeft = item.join().keepsLeft();
+            boolean keepsRight = item.join().keepsRight();
+            boolean byNames = item.natural() || !item.using().isEmpty();
             merges |= byNames;
             hasRightJoin |= keepsRight;
 
             int first = uses.size();
-            Facts same = byNames ? using(scope, names(constraint.name_list())) : Facts.NONE;
+            Facts same = byNames ? using(scope, item.using()) : Facts.NONE;
             scope.joined++;
             Facts left = facts;
             Facts right = scope.sources.get(i).relation().facts();
-            Facts both = left.and(right).and(same).and(expressions.whenTrue(constraint.expr()));
+            Facts both = left.and(right).and(same).and(expressions.whenTrue(item.on()));
             if (keepsLeft) {
                 Facts matched = keepsRight ? right : both;
                 within.get(i).forEach(use -> use.restrict(matched));
@@ -311,44 +278,33 @@ final class TableUses {
         return facts;
     }
 
-    private NameScope.Source source(Table_or_subqueryContext item, Place place, @Nullable NameScope outer)
-            throws SQLException {
-        List<NameContext> name;
-        Relation relation;
-        if (item instanceof Named_tableContext named) {
-            name = named.schema == null ? List.of(named.table) : List.of(named.schema, named.table);
-            relation = named(name, null, place);
-        } else if (item instanceof Table_functionContext function) {
-            name = function.name();
-            relation = named(name, function.nested(), place);
-        } else if (item instanceof Derived_tableContext derived) {
-            name = List.of();
-            relation = select(derived.subquery().select_stmt(), place, outer);
-        } else {
-            throw new NotFollowed("it has a join in parentheses");
+    private NameScope.Source source(From.Source source, Place place, @Nullable NameScope outer) throws SQLException {
+        if (source.rows() instanceof From.Table table) {
+            return new NameScope.Source(
+                    Objects.requireNonNullElse(source.alias(), table.name()), named(table, place), new HashSet<>());
         }
-        String alias = unquoted(item.getRuleContext(Column_aliasContext.class, 0), name.isEmpty() ? null : last(name));
-        return new NameScope.Source(alias, relation, new HashSet<>());
+        if (source.rows() instanceof Select derived) {
+            return new NameScope.Source(source.alias(), select(derived, place, outer), new HashSet<>());
+        }
+        throw new NotFollowed("it has a join in parentheses");
     }
 
-    /** @param qualified the name, after that of a schema if there is one */
-    private Relation named(List<NameContext> qualified, @Nullable NestedContext arguments, Place place)
-            throws SQLException {
+    private Relation named(From.Table named, Place place) throws SQLException {
         countPart();
-        String name = last(qualified);
-        if (qualified.size() > 1 && !"main".equalsIgnoreCase(unquoted(qualified.get(0), null))) {
+        String name = named.name();
+        if (named.schema() != null && !SqlNames.same("main", named.schema())) {
             throw new NotFollowed(name + " is not in the main schema");
         }
-        for (Place at = place; at != null && qualified.size() == 1; at = at.outer()) {
-            for (Common_tableContext common : at.tables()) {
-                if (SqlNames.same(name, unquoted(common.name(), null))) {
+        for (Place at = place; at != null && named.schema() == null; at = at.outer()) {
+            for (Select.CommonTable common : at.tables()) {
+                if (SqlNames.same(name, common.name())) {
                     return commonTable(common, at);
                 }
             }
         }
         String view = catalog.view(name);
         if (view != null) {
-            return view(view);
+            return statement(ParsedSelect.parse(view));
         }
         Optional<Table> table = catalog.table(name);
         if (table.isPresent()) {
@@ -357,7 +313,7 @@ final class TableUses {
         if (!PURE_FUNCTIONS.contains(SqlNames.lower(name))) {
             throw new NotFollowed(name + " is not an ordinary table");
         }
-        expressions(place, new NameScope(null, Set.of())).visit(arguments);
+        expressions(place, new NameScope(null, Set.of())).requirePlain(named);
         return Relation.UNKNOWN;
     }
 
@@ -379,27 +335,14 @@ final class TableUses {
         return new Relation(columns, Facts.of(new Facts.Present(use)));
     }
 
-    private Relation view(String create) throws SQLException {
-        List<SqlToken> tokens = SqlTokenizer.tokenizeStored(create);
-        List<String> names = new ArrayList<>();
-        int at = 0;
-        for (; !tokens.get(at).is("AS"); at++) {
-            if (tokens.get(at).is("(") || tokens.get(at).is(",")) {
-                names.add(Expressions.unquote(tokens.get(at + 1).text()));
-            }
-        }
-        return statement(ParsedSelect.parse(create.substring(tokens.get(at).end())))
-                .renamed(names);
-    }
-
     /** In a recursion, any row can lead to any other, so nothing is known about its result. */
-    private Relation commonTable(Common_tableContext common, Place place) throws SQLException {
-        List<String> names = names(common.name_list());
+    private Relation commonTable(Select.CommonTable common, Place place) throws SQLException {
+        List<String> names = common.columns();
         if (expanding.replace(common, true) != null) {
             return Relation.UNKNOWN.renamed(names);
         }
         expanding.put(common, false);
-        Relation relation = select(common.subquery().select_stmt(), place, null).renamed(names);
+        Relation relation = select(common.select(), place, null).renamed(names);
         return Objects.requireNonNull(expanding.remove(common))
                 ? new Relation(relation.columns(), Facts.NONE).map(value -> Operand.unknown())
                 : relation;
@@ -408,10 +351,10 @@ final class TableUses {
     private ExpressionFacts expressions(Place place, NameScope scope) {
         return new ExpressionFacts(connection, catalog, place.parsed(), scope, new ExpressionFacts.Subqueries() {
             @Override
-            public Relation select(SubqueryContext subquery, boolean scalar) throws SQLException {
+            public Relation select(Select subquery, boolean scalar) throws SQLException {
                 int first = uses.size();
                 depth++;
-                Relation relation = TableUses.this.select(subquery.select_stmt(), place, scope);
+                Relation relation = TableUses.this.select(subquery, place, scope);
                 depth--;
                 if (scalar) {
                     TableUse.isolate(since(first));
@@ -420,9 +363,9 @@ final class TableUses {
             }
 
             @Override
-            public Relation table(In_tableContext table) throws SQLException {
+            public Relation table(From.Table table) throws SQLException {
                 depth++;
-                Relation relation = named(table.name(), table.nested(), place);
+                Relation relation = named(table, place);
                 depth--;
                 return relation;
             }
@@ -444,21 +387,5 @@ final class TableUses {
         if (++parts > MAX_PARTS) {
             throw new NotFollowed("it has more than " + MAX_PARTS + " tables and SELECTs");
         }
-    }
-
-    private static List<String> names(@Nullable Name_listContext list) {
-        return list == null
-                ? List.of()
-                : list.name().stream()
-                        .map(name -> Expressions.unquote(name.getText()))
-                        .toList();
-    }
-
-    private static String last(List<NameContext> qualified) {
-        return Expressions.unquote(qualified.get(qualified.size() - 1).getText());
-    }
-
-    private static @Nullable String unquoted(@Nullable ParserRuleContext name, @Nullable String otherwise) {
-        return name == null ? otherwise : Expressions.unquote(name.getText());
     }
 }

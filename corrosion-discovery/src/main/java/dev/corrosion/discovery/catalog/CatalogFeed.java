@@ -12,7 +12,7 @@ import dev.corrosion.internal.ModuleSql;
 import dev.corrosion.internal.NodeInternals;
 import dev.corrosion.internal.Pool;
 import dev.corrosion.internal.RefusedPort;
-import dev.corrosion.sql.FixedQuery;
+import dev.corrosion.sql.ModuleQuery;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -36,13 +36,10 @@ final class CatalogFeed {
     private static final String COLUMNS = "service, service_group, node_id, node_started, host, port, secure, scheme,"
             + " zone, version, weight, tags, metadata, source, status, status_detail";
 
-    private static final FixedQuery OF_NAMESPACE = FixedQuery.select(items(COLUMNS), "services", "s")
-            .leftJoin(
-                    "checks",
-                    "c",
-                    "c.instance_id = s.instance_id AND (" + CatalogTables.CRITICAL + " OR " + Columns.IS_RULE + ")")
-            .whereEqual("namespace")
-            .groupedBy("s.instance_id");
+    private static final String OF_NAMESPACE = "SELECT " + items(COLUMNS)
+            + " FROM services s LEFT JOIN checks c ON c.instance_id = s.instance_id AND (" + CatalogTables.CRITICAL
+            + " OR " + Columns.IS_RULE + ")"
+            + " WHERE s.namespace = ?1 GROUP BY s.instance_id";
 
     private static final String ALL_COLUMNS = COLUMNS + ", namespace, registered_at, updated_at";
 
@@ -77,7 +74,7 @@ final class CatalogFeed {
         this.corrosion = corrosion;
         this.namespace = namespace;
         this.refusals = new Refusals(new RefusalFile(corrosion, namespace));
-        this.services = namespace == null ? Statement.of(COMPLETE) : OF_NAMESPACE.statement(namespace);
+        this.services = namespace == null ? Statement.of(COMPLETE) : ModuleQuery.of(OF_NAMESPACE, namespace);
     }
 
     /** Each group is one instance. With columns outside of an aggregate, the whole query would run after each change. */
@@ -167,11 +164,9 @@ final class CatalogFeed {
         return hasAllNamespaces() && NodeInternals.of(corrosion).isLocal()
                 ? JoinedRows.subscribe(
                         corrosion,
-                        FixedQuery.select("instance_id, " + ALL_COLUMNS, "services")
-                                .statement(),
-                        FixedQuery.select("c.instance_id, " + Columns.RULE + CHECKS, "checks", "c")
-                                .groupedBy("c.instance_id")
-                                .statement(),
+                        ModuleQuery.of("SELECT instance_id, " + ALL_COLUMNS + " FROM services"),
+                        ModuleQuery.of("SELECT c.instance_id, " + Columns.RULE + CHECKS
+                                + " FROM checks c GROUP BY c.instance_id"),
                         List.of(("instance_id, " + ALL_COLUMNS + ", critical, share, rule, rule_group, checks")
                                 .split(", ")))
                 : RowChanges.subscribe(corrosion, services);

@@ -5,7 +5,7 @@ import dev.corrosion.Row;
 import dev.corrosion.Statement;
 import dev.corrosion.internal.MemberQuery;
 import dev.corrosion.internal.ModuleSql;
-import dev.corrosion.sql.FixedQuery;
+import dev.corrosion.sql.ModuleQuery;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,9 +19,8 @@ import reactor.core.publisher.Flux;
  */
 public final class NodeRows {
 
-    static final Statement MACHINES = FixedQuery.select(
-                    "node_id, name, host, region, zone, version, metadata, updated_at", "machines")
-            .statement();
+    static final Statement MACHINES =
+            ModuleQuery.of("SELECT node_id, name, host, region, zone, version, metadata, updated_at FROM machines");
 
     private static final List<String> COLUMNS = Stream.concat(
                     MemberQuery.COLUMNS.stream(),

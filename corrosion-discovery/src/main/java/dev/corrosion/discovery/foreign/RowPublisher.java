@@ -11,7 +11,7 @@ import dev.corrosion.discovery.writer.Reconciler;
 import dev.corrosion.internal.BoundedMap;
 import dev.corrosion.internal.DeliveryScheduler;
 import dev.corrosion.internal.ModuleSql;
-import dev.corrosion.sql.FixedQuery;
+import dev.corrosion.sql.ModuleQuery;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
@@ -108,9 +108,9 @@ final class RowPublisher {
 
     /** Emits the changes of the tables and of the address of the node. */
     private Flux<Object> events() {
-        Statement address = FixedQuery.select("host", "corrosion_members")
-                .whereEqual("id")
-                .statement(corrosion.actorId().toString());
+        Statement address = ModuleQuery.of(
+                "SELECT host FROM corrosion_members WHERE id = ?1",
+                corrosion.actorId().toString());
         return Flux.<Object>merge(
                         corrosion.updates("services"), corrosion.updates("checks"), ModuleSql.live(corrosion, address))
                 .contextWrite(DeliveryScheduler.context(Schedulers.immediate())); // most updates are of other nodes

@@ -22,7 +22,7 @@ import dev.corrosion.internal.ModuleSql;
 import dev.corrosion.internal.NodeInternals;
 import dev.corrosion.internal.Pool;
 import dev.corrosion.spring.internal.NodeLifecycle;
-import dev.corrosion.sql.FixedQuery;
+import dev.corrosion.sql.ModuleQuery;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -426,21 +426,16 @@ final class ApplicationRows {
 
     private Flux<List<Row>> nodeAddresses(String nodeId) {
         return ModuleSql.live(
-                corrosion,
-                FixedQuery.select("host, port", "corrosion_members")
-                        .whereEqual("id")
-                        .statement(nodeId));
+                corrosion, ModuleQuery.of("SELECT host, port FROM corrosion_members WHERE id = ?1", nodeId));
     }
 
     /** Leaves out what other processes have registered with this node, which may be thousands of rows. */
     private Statement ownInstancesQuery() {
-        return FixedQuery.select("*", "services")
-                .whereEqual("node_id", "source")
-                .statement(nodeId(), "");
+        return ModuleQuery.of("SELECT * FROM services WHERE node_id = ?1 AND source = ?2", nodeId(), "");
     }
 
     private Statement ownMachineQuery() {
-        return FixedQuery.select("*", "machines").whereEqual("node_id").statement(nodeId());
+        return ModuleQuery.of("SELECT * FROM machines WHERE node_id = ?1", nodeId());
     }
 
     private @Nullable Row storedMachine() {

@@ -4,7 +4,7 @@ import dev.corrosion.Row;
 import dev.corrosion.Statement;
 import dev.corrosion.internal.BuiltInSchemas;
 import dev.corrosion.spring.CorrosionSchema;
-import dev.corrosion.sql.FixedQuery;
+import dev.corrosion.sql.ModuleQuery;
 import java.util.Objects;
 
 /** Replicated table {@code config}, which contains the configuration. */
@@ -67,11 +67,10 @@ final class ConfigTable {
                 namespace);
     }
 
-    /** Returns a query whose result changes with that of {@link #query}, and which a node follows without loading the SQL parser. */
+    /** Returns a query whose result changes with that of {@link #query}, and which a node follows row by row. */
     static Statement watchQuery(String namespace) {
-        return FixedQuery.select("application, profile, key, value, format", "config")
-                .whereEqual("namespace")
-                .statement(namespace);
+        return ModuleQuery.of(
+                "SELECT application, profile, key, value, format FROM config WHERE namespace = ?1", namespace);
     }
 
     private static String text(Row row, String column) {

@@ -14,14 +14,10 @@ import dev.corrosion.http.HttpApiOptions;
 import dev.corrosion.http.server.HttpServer;
 import dev.corrosion.http.server.HttpServerOptions;
 import dev.corrosion.internal.BuiltInSchemas;
-import dev.corrosion.query.QueryEngine;
-import dev.corrosion.sql.FixedQuery;
+import dev.corrosion.sql.ModuleQuery;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.sql.Connection;
-import java.sql.DriverManager;
-import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -71,22 +67,14 @@ class ConfigTests {
     }
 
     @Test
-    void followsTheTableWithoutTheParserButWithItsPlan() throws SQLException {
+    void followsTheTableRowByRow() {
         peer();
         Corrosion node = run("a").getBean(Corrosion.class);
         await().until(() -> !node.status().subscriptions().isEmpty());
         String sql = node.status().subscriptions().get(0).sql();
-        String parsed = sql.replace("SELECT", "select");
 
-        assertThat(FixedQuery.withText(sql)).isNotNull();
-        assertThat(FixedQuery.withText(parsed)).isNull();
-        try (Connection connection =
-                DriverManager.getConnection("jdbc:sqlite:" + node.status().database())) {
-            QueryEngine engine = new QueryEngine(1, () -> 0);
-            assertThat(engine.analyze(connection, Statement.of(sql, "")).plan())
-                    .isEqualTo(
-                            engine.analyze(connection, Statement.of(parsed, "")).plan());
-        }
+        assertThat(ModuleQuery.is(sql)).isTrue();
+        assertThat(node.explain(Statement.of(sql, "")).tier()).isEqualTo(1);
     }
 
     @Test

@@ -11,8 +11,6 @@
  *       text, because a client could hide a SQL function from the check of its token. {@code ApplicationWrites} marks
  *       transactions in the same way.
  *   <li>Foreign keys do not apply to such a transaction. Expiry and import mark their statements as {@code UncheckedWrites}.
- *   <li>Discovery and configuration give their queries in parts, as {@code FixedQuery}, so that an application without queries of its own
- *       never loads the SQL parser. {@code FixedQueryTests} compares their plans with those of the parser.
  *   <li>Tracing agents record the statements of the application only. Modules give their own through {@code ModuleSql}, and
  *       {@code PlainSql.prepare} makes a statement in the way that agents do or do not observe.
  * </ul>

@@ -47,12 +47,6 @@ class LibrariesTest {
     }
 
     @Test
-    void parsesQueriesBesideTheOlderAntlrOfTheApplication() {
-        withNode("node", "", node -> assertThat(node.live(Statement.of("SELECT text FROM greetings")).blockFirst())
-                .isEmpty());
-    }
-
-    @Test
     void filtersWithTheOlderRe2jOfTheApplication() {
         assertThat(FilterParser.parse("ID matches `^web-\\d{2}$`").test(Map.of("ID", "web-12"))).isTrue();
         assertThatThrownBy(() -> FilterParser.parse("ID matches `(abc){1000}`")).hasMessageContaining("too complex");

@@ -4,8 +4,8 @@
  * <p>A decimal column keeps SQLite's affinity NUMERIC, so 10.00 is stored as an INTEGER and 0.10 as a REAL. Files, keys, indexes and
  * changes are therefore the same for nodes of all releases, and comparisons and sorting stay SQLite's own. Only what calculates with
  * a decimal, or stores one, becomes a call of {@code DecimalFunctions}. That needs the type of each expression, which one pass over
- * the tokens derives from the declared types. A view is replaced by its query if that changes too, and a generated column by its expression. The grammar of the subscriptions
- * is not used, since it takes too long for each new text.
+ * the tokens derives from the declared types. A view is replaced by its query if that changes too, and a generated column by its
+ * expression.
  *
  * <p>A calculation has two forms. One returns the nearest number, for conditions, sorting and subqueries. The other returns all
  * digits as text, for further calculations, for a column that stores it, and for the result. Both leave to SQLite the rows that it

@@ -4,20 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.corrosion.Corrosion;
-import dev.corrosion.Statement;
 import dev.corrosion.build.TestJvm;
 import dev.corrosion.discovery.catalog.LiveCatalog;
-import dev.corrosion.query.QueryEngine;
-import dev.corrosion.sql.FixedQuery;
+import dev.corrosion.sql.ModuleQuery;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.sql.Connection;
-import java.sql.DriverManager;
-import java.sql.SQLException;
 import java.time.Duration;
-import java.util.Collections;
-import java.util.Objects;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -26,45 +19,31 @@ import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.ConfigurableApplicationContext;
 
-/** Discovery follows its tables without the SQL parser, whose loading slows the start. */
-class FixedQueryTests {
+/** The live queries of discovery, which each application has. */
+class ModuleQueryTests {
 
     /** With the HTTP module, three queries are those of the catalogue, three of the registration and one of Consul's API. */
     private static final int QUERIES = 7;
 
     @Test
-    void eachQueryHasThePlanThatTheParserFinds(@TempDir Path directory) throws SQLException {
+    void noQueryOfATableRunsAgainAfterAChange(@TempDir Path directory) {
         try (ConfigurableApplicationContext context = PlainApplication.start(directory)) {
             Corrosion node = context.getBean(Corrosion.class);
             LiveCatalog withoutHttp = LiveCatalog.ofNamespace(node, "default");
-            try (withoutHttp;
-                    Connection connection = DriverManager.getConnection(
-                            "jdbc:sqlite:" + node.status().database())) {
+            try (withoutHttp) {
                 await().until(() -> node.status().subscriptions().size() > QUERIES);
-                for (var subscription : node.status().subscriptions()) {
-                    assertSamePlan(connection, subscription.sql());
-                }
+
+                assertThat(node.status().subscriptions())
+                        .allMatch(query -> ModuleQuery.is(query.sql()))
+                        .filteredOn(query -> query.tier() == 4)
+                        .allMatch(query -> query.sql().contains("corrosion_members"));
             }
-        }
-    }
-
-    private static void assertSamePlan(Connection connection, String sql) throws SQLException {
-        FixedQuery fixed = Objects.requireNonNull(FixedQuery.withText(sql), "not a FixedQuery: " + sql);
-        Object[] parameters = Collections.nCopies(fixed.equal().size(), "").toArray();
-        QueryEngine engine = new QueryEngine(1, () -> 0);
-        var parsed = engine.analyze(connection, Statement.of(sql.replace("SELECT", "select"), parameters));
-        var planned = engine.analyze(connection, Statement.of(sql, parameters));
-
-        assertThat(FixedQuery.withText(parsed.sql())).isNull();
-        assertThat(planned.reason()).isEqualTo(parsed.reason());
-        if (!sql.contains("corrosion_members")) { // a query of a view runs again, so its plan is its text
-            assertThat(planned.plan()).isEqualTo(parsed.plan());
         }
     }
 
     @Tag("medium")
     @Test
-    void plainApplicationLoadsNeitherTheParserNorTheTableOfJavaTypes(@TempDir Path directory) throws Exception {
+    void plainApplicationDoesNotLoadTheTableOfJavaTypes(@TempDir Path directory) throws Exception {
         Path log = directory.resolve("log");
         Process process = new ProcessBuilder(
                         TestJvm.command("-Xlog:class+load:file=classes::filecount=0", PlainApplication.class.getName()))
@@ -82,8 +61,7 @@ class FixedQueryTests {
 
         assertThat(Files.readAllLines(directory.resolve("classes"), StandardCharsets.ISO_8859_1))
                 .anyMatch(line -> line.contains("dev.corrosion.query.plan.GroupPlan"))
-                .filteredOn(line -> line.contains("dev.corrosion.query.grammar.")
-                        || line.contains("dev.corrosion.values.internal.ValueType"))
+                .filteredOn(line -> line.contains("dev.corrosion.values.internal.ValueType"))
                 .isEmpty();
     }
 
