@@ -124,7 +124,7 @@ public final class Expressions {
                 || markedDate(value) != null
                 || value instanceof Expr.Literal
                 || (value instanceof Expr.Unary sign
-                        && sign.kind() == Expr.Unary.Kind.MINUS
+                        && sign.prefix() == Expr.Unary.Prefix.MINUS
                         && sign.operand().bare() instanceof Expr.Literal);
     }
 

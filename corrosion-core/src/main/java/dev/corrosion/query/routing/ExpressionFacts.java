@@ -77,7 +77,7 @@ final class ExpressionFacts {
             List<Operand> left = row(in.value());
             return in.members() instanceof Expr.Parentheses list ? inList(left, list) : inSelect(left, in.members());
         }
-        if (at instanceof Expr.Unary not && not.kind() == Expr.Unary.Kind.NOT) {
+        if (at instanceof Expr.Unary not && not.prefix() == Expr.Unary.Prefix.NOT) {
             return value(not.operand()).hasTruth(false);
         }
         if (at instanceof Expr.Name) {

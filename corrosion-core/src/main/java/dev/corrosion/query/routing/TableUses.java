@@ -19,7 +19,6 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -48,7 +47,7 @@ final class TableUses {
     private final List<TableUse> uses = new ArrayList<>();
 
     /** Common tables that are being analysed, and whether each has turned out to be recursive. */
-    private final Map<Select.CommonTable, Boolean> expanding = new IdentityHashMap<>();
+    private final IdentityHashMap<Select.CommonTable, Boolean> expanding = new IdentityHashMap<>();
 
     private int parts;
 

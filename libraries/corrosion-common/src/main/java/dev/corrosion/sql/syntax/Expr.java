@@ -40,8 +40,8 @@ public sealed interface Expr extends Node {
             Span span, @Nullable String schema, @Nullable String table, String column, boolean isQuoted)
             implements Expr {}
 
-    record Unary(Span span, Kind kind, Expr operand) implements Expr {
-        public enum Kind {
+    record Unary(Span span, Prefix prefix, Expr operand) implements Expr {
+        public enum Prefix {
             MINUS,
             PLUS,
             BIT_NOT,

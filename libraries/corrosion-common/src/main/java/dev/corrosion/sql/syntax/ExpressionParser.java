@@ -176,10 +176,10 @@ final class ExpressionParser {
         }
         String word = in.word();
         return switch (word) {
-            case "-" -> unary(Unary.Kind.MINUS, Level.SIGN);
-            case "+" -> unary(Unary.Kind.PLUS, Level.SIGN);
-            case "~" -> unary(Unary.Kind.BIT_NOT, Level.SIGN);
-            case "NOT" -> unary(Unary.Kind.NOT, Level.NOT);
+            case "-" -> unary(Unary.Prefix.MINUS, Level.SIGN);
+            case "+" -> unary(Unary.Prefix.PLUS, Level.SIGN);
+            case "~" -> unary(Unary.Prefix.BIT_NOT, Level.SIGN);
+            case "NOT" -> unary(Unary.Prefix.NOT, Level.NOT);
             case "(" -> parentheses();
             case "NULL" -> literal(Literal.Kind.NULL);
             case "CURRENT_DATE", "CURRENT_TIME", "CURRENT_TIMESTAMP" ->
@@ -192,10 +192,10 @@ final class ExpressionParser {
         };
     }
 
-    private Expr unary(Unary.Kind kind, Level level) throws UnknownSyntaxException {
+    private Expr unary(Unary.Prefix prefix, Level level) throws UnknownSyntaxException {
         int start = in.next().start();
         Expr operand = above(level);
-        return new Unary(in.since(start), kind, operand);
+        return new Unary(in.since(start), prefix, operand);
     }
 
     private Expr literal(Literal.Kind kind) throws UnknownSyntaxException {

@@ -174,7 +174,7 @@ final class Printer {
     private String operation(Expr expr) {
         if (expr instanceof Expr.Unary unary) {
             return List.of("- ", "+ ", "~ ", "NOT ")
-                            .get(List.of(Expr.Unary.Kind.values()).indexOf(unary.kind()))
+                            .get(List.of(Expr.Unary.Prefix.values()).indexOf(unary.prefix()))
                     + node(unary.operand());
         } else if (expr instanceof Expr.Binary binary) {
             return node(binary.left()) + " " + symbol(binary.operator()) + " " + node(binary.right());
