@@ -68,12 +68,16 @@ public final class HiddenRows {
         return PlainSql.numberOrNull(connection, "SELECT 1 FROM " + TABLE + " WHERE tbl = ? LIMIT 1", table) != null;
     }
 
-    /** Returns the tables that hide rows in any database; none if damage is in the way, since its node must start in order to heal. */
+    /**
+     * Returns the tables of any database that hide rows although that is not expected. None if damage is in the way, since its node must
+     * start in order to heal.
+     */
     public static Set<String> tablesIn(Connection connection) throws SQLException {
         try {
             return TableColumn.read(connection, TABLE).isEmpty()
                     ? Set.of()
-                    : Set.copyOf(PlainSql.texts(connection, "SELECT DISTINCT tbl FROM " + TABLE));
+                    : Set.copyOf(PlainSql.texts(
+                            connection, "SELECT tbl FROM " + TABLE + " EXCEPT " + TableRoles.TOLERATING));
         } catch (SQLException e) {
             if (!SqlErrors.isDamaged(e)) {
                 throw e;

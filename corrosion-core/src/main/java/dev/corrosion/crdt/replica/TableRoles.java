@@ -18,6 +18,10 @@ public final class TableRoles {
 
     private static final String TOLERANT = "tolerant ";
 
+    /** Selects the tables in which hidden rows are expected. */
+    static final String TOLERATING = "SELECT substr(name, " + (TOLERANT.length() + 1)
+            + ") FROM __corrosion_meta WHERE name GLOB '" + TOLERANT + "*'";
+
     private final PreparedStatements statements;
     private final Set<String> kept;
     private Set<String> tolerant;
@@ -26,8 +30,7 @@ public final class TableRoles {
     TableRoles(PreparedStatements statements) throws SQLException {
         this.statements = statements;
         this.kept = names(KEPT);
-        this.tolerant = names("SELECT substr(name, " + (TOLERANT.length() + 1)
-                + ") FROM __corrosion_meta WHERE name GLOB '" + TOLERANT + "*'");
+        this.tolerant = names(TOLERATING);
     }
 
     private Set<String> names(String sql) throws SQLException {
