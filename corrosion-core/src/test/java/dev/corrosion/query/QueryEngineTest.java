@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.corrosion.CorrosionException;
+import dev.corrosion.SubscriptionPlan;
 import dev.corrosion.query.plan.ReadSet;
 import dev.corrosion.query.rows.ChangedRows;
 import java.nio.file.Path;
@@ -89,11 +90,21 @@ class QueryEngineTest {
                 "4 | SELECT * FROM services NATURAL JOIN nodes",
                 "4 | SELECT value FROM json_each('[1]')",
                 "4 | VALUES (1), (2)",
+                "4 | SELECT id FROM services WHERE port > #p OR node > 0",
+                "4 | SELECT id FROM services WHERE port = #p",
             })
     void choosesLowestCorrectTier(int tier, String sql) throws SQLException {
         QueryAnalysis analysis = analyze(sql);
 
         assertThat(analysis.tier()).as("%s: %s", sql, analysis.reason()).isEqualTo(tier);
+    }
+
+    @Test
+    void keyOfAJoinHasAColumnOfEachTable() throws SQLException {
+        String join = "SELECT a.id, b.id FROM nodes a JOIN nodes b ON b.first < a.first";
+
+        assertThat(engine.explain(connection, dev.corrosion.Statement.of(join)).key())
+                .isEqualTo(new SubscriptionPlan.Key(List.of(0, 1)));
     }
 
     @Test

@@ -1,6 +1,7 @@
 package dev.corrosion.query.plan;
 
 import dev.corrosion.sql.SqlToken;
+import dev.corrosion.sql.syntax.Expr;
 import dev.corrosion.sql.syntax.Node;
 import dev.corrosion.sql.syntax.ParsedSql;
 import dev.corrosion.sql.syntax.Select;
@@ -30,6 +31,11 @@ public record ParsedSelect(ParsedSql sql, Select tree, List<String> columns) {
         }
         try {
             ParsedSql sql = ParsedSql.of(text);
+            // The node gives no number to #name, which would then take that of a parameter that a plan adds.
+            if (sql.tree().all(Expr.Parameter.class).stream()
+                    .anyMatch(one -> !one.text().startsWith("?"))) {
+                throw new NotFollowed("it has a parameter without a number");
+            }
             if (sql.tree() instanceof View view) {
                 return new ParsedSelect(sql, view.select(), view.columns());
             }

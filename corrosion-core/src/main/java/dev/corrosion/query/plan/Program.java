@@ -16,7 +16,11 @@ record Program(List<Instruction> instructions) {
 
     /** Instruction of the program: "The SQLite Bytecode Engine". */
     record Instruction(
-            String opcode, long p2, long p3, @Nullable String p4) {
+            String opcode,
+            long p1,
+            long p2,
+            long p3,
+            @Nullable String p4) {
         boolean is(String... opcodes) {
             return List.of(opcodes).contains(opcode);
         }
@@ -36,7 +40,11 @@ record Program(List<Instruction> instructions) {
         PlainSql.forEach(connection, "EXPLAIN " + sql, row -> {
             meter.allocated(INSTRUCTION_BYTES);
             instructions.add(new Instruction(
-                    row.getString("opcode"), row.getLong("p2"), row.getLong("p3"), row.getString("p4")));
+                    row.getString("opcode"),
+                    row.getLong("p1"),
+                    row.getLong("p2"),
+                    row.getLong("p3"),
+                    row.getString("p4")));
         });
         return new Program(List.copyOf(instructions));
     }
