@@ -139,6 +139,8 @@ public final class SyncStateMachine {
     /** Whether the node has caught up without hiding rows. From then on no row of another node takes it out of service. */
     private boolean hasFitted;
 
+    private boolean hasServedUndecided;
+
     /** Whether the node was current when the last other member left, and has met none since. */
     private boolean isLast;
 
@@ -260,7 +262,7 @@ public final class SyncStateMachine {
             confirmation.update(facts.sync(), now);
             if (confirmation.phase() == SyncPhase.COMPLETE) {
                 confirmation = null;
-                hasFitted &= hidden().isEmpty(); // so far it may have caught up only with other new nodes
+                hasFitted &= !hasServedUndecided || hidden().isEmpty();
             }
         }
         if (canCatchUp()) {
@@ -274,6 +276,11 @@ public final class SyncStateMachine {
         alone = facts.sync().members().isEmpty() ? alone.plusNanos(now - updatedAt) : Duration.ZERO;
         updatedAt = now;
         hasFitted = hasFitted || state().hasCaughtUp();
+    }
+
+    /** Records that the node serves only beside new instances of its release. Its rows must fit again when those of the cluster come. */
+    public void servesUndecided() {
+        hasServedUndecided = true;
     }
 
     public SyncState state() {

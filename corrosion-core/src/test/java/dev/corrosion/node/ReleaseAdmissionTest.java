@@ -209,7 +209,10 @@ class ReleaseAdmissionTest {
             assertThat(late.syncState().reason()).contains("type INTEGER instead of TEXT");
         }
         assertThat(rows(old)).isEqualTo(ROW);
-        assertThatThrownBy(() -> start("empty", NUMBER)).hasMessageContaining("type INTEGER instead of TEXT");
+        cluster.stop(one);
+        for (String node : List.of("empty", "one")) {
+            assertThatThrownBy(() -> start(node, NUMBER)).hasMessageContaining("type INTEGER instead of TEXT");
+        }
     }
 
     @Test

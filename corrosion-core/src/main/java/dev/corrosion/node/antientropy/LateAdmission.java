@@ -51,6 +51,7 @@ final class LateAdmission {
     /** The digest of the declarations about which the members were last asked, or need not be. */
     private @Nullable Long examined;
 
+    private boolean hasServed;
     private boolean surveying;
     private Optional<String> refusal = Optional.empty();
 
@@ -212,6 +213,20 @@ final class LateAdmission {
             return null;
         }
         return isBlocked(cluster) ? Set.of() : heardCluster ? null : Set.copyOf(proposals.keySet());
+    }
+
+    /**
+     * Returns whether the node now begins to serve beside other instances of its release, without a decision. They may be all of the
+     * cluster, so a later release on this volume must find their declarations, or a rollback would be refused.
+     */
+    boolean beginsToServe(ClusterTables cluster, SyncState state) {
+        boolean begins = !hasServed
+                && heardAny
+                && state.may(SyncState.Permission.ANSWER)
+                && !isBlocked(cluster)
+                && !awaitsEarlierRelease();
+        hasServed |= begins;
+        return begins;
     }
 
     /**

@@ -255,6 +255,11 @@ public final class SyncProgress {
         });
     }
 
+    /** See {@link SyncStateMachine#servesUndecided}. Any thread. */
+    void servesUndecided() {
+        context.loop().execute(machine::servesUndecided);
+    }
+
     /** Keeps SQL waiting if it still does, since the node takes no version of its own actor ID from others (rule M18). Any thread. */
     public void identityGivenUp() {
         identityGivenUp = true;

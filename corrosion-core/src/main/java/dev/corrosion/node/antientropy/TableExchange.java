@@ -176,6 +176,11 @@ public final class TableExchange {
                     survey.askMembers(presentMembers()).thenRunAsync(() -> surveyed(survey), context.loop()::execute);
         } else if (late.refuses(cluster)) {
             guard.refuseOwn(late.refusal().orElseThrow());
+            List<TableDeclaration> refused = late.withheld();
+            context.database().writeInternal(connection -> {
+                UnadmittedTables.mark(connection, refused); // again, if the node has served
+                return true;
+            });
             leave.run();
         } else if (late.admits(cluster, progress.state(), progress.confirmed().isDone())) {
             shared = known;
@@ -183,6 +188,9 @@ public final class TableExchange {
             context.database().writeInternal(UnadmittedTables::admit);
             context.loop().execute(this::meetNeighbours);
             logConflicts();
+        } else if (late.beginsToServe(cluster, progress.state())) {
+            context.database().writeInternal(UnadmittedTables::admit);
+            progress.servesUndecided();
         }
         guard.exchangeOnlyWith(late.partners(cluster));
         // A node that serves already goes on with the rows that it has.
