@@ -108,7 +108,11 @@ final class LateAdmission {
         }
         if (member != null) {
             // A new node may be waiting for the rows of this one, so it must not be waited for.
-            proposals.put(member, hasCopy && isNew ? List.of() : proposed);
+            List<TableDeclaration> now = hasCopy && isNew ? List.of() : proposed;
+            List<TableDeclaration> before = proposals.put(member, now);
+            if (before != null && !now.containsAll(before)) {
+                examined = null; // the members did not count its release as running while it was only proposed
+            }
         }
         heardAny = true;
         heardCluster |= !isNew;
