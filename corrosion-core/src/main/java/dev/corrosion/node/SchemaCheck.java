@@ -86,11 +86,23 @@ record SchemaCheck(
                     host.openTransport(options, binding, replica.own().id())) {
                 decided = inquiry.ask(
                         transport, guard(options, transport, replica.own().id()), addresses, patience(local));
+            } catch (SchemaException e) {
+                recordRefusal(schema, database);
+                throw e;
             }
         }
         return decided || (admission.news().isEmpty() && !admission.hasLeftovers())
                 ? Optional.empty()
                 : Optional.of(admission.later(local.tables().admitted()));
+    }
+
+    /** If this release has served undecided, the one that corrects it must not pass it on as admitted. */
+    private static void recordRefusal(ProposedSchema schema, Database database) {
+        CompletableFuture<Boolean> recorded =
+                database.writeInternal(connection -> InsertStatement.isClustered(connection)
+                        && !UnadmittedTables.countAsAdmitted(connection, schema)
+                        && UnadmittedTables.markRefused(connection));
+        Futures.join(recorded.exceptionally(failure -> false)); // the refusal is the error to show
     }
 
     /** A node with data serves before it could be refused later, so it is worth waiting for a doubtful change. */
@@ -112,6 +124,10 @@ record SchemaCheck(
         List<TableDeclaration> unadmitted = clustered ? UnadmittedTables.declarations(connection) : all.all();
         List<TableDeclaration> unbinding =
                 clustered ? UnadmittedTables.unbinding(connection, SyncMarks.isJoining(connection)) : all.all();
+        if (clustered && UnadmittedTables.countAsAdmitted(connection, schema)) {
+            unadmitted = List.of();
+            unbinding = List.of();
+        }
         List<TableDeclaration> written = new ArrayList<>(unadmitted);
         if (clustered) {
             written.removeAll(unbinding);

@@ -22,6 +22,9 @@ public final class UnadmittedTables {
 
     private static final String MARKS = " FROM __corrosion_meta WHERE name GLOB '" + PREFIX + "*'";
 
+    /** The node has served beside other instances of its release, and has not been refused since. */
+    private static final String SERVED = PREFIX + "#served";
+
     private UnadmittedTables() {}
 
     /** Call it before the schema is applied. */
@@ -40,6 +43,35 @@ public final class UnadmittedTables {
         if (!marks(connection).isEmpty()) {
             mark(connection, declarations);
         }
+    }
+
+    /** Records that the node serves with the marked declarations. See {@link #countAsAdmitted}. */
+    public static boolean markServed(Connection connection) throws SQLException {
+        put(connection, SERVED);
+        return true;
+    }
+
+    /** Takes {@link #markServed} back, since the cluster has refused the declarations. */
+    public static boolean markRefused(Connection connection) throws SQLException {
+        remove(connection, SERVED);
+        return true;
+    }
+
+    /**
+     * Returns whether the marks are void for a start with this schema. Instances that have served together may be all of the cluster, so
+     * another release must find their declarations, or a rollback would be refused. A mere restart of the first release decides nothing.
+     */
+    public static boolean countAsAdmitted(Connection connection, ProposedSchema next) throws SQLException {
+        return marks(connection).contains(SERVED)
+                && !idsOfApplications(ClusterTables.read(connection).all())
+                        .equals(idsOfApplications(next.declarations));
+    }
+
+    private static Set<Long> idsOfApplications(List<TableDeclaration> declarations) {
+        return declarations.stream()
+                .filter(ProposedSchema::isOfApplication)
+                .map(TableDeclaration::id)
+                .collect(Collectors.toSet());
     }
 
     private static String ofDeclaration(TableDeclaration declaration) {
@@ -107,6 +139,10 @@ public final class UnadmittedTables {
      */
     public static void withdraw(Connection connection, SchemaChanges replication, ProposedSchema next, boolean joining)
             throws SQLException {
+        if (countAsAdmitted(connection, next)) {
+            admit(connection);
+            return;
+        }
         Withdrawal withdrawal = withdrawal(connection, next, joining);
         List<TableDeclaration> withdrawn = withdrawal.declarations();
         if (withdrawn.isEmpty()) {
@@ -137,6 +173,9 @@ public final class UnadmittedTables {
 
     /** Returns what {@link #withdraw} would do. */
     static Withdrawal withdrawal(Connection connection, ProposedSchema next, boolean joining) throws SQLException {
+        if (countAsAdmitted(connection, next)) {
+            return Withdrawal.NONE;
+        }
         Set<Long> staying = next.declarations.stream().map(TableDeclaration::id).collect(Collectors.toSet());
         List<TableDeclaration> unbinding = unbinding(connection, joining);
         List<TableDeclaration> withdrawn = declarations(connection).stream()

@@ -176,11 +176,7 @@ public final class TableExchange {
                     survey.askMembers(presentMembers()).thenRunAsync(() -> surveyed(survey), context.loop()::execute);
         } else if (late.refuses(cluster)) {
             guard.refuseOwn(late.refusal().orElseThrow());
-            List<TableDeclaration> refused = late.withheld();
-            context.database().writeInternal(connection -> {
-                UnadmittedTables.mark(connection, refused); // again, if the node has served
-                return true;
-            });
+            context.database().writeInternal(UnadmittedTables::markRefused);
             leave.run();
         } else if (late.admits(cluster, progress.state(), progress.confirmed().isDone())) {
             shared = known;
@@ -189,7 +185,7 @@ public final class TableExchange {
             context.loop().execute(this::meetNeighbours);
             logConflicts();
         } else if (late.beginsToServe(cluster, progress.state())) {
-            context.database().writeInternal(UnadmittedTables::admit);
+            context.database().writeInternal(UnadmittedTables::markServed);
             progress.servesUndecided();
         }
         guard.exchangeOnlyWith(late.partners(cluster));
