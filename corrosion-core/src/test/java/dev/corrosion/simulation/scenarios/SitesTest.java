@@ -105,13 +105,13 @@ class SitesTest {
             long before = crowd.memberEvents("suspected");
             double afterwards = sites.writeFor(30);
             crowd.awaitNotes(Duration.ofSeconds(10));
-            sites.world.run(Duration.ofSeconds(60));
+            sites.world.run(Duration.ofMinutes(2)); // until then, the nodes still open links across the outage
             double later = sites.writeFor(30);
             long suspicions = crowd.memberEvents("suspected") - before;
 
             crowd.print(String.format(
                     Locale.ROOT,
-                    "link of %d kbit/s: %.0f when calm, alive after %.1f s, then %.0f, and %.0f a minute later; %d suspicions",
+                    "link of %d kbit/s: %.0f when calm, alive after %.1f s, then %.0f, and %.0f two minutes later; %d suspicions",
                     kbit,
                     calm,
                     healed,
