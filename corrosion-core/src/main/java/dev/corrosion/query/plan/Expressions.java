@@ -5,7 +5,6 @@ import dev.corrosion.sql.TimeSql;
 import dev.corrosion.sql.syntax.Expr;
 import dev.corrosion.sql.syntax.From;
 import dev.corrosion.sql.syntax.Node;
-import dev.corrosion.sql.syntax.Operator;
 import dev.corrosion.sql.syntax.Select;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,22 +16,6 @@ import org.jspecify.annotations.Nullable;
 public final class Expressions {
 
     private Expressions() {}
-
-    /** Returns the conditions joined by AND at the top level. */
-    static List<Expr> conjuncts(Expr condition) {
-        List<Expr> found = new ArrayList<>();
-        collectConjuncts(condition, found);
-        return found;
-    }
-
-    private static void collectConjuncts(Expr condition, List<Expr> found) {
-        if (condition.bare() instanceof Expr.Binary and && and.operator() == Operator.AND) {
-            collectConjuncts(and.left(), found);
-            collectConjuncts(and.right(), found);
-        } else {
-            found.add(condition);
-        }
-    }
 
     public static String functionName(Expr.Call call) {
         return SqlNames.lower(call.name());

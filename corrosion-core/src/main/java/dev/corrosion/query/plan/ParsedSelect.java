@@ -39,7 +39,7 @@ public record ParsedSelect(ParsedSql sql, Select tree, List<String> columns) {
             if (sql.tree() instanceof View view) {
                 return new ParsedSelect(sql, view.select(), view.columns());
             }
-            if (sql.tree() instanceof Select select) {
+            if (sql.tree() instanceof Select select && !sql.isExplained()) {
                 return new ParsedSelect(sql, select, List.of());
             }
             throw new NotFollowed("it is not a query");

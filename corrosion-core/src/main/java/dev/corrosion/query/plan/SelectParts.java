@@ -77,7 +77,7 @@ public record SelectParts(
 
     /** Returns the conditions that AND joins in the WHERE clause. */
     List<Expr> conjuncts() {
-        return core.where() == null ? List.of() : Expressions.conjuncts(core.where());
+        return core.where() == null ? List.of() : core.where().conjuncts();
     }
 
     List<Select.SortKey> order() {

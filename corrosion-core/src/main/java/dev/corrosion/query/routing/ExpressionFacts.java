@@ -228,7 +228,7 @@ final class ExpressionFacts {
     /** Returns the parts of a row value, or the single value. */
     private List<Operand> row(Expr expression) throws SQLException {
         List<Operand> parts = new ArrayList<>();
-        for (Expr part : expression.bare() instanceof Expr.Parentheses row ? row.items() : List.of(expression)) {
+        for (Expr part : expression.row()) {
             parts.add(value(part));
         }
         return parts;
@@ -260,8 +260,7 @@ final class ExpressionFacts {
     private Operand.Constants constant(Expr constant) throws SQLException {
         return new Operand.Constants(
                 constant instanceof Expr.Parameter parameter
-                        ? List.of(new Equality.Constant(
-                                null, Integer.parseInt(parameter.text().substring(1))))
+                        ? List.of(new Equality.Constant(null, parameter.number()))
                         : PlainSql.list(
                                 connection,
                                 "SELECT " + parsed.text(constant),

@@ -1,5 +1,6 @@
 package dev.corrosion.sql.syntax;
 
+import dev.corrosion.sql.ParameterNumbers;
 import dev.corrosion.sql.SqlNames;
 import dev.corrosion.sql.SqlToken;
 import dev.corrosion.sql.SqlToken.Kind;
@@ -35,6 +36,8 @@ final class Cursor {
     /** For each token, a word in upper case or a symbol; otherwise empty. */
     private final String[] words;
 
+    private final ParameterNumbers numbers;
+
     private int at;
     private int nesting;
 
@@ -44,6 +47,7 @@ final class Cursor {
     Cursor(String sql, List<SqlToken> tokens) {
         this.sql = sql;
         this.tokens = Lexemes.of(sql, tokens);
+        this.numbers = ParameterNumbers.ofSqlite(this.tokens);
         this.words = new String[this.tokens.size()];
         for (int i = 0; i < words.length; i++) {
             SqlToken token = this.tokens.get(i);
@@ -85,6 +89,11 @@ final class Cursor {
 
     boolean is(Kind kind) {
         return at < words.length && tokens.get(at).kind() == kind;
+    }
+
+    /** Returns the number of the parameter that comes next. */
+    int parameterNumber() {
+        return numbers.at(at);
     }
 
     boolean isAtEnd() {

@@ -1,5 +1,8 @@
 package dev.corrosion.sql.syntax;
 
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -13,6 +16,27 @@ public sealed interface Expr extends Node {
             at = parentheses.items().get(0);
         }
         return at;
+    }
+
+    /** Returns the items of a row value, or else this expression. */
+    default List<Expr> row() {
+        return bare() instanceof Parentheses row ? row.items() : List.of(this);
+    }
+
+    /** Returns the conditions that AND joins at the top level of this one. */
+    default List<Expr> conjuncts() {
+        List<Expr> found = new ArrayList<>();
+        Deque<Expr> open = new ArrayDeque<>(List.of(this));
+        while (!open.isEmpty()) {
+            Expr next = open.pop();
+            if (next.bare() instanceof Binary and && and.operator() == Operator.AND) {
+                open.push(and.right());
+                open.push(and.left());
+            } else {
+                found.add(next);
+            }
+        }
+        return found;
     }
 
     /**
@@ -32,8 +56,8 @@ public sealed interface Expr extends Node {
     /** {@code CURRENT_DATE}, {@code CURRENT_TIME} or {@code CURRENT_TIMESTAMP}, with the keyword in upper case. */
     record CurrentTime(Span span, String keyword) implements Expr {}
 
-    /** A parameter as it is written, such as {@code ?1}. */
-    record Parameter(Span span, String text) implements Expr {}
+    /** A parameter as it is written, such as {@code ?1}, and the number that SQLite gives it. */
+    record Parameter(Span span, String text, int number) implements Expr {}
 
     /** A name. If no column has it, SQLite takes {@code TRUE} and {@code FALSE} for numbers, and a name in double quotes for a text. */
     record Name(

@@ -7,7 +7,9 @@ import dev.corrosion.sql.syntax.Expr.Parentheses;
 import dev.corrosion.sql.syntax.Expr.Unary;
 import dev.corrosion.sql.syntax.Select.SortKey;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -32,6 +34,15 @@ final class ExpressionParser {
 
     private static final Set<String> MATCHES = Cursor.words("LIKE GLOB MATCH REGEXP");
     private static final Set<String> RAISE_ACTIONS = Cursor.words("IGNORE ROLLBACK ABORT FAIL");
+
+    private static final Map<String, Operator> OPERATORS =
+            new HashMap<>(Map.of("==", Operator.EQUAL, "!=", Operator.NOT_EQUAL));
+
+    static {
+        for (Operator operator : Operator.values()) {
+            OPERATORS.put(operator.sql(), operator);
+        }
+    }
 
     private final Cursor in;
     private final QueryParser queries;
@@ -113,30 +124,7 @@ final class ExpressionParser {
             boolean negated = in.take("NOT");
             return negated == in.take("DISTINCT", "FROM") ? Operator.IS : Operator.IS_NOT;
         }
-        Operator operator =
-                switch (in.word()) {
-                    case "OR" -> Operator.OR;
-                    case "AND" -> Operator.AND;
-                    case "=", "==" -> Operator.EQUAL;
-                    case "<>", "!=" -> Operator.NOT_EQUAL;
-                    case "<" -> Operator.LESS;
-                    case "<=" -> Operator.LESS_OR_EQUAL;
-                    case ">" -> Operator.GREATER;
-                    case ">=" -> Operator.GREATER_OR_EQUAL;
-                    case "&" -> Operator.BIT_AND;
-                    case "|" -> Operator.BIT_OR;
-                    case "<<" -> Operator.SHIFT_LEFT;
-                    case ">>" -> Operator.SHIFT_RIGHT;
-                    case "+" -> Operator.ADD;
-                    case "-" -> Operator.SUBTRACT;
-                    case "*" -> Operator.MULTIPLY;
-                    case "/" -> Operator.DIVIDE;
-                    case "%" -> Operator.REMAINDER;
-                    case "||" -> Operator.CONCATENATE;
-                    case "->" -> Operator.JSON_PART;
-                    case "->>" -> Operator.JSON_VALUE;
-                    default -> null;
-                };
+        Operator operator = OPERATORS.get(in.word());
         if (operator != null) {
             in.next();
         }
@@ -258,8 +246,9 @@ final class ExpressionParser {
             return literal(Literal.Kind.NUMBER);
         }
         if (in.is(Kind.PARAMETER)) {
+            int number = in.parameterNumber();
             String text = in.next().text();
-            return new Expr.Parameter(in.since(start), text);
+            return new Expr.Parameter(in.since(start), text, number);
         }
         if (in.is(Kind.LITERAL) && !in.word(1).equals(".")) {
             return literal(in.isName(0) ? Literal.Kind.TEXT : Literal.Kind.BLOB);

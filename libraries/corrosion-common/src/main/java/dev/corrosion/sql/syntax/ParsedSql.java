@@ -1,36 +1,64 @@
 package dev.corrosion.sql.syntax;
 
 import dev.corrosion.CorrosionException;
+import dev.corrosion.memory.HeapFullException;
+import dev.corrosion.memory.HeapMeter;
+import dev.corrosion.sql.RecentTexts;
 import dev.corrosion.sql.SqlToken;
 import dev.corrosion.sql.SqlTokenizer;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 
 /** A statement with its syntax tree. Immutable. */
 public final class ParsedSql {
 
+    private static final RecentTexts<ParsedSql, UnknownSyntaxException> RECENT = new RecentTexts<>(ParsedSql::parse);
+
+    /** Approximate heap for a token and its share of the tree. */
+    private static final int TOKEN_BYTES = 160;
+
     private final String text;
     private final List<SqlToken> tokens;
+    private final boolean isExplained;
     private final Node tree;
 
-    private ParsedSql(String text, List<SqlToken> tokens, Node tree) {
+    private ParsedSql(String text, List<SqlToken> tokens) throws UnknownSyntaxException {
+        StatementParser parser = new StatementParser(new Cursor(text, tokens));
         this.text = text;
-        this.tokens = tokens;
-        this.tree = tree;
+        this.tokens = Collections.unmodifiableList(tokens);
+        this.isExplained = parser.explain();
+        this.tree = parser.statement();
     }
 
     /**
-     * Parses one query, write or {@code CREATE VIEW}.
+     * Parses one query, write or {@code CREATE VIEW}, unless that has happened recently.
      *
      * @throws UnknownSyntaxException if the text is something else, or nested too deeply
      */
     public static ParsedSql of(String text) throws UnknownSyntaxException {
-        List<SqlToken> tokens;
+        return RECENT.get(text);
+    }
+
+    private static ParsedSql parse(String text) throws UnknownSyntaxException {
+        HeapMeter meter = new HeapMeter();
+        List<SqlToken> tokens = new ArrayList<>();
         try {
-            tokens = List.copyOf(SqlTokenizer.tokenizeStored(text));
+            SqlTokenizer.forEachStored(text, token -> {
+                meter.allocated(TOKEN_BYTES);
+                tokens.add(token);
+            });
+            return new ParsedSql(text, tokens);
+        } catch (HeapFullException e) {
+            throw e;
         } catch (CorrosionException e) {
-            throw new UnknownSyntaxException("a text or name in it is not terminated");
+            throw new UnknownSyntaxException(String.valueOf(e.getMessage()));
         }
-        return new ParsedSql(text, tokens, new StatementParser(new Cursor(text, tokens)).statement());
+    }
+
+    /** Returns whether EXPLAIN precedes the {@link #tree}. */
+    public boolean isExplained() {
+        return isExplained;
     }
 
     /** Returns a {@link Select}, a {@link Write} or a {@link View}. */

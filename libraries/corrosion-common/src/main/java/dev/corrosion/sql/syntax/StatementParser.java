@@ -26,8 +26,17 @@ final class StatementParser {
         this.expressions = queries.expressions;
     }
 
-    Node statement() throws UnknownSyntaxException {
+    /** Reads what may precede a statement, and returns whether that has EXPLAIN. */
+    boolean explain() throws UnknownSyntaxException {
         skipSemicolons();
+        boolean found = in.take("EXPLAIN");
+        if (found) {
+            in.take("QUERY", "PLAN");
+        }
+        return found;
+    }
+
+    Node statement() throws UnknownSyntaxException {
         int start = in.start();
         List<CommonTable> with = queries.with();
         Node tree =

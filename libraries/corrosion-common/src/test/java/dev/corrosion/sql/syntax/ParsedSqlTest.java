@@ -24,6 +24,16 @@ class ParsedSqlTest {
     }
 
     @Test
+    void parametersHaveSqlitesNumbers() throws UnknownSyntaxException {
+        ParsedSql sql = ParsedSql.of("EXPLAIN QUERY PLAN SELECT ?, ?5, :a, #b, :a, ?2, ?");
+
+        assertThat(sql.isExplained()).isTrue();
+        assertThat(sql.tree().all(Expr.Parameter.class))
+                .extracting(Expr.Parameter::number)
+                .containsExactly(1, 5, 6, 7, 6, 2, 8);
+    }
+
+    @Test
     void readsAView() throws UnknownSyntaxException {
         ParsedSql sql = ParsedSql.of("CREATE VIEW \"as\" ('x', [y z]) AS SELECT 1, raise(ABORT, 'no')");
 
