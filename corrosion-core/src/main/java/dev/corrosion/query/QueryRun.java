@@ -9,6 +9,7 @@ import dev.corrosion.query.rows.StatementCache;
 import dev.corrosion.sql.SqlValues;
 import dev.corrosion.store.sqlite.ResultBytes;
 import dev.corrosion.store.sqlite.UserSql;
+import dev.corrosion.store.sqlite.rewrite.Rewrite.Rewritten;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -54,8 +55,12 @@ record QueryRun(
      */
     void each(Connection snapshot, String sql, List<?> keys, Consumer<@Nullable Object[]> consumer)
             throws SQLException {
-        PreparedStatement statement = statements.get(
-                snapshot, lists.restore(UserSql.ofSubscribed(snapshot, sql).sql()));
+        Rewritten usual = UserSql.ofSubscribed(snapshot, sql, List.of());
+        // A list whose texts are converted to times cannot be restored afterwards.
+        String text = usual.suits(parameters)
+                ? lists.restore(usual.sql())
+                : UserSql.ofSubscribed(snapshot, lists.restore(sql), parameters).sql();
+        PreparedStatement statement = statements.get(snapshot, text);
         bind(statement, keys);
         try (ResultSet rows = statement.executeQuery()) {
             int width = rows.getMetaData().getColumnCount();

@@ -7,6 +7,8 @@ import static org.awaitility.Awaitility.await;
 import dev.corrosion.JavaValues;
 import dev.corrosion.Row;
 import dev.corrosion.Statement;
+import dev.corrosion.sql.UncheckedWrites;
+import dev.corrosion.values.internal.TimeForms;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -27,6 +29,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.IntPredicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -94,6 +97,15 @@ class MixedTimesTest {
             }
             return found;
         }
+    }
+
+    /** Stores texts as they are, as an import does, and as earlier releases did. */
+    private List<String> runAsOld(String sql, Object... values) throws SQLException {
+        return run(
+                UncheckedWrites.mark(sql),
+                Stream.of(values)
+                        .map(value -> TimeForms.isTime(value) ? TimeForms.sortable(value) : value)
+                        .toArray());
     }
 
     private String ids(String condition, Object... values) throws SQLException {
@@ -247,7 +259,7 @@ class MixedTimesTest {
         }
         assertThat(run("SELECT id FROM t ORDER BY " + columns.get(0))).isSorted();
         for (int i = 0; i < count; i++) {
-            run(insert, count + i, times.get(i).toString());
+            runAsOld(insert, count + i, times.get(i).toString());
         }
 
         for (String column : columns) {
@@ -290,7 +302,7 @@ class MixedTimesTest {
 
     @Test
     void pagesOverDatesHaveAnOldDistantOneOnce() throws SQLException {
-        run(
+        runAsOld(
                 "INSERT INTO t (id, due) VALUES (1, ?), (2, ?), (3, ?), (4, ?)",
                 LocalDate.MAX.toString(),
                 DAY,
@@ -315,7 +327,7 @@ class MixedTimesTest {
     void anOldKeyAfterTheYear9999StaysTheSameKey(List<Object> times) throws SQLException {
         String table = times.get(0) instanceof LocalDate ? "d (day, n)" : "k (at, n)";
         for (Object time : times) {
-            run("INSERT INTO " + table + " VALUES (?, 0)", time.toString());
+            runAsOld("INSERT INTO " + table + " VALUES (?, 0)", time.toString());
 
             assertThat(run("INSERT INTO " + table + " VALUES (?, 0) ON CONFLICT DO UPDATE SET n = 1 RETURNING n", time))
                     .containsExactly("1");
@@ -361,7 +373,7 @@ class MixedTimesTest {
     @Test
     void anOldTimeInADateColumnStays() throws SQLException {
         LocalDateTime noon = DAY.atTime(12, 0);
-        run("INSERT INTO d VALUES (?1, 0, ?1)", noon.toString());
+        runAsOld("INSERT INTO d VALUES (?1, 0, ?1)", noon.toString());
         run(
                 "INSERT INTO d VALUES (?, 0, NULL) ON CONFLICT DO UPDATE SET n = 1, made = coalesce(excluded.made, made)",
                 noon);

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.corrosion.JavaValues;
+import dev.corrosion.sql.UncheckedWrites;
+import dev.corrosion.values.internal.TimeForms;
 import java.math.BigDecimal;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -27,6 +29,7 @@ import java.util.Random;
 import java.util.TimeZone;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -139,6 +142,15 @@ class TimesTest {
         }
     }
 
+    /** Stores texts as they are, as an import does, and as earlier releases did. */
+    private List<String> runAsOld(String sql, Object... values) throws SQLException {
+        return run(
+                UncheckedWrites.mark(sql),
+                Stream.of(values)
+                        .map(value -> TimeForms.isTime(value) ? TimeForms.sortable(value) : value)
+                        .toArray());
+    }
+
     /** Inserts times that lie close together, each twice. */
     private List<Object> fill(Type type, IntPredicate old) throws SQLException {
         Random random = new Random(1);
@@ -150,7 +162,7 @@ class TimesTest {
         }
         connection.setAutoCommit(false);
         for (int id = 0; id < values.size(); id++) {
-            run(
+            runAsOld(
                     "INSERT INTO t (id, at, plain) VALUES (?1, ?2, ?2)",
                     id,
                     old.test(id) ? values.get(id).toString() : values.get(id));
@@ -256,7 +268,7 @@ class TimesTest {
     @EnumSource
     void anOldKeyStaysTheSameKey(Type type) throws SQLException {
         Object time = type.at(Duration.ofMinutes(5), new Random(1));
-        run("INSERT INTO reading VALUES ('a', ?, 0)", time.toString());
+        runAsOld("INSERT INTO reading VALUES ('a', ?, 0)", time.toString());
 
         String upsert = " ON CONFLICT DO UPDATE SET n = n + 1, at = excluded.at";
         run("INSERT INTO reading VALUES ('a', ?1, 0), ('b', ?1, 0)" + upsert, time);
@@ -264,7 +276,7 @@ class TimesTest {
         run("UPDATE reading SET at = ?1, n = n + 1 WHERE sensor = 'a' AND at = ?1", time);
         run("INSERT INTO remark VALUES (1, 'a', ?1), (2, 'b', ?1)", time);
 
-        assertThat(run("SELECT sensor || n || (at = ?) FROM reading ORDER BY sensor", time.toString()))
+        assertThat(run("SELECT sensor || n || (CAST(at AS TEXT) = ?) FROM reading ORDER BY sensor", time.toString()))
                 .containsExactly("a31", "b00");
         assertThat(run("SELECT id FROM remark JOIN reading USING (sensor, at) ORDER BY id"))
                 .containsExactly("1", "2");
@@ -278,7 +290,7 @@ class TimesTest {
 
     @Test
     void aKeyIsTheSameWithAnotherOffsetAndJoinsNewRows() throws SQLException {
-        run("INSERT INTO reading VALUES ('a', '2026-03-01T14:00+02:00', 0), ('b', '2026-03-01T12:00:00Z', 0)");
+        runAsOld("INSERT INTO reading VALUES ('a', '2026-03-01T14:00+02:00', 0), ('b', '2026-03-01T12:00:00Z', 0)");
         run("REPLACE INTO reading VALUES ('a', ?, 1)", NOON.atOffset(ZoneOffset.ofHours(-5)));
         run("INSERT INTO t (id, at) VALUES (1, ?)", NOON);
 
@@ -309,7 +321,7 @@ class TimesTest {
                     time.atOffset(ZoneOffset.ofHours(future == 0 ? 14 : -12)).toString(),
                     time.toString().substring(0, 19).replace('T', ' '));
             for (int i = 0; i < forms.size(); i++) {
-                run("INSERT INTO t (id, at, plain) VALUES (?1, ?2, ?2)", 10 * future + i, forms.get(i));
+                runAsOld("INSERT INTO t (id, at, plain) VALUES (?1, ?2, ?2)", 10 * future + i, forms.get(i));
             }
         }
 
@@ -344,7 +356,7 @@ class TimesTest {
     @Test
     void aTimeCalculatedFromAnOldCurrentTimestampStaysInUtc() throws SQLException {
         TimeZone.setDefault(TimeZone.getTimeZone("Asia/Tokyo"));
-        run(
+        runAsOld(
                 "INSERT INTO t (id, at) VALUES (1, ?)",
                 run("SELECT CURRENT_TIMESTAMP").get(0));
         run("UPDATE t SET at = datetime(at, '+1 hour')");
@@ -355,7 +367,8 @@ class TimesTest {
     /** The first condition fails for the rows an hour outside the range. */
     @Test
     void anInstantOfStrftimeNarrowsTheIndex() throws SQLException {
-        run("INSERT INTO t (id, at) VALUES (0, ?), (1, ?), (2, ?)", NOON.minusSeconds(3600), NOON, NOON.toString());
+        runAsOld(
+                "INSERT INTO t (id, at) VALUES (0, ?), (1, ?), (2, ?)", NOON.minusSeconds(3600), NOON, NOON.toString());
         run("INSERT INTO t (id, at) VALUES (3, ?)", NOON.plusSeconds(3600));
         TimeZone.setDefault(TimeZone.getTimeZone("UTC"));
         String noon = "strftime('%Y-%m-%dT%H:%M:%fZ', '2026-03-01 11:00', '+1 hour')";
@@ -372,8 +385,9 @@ class TimesTest {
     @Test
     void aRangeReadsBeyondItsBoundsOnlyIfRowsNearThemHaveOffsets() throws SQLException {
         TimeZone.setDefault(TimeZone.getTimeZone("UTC"));
-        run("INSERT INTO t (id, at) VALUES (0, ?), (1, ?), (2, ?)", NOON.minusSeconds(3600), NOON, NOON.toString());
-        run("INSERT INTO t (id, at) VALUES (3, ?), (6, '2026-02-01T12:00+02:00')", NOON.plusSeconds(3600));
+        runAsOld(
+                "INSERT INTO t (id, at) VALUES (0, ?), (1, ?), (2, ?)", NOON.minusSeconds(3600), NOON, NOON.toString());
+        runAsOld("INSERT INTO t (id, at) VALUES (3, ?), (6, '2026-02-01T12:00+02:00')", NOON.plusSeconds(3600));
         String query = "SELECT id FROM t WHERE json(iif(id % 3, 1, 'x')) AND at ";
 
         for (Object noon : List.of(NOON.atOffset(ZoneOffset.ofHours(2)), NOON.atZone(ZoneId.of("Asia/Tokyo")))) {
@@ -387,7 +401,7 @@ class TimesTest {
     /** The first condition fails for the row before the range. */
     @Test
     void aPollerThatSortsWithoutTheZoneNarrowsItsIndex() throws SQLException {
-        run(
+        runAsOld(
                 "INSERT INTO polled VALUES (0, ?), (1, ?), (2, ?), (3, ?)",
                 NOON.minusSeconds(60),
                 NOON,
@@ -403,7 +417,7 @@ class TimesTest {
 
     @Test
     void rowsThatSqliteHasWrittenAreFoundThroughAnIndex() throws SQLException {
-        run(
+        runAsOld(
                 "INSERT INTO reading VALUES ('a', '2026-03-01 11:00:00', 1), ('a', '2026-03-01 13:00:00', 2), ('a', ?, 3)",
                 NOON);
         String query = "SELECT n FROM reading WHERE sensor = ? AND at ";
@@ -424,7 +438,7 @@ class TimesTest {
             SELECT CAST('2026-03-01 12:30' AS DATE)                                      | 2026-03-01
             SELECT CAST('2026-03-01 12:30' AS TIME)                                      | 12:30:00.000000000
             SELECT CAST('2026-03-01 12:30' AS TIMESTAMP) < '2026-03-01T12:30:01'         | 1
-            INSERT INTO t (id, at) VALUES (1, '2026-03-01 12:00') RETURNING at           | 2026-03-01 12:00
+            INSERT INTO t (id, at) VALUES (1, '2026-03-01 12:00') RETURNING at           | 2026-03-01T12:00:00.000000000
             INSERT INTO t (id, at) VALUES (1, datetime('2026-03-01T12:00')) RETURNING at | 2026-03-01T12:00:00.000000000
             INSERT INTO t (id, at) VALUES (1, 1000) RETURNING at + 1                     | 1001
             """)
@@ -447,7 +461,7 @@ class TimesTest {
 
     @Test
     void aRangeFindsRowsWithTheLargestOffsets() throws SQLException {
-        run("INSERT INTO t (id, at) VALUES (1, '2026-02-28T18:00-18:00'), (2, '2026-03-02T06:00+18:00')");
+        runAsOld("INSERT INTO t (id, at) VALUES (1, '2026-02-28T18:00-18:00'), (2, '2026-03-02T06:00+18:00')");
         OffsetDateTime noon = NOON.atOffset(ZoneOffset.UTC);
 
         assertThat(run("SELECT id FROM t WHERE at BETWEEN ?1 AND ?1", noon)).containsExactly("1", "2");
@@ -459,7 +473,7 @@ class TimesTest {
     @Test
     void aJoinFindsOldRowsThatSortElsewhere() throws SQLException {
         run("INSERT INTO t (id, plain) VALUES (1, 'a')");
-        run("INSERT INTO reading VALUES ('a', ?, 1), ('a', '2026-03-01T08:00-05:00', 2)", Instant.MAX.toString());
+        runAsOld("INSERT INTO reading VALUES ('a', ?, 1), ('a', '2026-03-01T08:00-05:00', 2)", Instant.MAX.toString());
 
         assertThat(run(
                         "SELECT n FROM t CROSS JOIN reading r ON sensor = plain WHERE r.at > ?",
@@ -469,7 +483,7 @@ class TimesTest {
 
     @Test
     void aSubqueryAndAnUpsertFindOldRowsThatSortElsewhere() throws SQLException {
-        run("INSERT INTO t (id, at) VALUES (1, ?)", Instant.MAX.toString());
+        runAsOld("INSERT INTO t (id, at) VALUES (1, ?)", Instant.MAX.toString());
         assertThat(run("SELECT id FROM (SELECT id, at AS ends FROM t) WHERE ends > ?", NOON))
                 .containsExactly("1");
 
@@ -481,7 +495,7 @@ class TimesTest {
 
     @Test
     void rewritingKeepsNamesAndFindsTimesInJson() throws SQLException {
-        run("INSERT INTO t (id, at, plain) VALUES (1, ?, json_object('at', ?))", NOON, NOON.toString());
+        runAsOld("INSERT INTO t (id, at, plain) VALUES (1, ?, json_object('at', ?))", NOON, NOON.toString());
 
         assertThat(run("SELECT id FROM t WHERE at = plain ->> 'at'")).containsExactly("1");
         assertThat(run("SELECT main.valid.id FROM main.valid")).isEmpty();

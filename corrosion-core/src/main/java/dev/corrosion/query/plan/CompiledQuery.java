@@ -39,7 +39,7 @@ public record CompiledQuery(
         ReadSet readSet = ReadSet.of(program, schema, names);
         List<String> columns = new ArrayList<>();
         Map<String, Integer> origins = new HashMap<>();
-        Rewritten rewritten = UserSql.ofSubscribed(connection, sql);
+        Rewritten rewritten = UserSql.ofSubscribed(connection, sql, List.of());
         try (PreparedStatement prepared = PlainSql.prepare(connection, rewritten.sql())) {
             ResultSetMetaData metaData = prepared.getMetaData();
             for (int i = 1; i <= metaData.getColumnCount(); i++) {

@@ -3,6 +3,7 @@ package dev.corrosion.query.routing;
 import dev.corrosion.query.plan.Collation;
 import dev.corrosion.query.plan.Column;
 import dev.corrosion.sql.Affinity;
+import dev.corrosion.store.sqlite.rewrite.TimeTexts;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -40,6 +41,13 @@ record Equality(Column column, Collation collation, List<Constant> constants) {
      */
     public Optional<List<@Nullable Object>> values(List<? extends @Nullable Object> parameters) {
         List<@Nullable Object> values = new ArrayList<>(constants.size());
+        if (column.time() != null) {
+            List<@Nullable Object> texts = new ArrayList<>();
+            constants.forEach(constant -> texts.add(constant.in(parameters)));
+            if (!TimeTexts.areStored(texts, column.time(), true)) {
+                return Optional.empty(); // they also equal other texts of their times
+            }
+        }
         for (Constant constant : constants) {
             Object given = constant.in(parameters);
             Object value = converted(given);

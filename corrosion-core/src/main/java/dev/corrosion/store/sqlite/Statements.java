@@ -120,7 +120,7 @@ public final class Statements {
         ParsedStatement parsed = ParsedStatement.parse(statement);
         parsed.requireQuery();
         PreparedStatements idle = PreparedStatements.idle(connection, traced);
-        Rewritten rewritten = UserSql.of(connection, parsed.sql());
+        Rewritten rewritten = UserSql.of(connection, parsed.sql(), parsed.values());
         String sql = rewritten.sql();
         PreparedStatement known = idle.take(sql);
         PreparedStatement prepared = known == null ? PlainSql.prepare(connection, sql, traced) : known;

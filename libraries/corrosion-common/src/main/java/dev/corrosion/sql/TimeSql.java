@@ -46,6 +46,9 @@ public final class TimeSql {
     /** Follows a condition that gives its first column one value, although it allows several texts. */
     public static final String ONE_VALUE = " /* one time */";
 
+    /** Names the form that a time has in the row after which a page starts. A node leaves the comparisons with it as they are. */
+    public static final String PLACE = "corrosion_place";
+
     private static final String MINUTE = "'%Y-%m-%dT%H:%M'";
 
     /** The largest offset, and the minute that a time has begun. */

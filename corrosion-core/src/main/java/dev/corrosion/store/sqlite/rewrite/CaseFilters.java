@@ -1,8 +1,11 @@
 package dev.corrosion.store.sqlite.rewrite;
 
-import static dev.corrosion.store.sqlite.rewrite.EditedSql.words;
-
-import dev.corrosion.sql.SqlToken.Kind;
+import dev.corrosion.sql.SqlNames;
+import dev.corrosion.sql.syntax.Expr;
+import dev.corrosion.sql.syntax.Node;
+import dev.corrosion.sql.syntax.Operator;
+import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 /**
@@ -12,49 +15,41 @@ import java.util.Set;
  */
 final class CaseFilters {
 
-    private static final Set<String> BEFORE = words("WHERE ON AND OR NOT (");
-    private static final Set<String> AFTER = words("AND OR GROUP ORDER LIMIT UNION RETURNING");
-
-    /** With these, parameters and texts, the other side is the same for all rows and each time. */
-    private static final Set<String> CONSTANT = words("UPPER LOWER CONCAT REPLACE TRIM ESCAPE || ( ) ,");
+    private static final Set<String> CASES = Set.of("upper", "lower");
+    private static final Set<String> OF_TEXTS = Set.of("upper", "lower", "concat", "replace", "trim");
 
     private CaseFilters() {}
 
-    /** Is called just after a call of {@code upper} or {@code lower}, which begins at {@code first}. */
-    static void add(EditedSql sql, int first, Operand argument) {
-        int operator = sql.at;
-        boolean like = sql.is("LIKE");
-        if (!(like || sql.is("=")) || first == 0 || !BEFORE.contains(sql.word(first - 1)) || !isColumn(sql, argument)) {
+    static void visit(TypedSql sql, Edits edits, Node node) {
+        boolean isLike = node instanceof Expr.Like like
+                && !like.negated()
+                && like.keyword().equals("LIKE");
+        if (!isLike && !(node instanceof Expr.Binary equal && equal.operator() == Operator.EQUAL)) {
             return;
         }
-        int last = sql.find(AFTER) - 1;
-        for (int i = operator + 1, depth = 0; i <= last; i++) {
-            Kind kind = sql.token(i).kind();
-            depth += sql.word(i).equals("(") ? 1 : sql.word(i).equals(")") ? -1 : 0;
-            boolean constant = kind == Kind.WORD
-                    ? sql.word(i).equals("ESCAPE")
-                            || (CONSTANT.contains(sql.word(i))
-                                    && sql.word(i + 1).equals("("))
-                    : kind == Kind.PARAMETER || kind == Kind.LITERAL || CONSTANT.contains(sql.word(i));
-            if (!constant || (depth == 0 && sql.word(i).equals(","))) {
-                return;
-            }
-        }
-        if (last > operator) {
-            String text = "CAST(" + argument.number(sql) + " AS TEXT)";
-            String ascii = text + (like ? " " : " COLLATE NOCASE ") + sql.text(operator, last);
-            sql.replace(
-                    first,
-                    last,
-                    "((length(" + argument.number(sql) + ") <> octet_length(" + argument.number(sql) + ") OR " + ascii
-                            + ") AND " + sql.text(first, last) + ")");
+        List<Node> operands = node.children();
+        if (operands.get(0) instanceof Expr.Call call
+                && CASES.contains(SqlNames.lower(call.name()))
+                && call.arguments().size() == 1
+                && sql.column(call.arguments().get(0)) != null
+                && operands.stream().skip(1).allMatch(other -> isConstant(other) && edits.isRepeatable((Expr) other))) {
+            String column = edits.text(call.arguments().get(0));
+            String ascii = edits.text(
+                    node, Map.of(call.span(), "CAST(" + column + " AS TEXT)" + (isLike ? "" : " COLLATE NOCASE ")));
+            edits.replace(
+                    node,
+                    "((length(" + column + ") <> octet_length(" + column + ") OR " + ascii + ") AND " + edits.text(node)
+                            + ")");
         }
     }
 
-    private static boolean isColumn(EditedSql sql, Operand value) {
-        return sql.token(value.last()).isName()
-                && (value.first() == value.last()
-                        || (value.first() + 2 == value.last()
-                                && sql.word(value.first() + 1).equals(".")));
+    /** Returns whether a text is the same for all rows, and each time. */
+    private static boolean isConstant(Node text) {
+        return text.all(Node.class).stream()
+                .allMatch(part -> part instanceof Expr.Parameter
+                        || part instanceof Expr.Literal
+                        || part instanceof Expr.Parentheses
+                        || (part instanceof Expr.Binary both && both.operator() == Operator.CONCATENATE)
+                        || (part instanceof Expr.Call call && OF_TEXTS.contains(SqlNames.lower(call.name()))));
     }
 }

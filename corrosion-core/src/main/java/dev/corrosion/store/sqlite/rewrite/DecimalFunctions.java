@@ -34,6 +34,9 @@ public final class DecimalFunctions {
     /** A calculation whose arguments are a sum of units, their scale, and the {@link #REST}. */
     static final String OF_UNITS = "of_units";
 
+    /** Ends the name of a division that gives NULL for the divisor zero, as SQLite's does. */
+    static final String OR_NULL = "_or_null";
+
     static final int PARTS = 3;
     private static final int PART_DIGITS = 12;
     private static final int MAX_SHOWN = 40;
@@ -79,6 +82,12 @@ public final class DecimalFunctions {
             create(connection, name("sum", digits), 1, new Total(digits, BigDecimal::add, false));
             create(connection, name("avg", digits), 1, new Total(digits, BigDecimal::add, true));
         }
+        binary(connection, "least", true, BigDecimal::min);
+        binary(connection, "greatest", true, BigDecimal::max);
+        create(connection, name("nullif", true), 2, new Scalar(true, (call, left) -> {
+            BigDecimal right = required(call.value(1));
+            return right != null && left.compareTo(right) == 0 ? null : left;
+        }));
         create(connection, REST, 3, new Rest());
         create(connection, name("min", true), 1, new Total(true, BigDecimal::min, false));
         create(connection, name("max", true), 1, new Total(true, BigDecimal::max, false));
@@ -111,11 +120,17 @@ public final class DecimalFunctions {
         }));
     }
 
-    /** A division by zero gives NULL, as for SQLite's other numbers. */
     private static void division(
             Connection connection, String name, boolean digits, BinaryOperator<BigDecimal> operator)
             throws SQLException {
-        create(connection, name(name, digits), 2, new Scalar(digits, (call, left) -> {
+        binary(connection, name, digits, (left, right) -> {
+            if (right.signum() == 0) {
+                throw Decimals.refusal(
+                        left.toPlainString() + " is divided by zero; to get NULL, write x / nullif(y, 0)");
+            }
+            return operator.apply(left, right);
+        });
+        create(connection, name(name + OR_NULL, digits), 2, new Scalar(digits, (call, left) -> {
             BigDecimal right = required(call.value(1));
             return right == null || right.signum() == 0 ? null : operator.apply(left, right);
         }));

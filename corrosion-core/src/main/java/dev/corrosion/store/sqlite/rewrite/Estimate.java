@@ -1,7 +1,15 @@
 package dev.corrosion.store.sqlite.rewrite;
 
 import dev.corrosion.sql.DecimalType;
+import dev.corrosion.sql.SqlNames;
+import dev.corrosion.sql.syntax.Expr;
+import dev.corrosion.store.sqlite.rewrite.TypedSql.Reference;
 import dev.corrosion.store.sqlite.rewrite.ValueType.Kind;
+import java.math.BigDecimal;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,105 +36,116 @@ record Estimate(
     /** A column stores each whole number below this as an INTEGER. */
     private static final double MAX_WHOLE = 0x1p63;
 
+    private static final Set<String> FUNCTIONS = Set.of("abs", "coalesce", "ifnull", "round");
+
     /** Returns null if its error has no known bound. */
-    static @Nullable Estimate of(@Nullable Formula formula) {
-        if (formula instanceof Formula.Name name) {
-            return column(name);
+    static @Nullable Estimate of(TypedSql sql, Expr part, Function<Expr.Name, @Nullable Estimate> columns) {
+        Expr node = part.bare();
+        BigDecimal number = Types.number(sql, node);
+        if (number != null) {
+            String text = sql.parsed.text(node);
+            return new Estimate(text, number.doubleValue(), 0, STEP, !text.matches("[\\d_]+"), true, false);
+        } else if (node instanceof Expr.Name name) {
+            return columns.apply(name);
         }
-        if (formula instanceof Formula.Literal literal) {
-            boolean real = !literal.sql().chars().allMatch(Character::isDigit);
-            return new Estimate(literal.sql(), literal.value().doubleValue(), 0, STEP, real, true, false);
-        }
-        if (formula instanceof Formula.Operation operation) {
-            Estimate left = of(operation.left());
-            Estimate right = of(operation.right());
-            return left == null || right == null ? null : left.apply(operation, right);
-        }
-        if (formula instanceof Formula.Negation negation) {
-            Estimate value = of(negation.value());
-            return value == null ? null : value.as("(-" + value.sql + ")", value.real);
-        }
-        if (formula instanceof Formula.Cast cast) {
+        Estimate first = !node.children().isEmpty() && node.children().get(0) instanceof Expr operand
+                ? of(sql, operand, columns)
+                : null;
+        if (first == null) {
+            return null;
+        } else if (node instanceof Expr.Binary operation) {
+            Estimate right = of(sql, operation.right(), columns);
+            return right == null ? null : first.apply(sql, operation, right);
+        } else if (node instanceof Expr.Unary minus && minus.prefix() == Expr.Unary.Prefix.MINUS) {
+            return first.as("(-" + first.sql + ")", first.real);
+        } else if (node instanceof Expr.Cast cast && Types.isPlainDecimal(cast)) {
             // Hibernate casts each decimal column, which an index does not.
-            Estimate value = of(cast.value());
-            return value == null || isNumberColumn(cast.value())
-                    ? value
-                    : value.as("CAST(" + value.sql + " AS " + cast.type() + ")", false);
-        }
-        if (formula instanceof Formula.Call call) {
-            Estimate value = of(call.value());
-            return value == null ? null : value.call(call.name(), call.second());
-        }
-        if (formula instanceof Formula.Generated column) {
-            // Rounding keeps the order, since SQLite stores the value without it.
-            Estimate value = of(column.expression());
-            return value == null
-                    ? null
-                    : new Estimate(
-                            column.sql(),
-                            value.size + 1,
-                            value.absolute + (column.scale() < 0 ? 0 : Math.pow(10, -column.scale())),
-                            value.relative,
-                            false,
-                            value.sorts,
-                            column.indexed() || value.indexed);
+            return isNumberColumn(sql, cast)
+                    ? first
+                    : first.as("CAST(" + first.sql + " AS " + cast.type() + ")", false);
+        } else if (node instanceof Expr.Call call && FUNCTIONS.contains(SqlNames.lower(call.name()))) {
+            List<Expr> arguments = call.arguments();
+            BigDecimal second = arguments.size() == 2 ? Types.number(sql, arguments.get(1)) : null;
+            return arguments.size() == 1 || second != null
+                    ? first.call(
+                            SqlNames.lower(call.name()),
+                            second == null ? "" : ", " + sql.parsed.text(arguments.get(1)),
+                            second == null ? 0 : second.doubleValue())
+                    : null;
         }
         return null;
     }
 
-    private static @Nullable Estimate column(Formula.Name name) {
-        Formula.Declared declared = name.column().get();
-        if (declared == null) {
-            return null;
-        }
-        DecimalType type = DecimalType.of(declared.type());
+    /** @param indexed whether the table has an index on any expression */
+    static Estimate column(String sql, Column column, boolean indexed) {
+        DecimalType type =
+                DecimalType.of(Objects.requireNonNull(column.declared()).type());
         double size = type != null && type.precision() > 0
                 ? Math.max(MIN_SIZE, Math.pow(10, type.precision() - type.scale()))
-                : name.type().kind() == Kind.INTEGER ? MAX_WHOLE : Double.POSITIVE_INFINITY;
-        return new Estimate(name.sql(), size, 0, STEP, false, true, declared.indexed());
+                : column.type().kind() == Kind.INTEGER ? MAX_WHOLE : Double.POSITIVE_INFINITY;
+        return new Estimate(sql, size, 0, STEP, false, true, indexed);
     }
 
-    private static boolean isNumberColumn(Formula formula) {
-        return formula instanceof Formula.Cast cast
-                ? isNumberColumn(cast.value())
-                : formula instanceof Formula.Name name
-                        && (name.type().isDecimal() || name.type().kind() == Kind.INTEGER);
+    /**
+     * Returns the estimate of a generated column with this expression. Rounding keeps the order, since SQLite stores the value without it.
+     *
+     * @param scale to which its exact value is rounded; negative if it is not
+     */
+    Estimate storedIn(String column, int scale, boolean hasIndex) {
+        return new Estimate(
+                column,
+                size + 1,
+                absolute + (scale < 0 ? 0 : Math.pow(10, -scale)),
+                relative,
+                false,
+                sorts,
+                hasIndex || indexed);
+    }
+
+    private static boolean isNumberColumn(TypedSql sql, Expr value) {
+        if (value.bare() instanceof Expr.Cast cast) {
+            return isNumberColumn(sql, cast.value());
+        }
+        Reference name = sql.column(value);
+        return name != null
+                && !name.column().isGenerated()
+                && (sql.type(value).isDecimal() || sql.type(value).kind() == Kind.INTEGER);
     }
 
     private Estimate as(String text, boolean isReal) {
         return new Estimate(text, size, absolute, relative, isReal, sorts, indexed);
     }
 
-    private Estimate call(String name, Formula.@Nullable Literal second) {
-        String text = name + "(" + sql + (second == null ? "" : ", " + second.sql()) + ")";
-        double other = second == null ? 0 : second.value().doubleValue();
+    /** @param other value of the second argument */
+    private Estimate call(String name, String moreArguments, double other) {
+        String text = name + "(" + sql + moreArguments + ")";
         return name.equals("round")
                 ? new Estimate(text, size + 1, absolute + Math.pow(10, -(int) other), relative, true, false, indexed)
                 : new Estimate(text, Math.max(size, other), absolute, relative, false, absolute == 0 && sorts, indexed);
     }
 
-    private @Nullable Estimate apply(Formula.Operation operation, Estimate right) {
+    private @Nullable Estimate apply(TypedSql tree, Expr.Binary operation, Estimate right) {
         double bound;
         double error;
         double share = relative + right.relative + STEP;
         switch (operation.operator()) {
-            case "+", "-" -> {
+            case ADD, SUBTRACT -> {
                 // Digits cancel out only as far as the smaller operand has them.
                 double smaller = Math.min(size, right.size);
                 double cancelled = smaller * share;
                 // A stored REAL with a fraction is off by a quarter at most.
-                boolean stored = isNumberColumn(operation.left())
-                        && isNumberColumn(operation.right())
+                boolean stored = isNumberColumn(tree, operation.left())
+                        && isNumberColumn(tree, operation.right())
                         && smaller < MAX_WHOLE / 2;
                 bound = size + right.size;
                 error = absolute + right.absolute + (stored ? Math.min(cancelled, 0.5) : cancelled);
             }
-            case "*" -> {
+            case MULTIPLY -> {
                 bound = times(size, right.size);
                 error = times(absolute, right.size + right.absolute) + times(right.absolute, size);
             }
-            case "/" -> {
-                boolean constant = operation.right() instanceof Formula.Literal && right.size > 0;
+            case DIVIDE -> {
+                boolean constant = operation.right().bare() instanceof Expr.Literal && right.size > 0;
                 if (right.absolute > 0 || (absolute > 0 && !constant)) {
                     return null;
                 }
@@ -138,9 +157,9 @@ record Estimate(
                 return null;
             }
         }
-        ValueType type = operation.type();
+        ValueType type = tree.type(operation);
         return new Estimate(
-                "(" + sql + " " + operation.operator() + " " + right.sql + ")",
+                "(" + sql + " " + operation.operator().sql() + " " + right.sql + ")",
                 bound,
                 error,
                 share,

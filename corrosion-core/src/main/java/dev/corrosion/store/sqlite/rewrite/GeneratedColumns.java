@@ -3,11 +3,11 @@ package dev.corrosion.store.sqlite.rewrite;
 import dev.corrosion.sql.Affinity;
 import dev.corrosion.sql.DecimalType;
 import dev.corrosion.sql.SqlNames;
-import dev.corrosion.sql.SqlToken;
-import dev.corrosion.sql.SqlTokenizer;
-import dev.corrosion.store.sqlite.rewrite.Scope.Column;
+import dev.corrosion.sql.syntax.Expr;
+import dev.corrosion.sql.syntax.Node;
+import dev.corrosion.sql.syntax.Select;
 import dev.corrosion.store.sqlite.rewrite.Scope.Source;
-import java.util.Comparator;
+import dev.corrosion.store.sqlite.rewrite.TypedSql.Reference;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Objects;
@@ -20,106 +20,118 @@ import org.jspecify.annotations.Nullable;
  */
 final class GeneratedColumns {
 
-    /** @param digits null if the column is no decimal */
+    /**
+     * @param digits null if the column is no decimal
+     * @param estimate the value that SQLite has computed in its own way
+     */
     private record Inlined(
             String number,
             @Nullable String digits,
-            @Nullable Formula formula) {}
+            @Nullable Estimate estimate) {}
 
-    private final Rewrite rewrite;
-    private final IdentityHashMap<Column, Generation> generations = new IdentityHashMap<>(0);
+    private final TypedSql sql;
+    private final Edits edits;
+    private final Calculations calculations;
+    private final IdentityHashMap<Expr, Inlined> replaced = new IdentityHashMap<>(1);
 
-    GeneratedColumns(Rewrite rewrite) {
-        this.rewrite = rewrite;
+    GeneratedColumns(TypedSql sql, Edits edits, Calculations calculations) {
+        this.sql = sql;
+        this.edits = edits;
+        this.calculations = calculations;
     }
 
-    void add(Column column, Generation generation) {
-        generations.put(column, generation);
-    }
-
-    /** Replaces the name that has just been read. Returns null if SQLite's value is right. */
-    @Nullable Operand name(EditedSql sql, int first, Scope scope, @Nullable Column column) {
-        Inlined inlined = column == null || generations.isEmpty() ? null : inlined(scope.sourceOf(column), column);
-        if (column == null || inlined == null) {
-            return null;
+    void visit(Node node) {
+        if (node instanceof Select.AllColumns star) {
+            star(star, Objects.requireNonNull(sql.stars.get(star)));
+        } else if (node instanceof Expr.Name name) {
+            Inlined inlined = inlined(sql.column(name));
+            if (inlined != null) {
+                replaced.put(name, inlined);
+                edits.replace(name, inlined.number());
+                if (inlined.digits() != null) {
+                    calculations.calculated(name, inlined.digits());
+                }
+            }
         }
-        sql.replace(first, sql.at - 1, inlined.number());
-        String digits = inlined.digits();
-        return new Operand(
-                first,
-                sql.at - 1,
-                column.type(),
-                digits == null ? inlined.number() : digits,
-                digits != null,
-                inlined.formula());
     }
 
-    /** Replaces the {@code *} or {@code table.*} that has just been read, and has these columns. */
-    void star(EditedSql sql, int first, Scope scope, List<Column> columns) {
-        if (generations.isEmpty() || columns.contains(Scope.UNKNOWN)) {
+    /** Returns SQLite's own value of a column; null if its error has no known bound. */
+    @Nullable Estimate estimate(Expr.Name name) {
+        Inlined inlined = replaced.get(name);
+        Reference column = sql.column(name);
+        String table = column == null ? null : column.table();
+        if (inlined != null || column == null || table == null) {
+            return inlined == null ? null : inlined.estimate();
+        }
+        return Estimate.column(
+                edits.text(name), column.column(), sql.catalog.keys(table).isIndexed(""));
+    }
+
+    private void star(Select.AllColumns star, List<Reference> columns) {
+        if (columns.stream().noneMatch(one -> one.column().isGenerated())) {
             return;
         }
         StringJoiner list = new StringJoiner(", ");
         boolean changed = false;
-        for (Column column : columns) {
-            Source source = Objects.requireNonNull(scope.sourceOf(column));
-            Inlined inlined = inlined(source, column);
+        for (Reference one : columns) {
+            Inlined inlined = inlined(one);
+            String name = one.column().name();
             changed |= inlined != null;
-            list.add(
-                    inlined == null
-                            ? qualified(source, column.name())
-                            : inlined.number() + " AS "
-                                    + SqlNames.quote(generation(column).column().name()));
+            if (inlined != null) {
+                list.add(inlined.number() + " AS "
+                        + SqlNames.quote(
+                                Objects.requireNonNull(one.column().declared()).name()));
+            } else if (star.table() == null
+                    && columns.stream()
+                                    .filter(other -> other.column().name().equals(name))
+                                    .count()
+                            == 1) {
+                list.add(SqlNames.quote(name)); // a column of USING may come from either table
+            } else {
+                list.add(Objects.requireNonNull(one.source()).qualified(name));
+            }
         }
         if (changed) {
-            sql.replace(first, sql.at - 1, list.toString());
+            edits.replace(star, list.toString());
         }
     }
 
-    /** SQLite names a column of a result as its table does. */
-    String asDeclared(String written) {
-        return generations.values().stream()
-                .map(generation -> generation.column().name())
-                .filter(name -> SqlNames.same(name, written))
-                .min(Comparator.naturalOrder())
-                .orElse(written);
-    }
-
-    private Generation generation(Column column) {
-        return Objects.requireNonNull(generations.get(column));
-    }
-
-    private @Nullable Inlined inlined(@Nullable Source source, Column column) {
-        Generation generation = generations.get(column);
-        if (source == null || generation == null || generation.expression().isEmpty()) {
+    private @Nullable Inlined inlined(@Nullable Reference name) {
+        Source source = name == null ? null : name.source();
+        if (name == null
+                || source == null
+                || source.table() == null
+                || !name.column().isGenerated()) {
             return null;
         }
-        String expression = inColumnsOf(source, generation.expression());
-        Scope scope = new Scope(null);
-        scope.sources.add(source);
-        EditedSql plain = read(expression);
-        Operand computed = new QueryReader(plain, rewrite, List.of()).expressions.read(scope);
-        boolean rounded = computed.type().isDecimal() && column.type().isDecimal();
-        if (!rounded && !computed.number(plain).contains(DecimalFunctions.PREFIX)) {
+        Column column = name.column();
+        Generation generation = sql.catalog.generation(source.table(), column.name());
+        String expression = generation.expression();
+        // An outer join, or an aggregate of nothing, gives a row whose columns are all NULL, whatever the expression
+        // makes of that.
+        String guarded = source.columns().stream()
+                .filter(key -> key.isKey() && !source.isWrittenRow())
+                .findFirst()
+                .map(key -> "iif(" + SqlNames.quote(key.name()) + " IS NULL, NULL, " + expression + ")")
+                .orElse(expression);
+        String declared = Objects.requireNonNull(column.declared()).type();
+        Passes passes =
+                Passes.ofExpression(converted(guarded, declared), sql.catalog, List.of(source), Rewrite.Use.ROW);
+        Expr value = passes.value();
+        Expr computed = value.all(Expr.Parentheses.class).get(0);
+        boolean isRounded =
+                passes.sql.type(computed).isDecimal() && column.type().isDecimal();
+        if (!isRounded && !passes.edits.text(computed).contains(DecimalFunctions.PREFIX)) {
             return null;
         }
-        EditedSql text = read(converted(expression, generation.column().type()));
-        Operand value = new QueryReader(text, rewrite, List.of()).expressions.read(scope);
-        Formula formula = computed.formula();
-        int scale = column.type().scale();
+        Estimate estimate = column.type().kind() == ValueType.Kind.OTHER ? null : passes.indexes.estimate(computed);
         return new Inlined(
-                value.number(text),
-                column.type().isDecimal() && value.type().isDecimal() ? value.exact(text) : null,
-                formula == null || column.type().kind() == ValueType.Kind.OTHER
+                passes.edits.text(value),
+                column.type().isDecimal() ? passes.calculations.exact(value) : null,
+                estimate == null
                         ? null
-                        : new Formula.Generated(
-                                qualified(source, column.name()), formula, scale, generation.indexed()));
-    }
-
-    private EditedSql read(String expression) {
-        EditedSql text = new EditedSql(expression, SqlTokenizer.tokenizeStored(expression));
-        rewrite.count(text.size());
-        return text;
+                        : estimate.storedIn(
+                                source.qualified(column.name()), column.type().scale(), generation.indexed()));
     }
 
     private static String converted(String expression, String type) {
@@ -135,27 +147,5 @@ final class GeneratedColumns {
         return affinity == Affinity.REAL || affinity == Affinity.TEXT
                 ? "CAST(" + expression + " AS " + affinity + ")"
                 : expression;
-    }
-
-    /** Qualifies the names of an expression, which other tables of the statement may have too. */
-    private static String inColumnsOf(Source source, String expression) {
-        List<SqlToken> tokens = SqlTokenizer.tokenizeStored(expression);
-        StringBuilder text = new StringBuilder(expression);
-        for (int i = tokens.size() - 2; i > 0; i--) {
-            SqlToken token = tokens.get(i);
-            String name = SqlNames.lower(token.name());
-            if (token.isName()
-                    && !tokens.get(i + 1).is("(")
-                    && !tokens.get(i - 1).is("AS")
-                    && source.columns().stream()
-                            .anyMatch(column -> column.name().equals(name))) {
-                text.replace(token.start(), token.end(), qualified(source, name));
-            }
-        }
-        return text.toString();
-    }
-
-    private static String qualified(Source source, String column) {
-        return (source.name().isEmpty() ? "" : SqlNames.quote(source.name()) + ".") + SqlNames.quote(column);
     }
 }

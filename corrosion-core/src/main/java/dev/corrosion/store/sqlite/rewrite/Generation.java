@@ -5,7 +5,6 @@ import dev.corrosion.sql.PlainSql;
 import dev.corrosion.sql.SqlNames;
 import dev.corrosion.sql.SqlToken;
 import dev.corrosion.sql.SqlTokenizer;
-import dev.corrosion.sql.TableColumn;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
@@ -16,21 +15,22 @@ import java.util.List;
  * @param expression with its parentheses
  * @param indexed whether an index has the column
  */
-public record Generation(TableColumn column, String expression, boolean indexed) {
+record Generation(String expression, boolean indexed) {
 
-    public static Generation read(Connection connection, String table, TableColumn column) throws SQLException {
+    static Generation read(Connection connection, String table, String column) throws SQLException {
         String select = "SELECT sql FROM sqlite_schema WHERE type = 'table' AND name = ? COLLATE NOCASE";
-        String expression = "";
+        String expression = "(NULL)";
         for (String sql : PlainSql.texts(connection, select, table)) {
             List<SqlToken> tokens = SqlTokenizer.tokenizeStored(sql);
             for (List<SqlToken> definition : Nesting.items(tokens, Nesting.find(tokens, 0, "("))) {
                 int open = Nesting.find(definition, 1, "AS") + 1;
-                if (open < definition.size() && SqlNames.same(definition.get(0).name(), column.name())) {
+                if (open < definition.size() && SqlNames.same(definition.get(0).name(), column)) {
                     expression = SqlToken.span(sql, definition.subList(open, Nesting.closing(definition, open) + 1));
                 }
             }
         }
-        String inIndex = "SELECT 1 FROM pragma_index_list(?) l, pragma_index_info(l.name) c WHERE c.name = ?";
-        return new Generation(column, expression, PlainSql.number(connection, inIndex, table, column.name()) == 1);
+        String inIndex =
+                "SELECT 1 FROM pragma_index_list(?) l, pragma_index_info(l.name) c WHERE c.name = ? COLLATE NOCASE";
+        return new Generation(expression, PlainSql.number(connection, inIndex, table, column) == 1);
     }
 }

@@ -1,10 +1,10 @@
 package dev.corrosion.store.sqlite.rewrite;
 
-import static dev.corrosion.store.sqlite.rewrite.EditedSql.words;
-
-import java.util.List;
-import java.util.Set;
-import java.util.stream.IntStream;
+import dev.corrosion.sql.syntax.Expr;
+import dev.corrosion.sql.syntax.Node;
+import dev.corrosion.sql.syntax.Operator;
+import dev.corrosion.sql.syntax.Select;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,10 +13,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class IndexedCalculations {
 
-    private static final Set<String> COMPARISONS = words("< <= > >= = ==");
-    private static final Set<String> JUNCTIONS = words("AND OR");
-
-    /** Far more than the relative error of any {@link Formula}. */
+    /** Far more than the relative error of any {@link Estimate}. */
     private static final String LESS = "0.999999999999";
 
     private static final String MORE = "1.000000000001";
@@ -24,52 +21,56 @@ final class IndexedCalculations {
     /** With a larger error, a range would have most of the index. */
     private static final double MAX_ERROR = 1e4;
 
-    private final EditedSql sql;
+    private final TypedSql sql;
+    private final Edits edits;
+    private final GeneratedColumns generated;
 
-    IndexedCalculations(EditedSql sql) {
+    IndexedCalculations(TypedSql sql, Edits edits, GeneratedColumns generated) {
         this.sql = sql;
+        this.edits = edits;
+        this.generated = generated;
     }
 
-    /** Is called just after an expression, with the operands between its comparisons, ANDs and ORs. */
-    void compared(List<Operand> operands) {
-        int start = 0;
-        for (int i = 0; i < operands.size(); i++) {
-            Operand operand = operands.get(i);
-            String next = sql.word(operand.last() + 1);
-            boolean lowerBound = i > 0 && sql.word(operand.first() - 1).equals("BETWEEN");
-            if (i == operands.size() - 1 ? operand.last() == sql.at - 1 : JUNCTIONS.contains(next) && !lowerBound) {
-                condition(operands.subList(start, i + 1));
-                start = i + 1;
+    void visit(Node node) {
+        String range = null;
+        if (!edits.hasChanges()) {
+            return;
+        } else if (node instanceof Expr.Between between && !between.negated()) {
+            range = range(between.value(), between.low(), between.high());
+        } else if (node instanceof Expr.Binary binary
+                && (binary.operator().isRange() || binary.operator() == Operator.EQUAL)) {
+            range = range(binary.left(), binary.operator(), binary.right());
+            range = range != null
+                    ? range
+                    : range(binary.right(), binary.operator().mirrored(), binary.left());
+        } else if (node instanceof Select select
+                && select.compounds().isEmpty()
+                && !select.order().isEmpty()) {
+            // Only in the last term may equal values come in any order.
+            Expr term = select.order().get(select.order().size() - 1).value();
+            Estimate estimate = indexed(sql.aliased(term));
+            if (estimate != null && estimate.sorts()) {
+                edits.replace(term, estimate.sql());
             }
         }
-    }
-
-    private void condition(List<Operand> operands) {
-        Operand left = operands.get(0);
-        Operand right = operands.get(operands.size() - 1);
-        String operator = sql.word(left.last() + 1);
-        String range = null;
-        if (operands.size() == 3 && operator.equals("BETWEEN")) {
-            range = range(left, operands.get(1), right);
-        } else if (operands.size() == 2 && COMPARISONS.contains(operator) && right.first() == left.last() + 2) {
-            boolean less = operator.startsWith("<");
-            boolean more = operator.startsWith(">");
-            range = range(left, less ? null : right, more ? null : right);
-            range = range != null ? range : range(right, more ? null : left, less ? null : left);
-        }
-        if (range != null && isRepeatable(left.first(), right.last())) {
-            sql.replace(left.first(), right.last(), "(" + range + sql.text(left.first(), right.last()) + ")");
+        if (range != null) {
+            edits.replace(node, "(" + range + edits.text(node) + ")");
         }
     }
 
-    private boolean isRepeatable(int first, int last) {
-        return IntStream.rangeClosed(first, last).noneMatch(i -> sql.word(i).startsWith("RANDOM"));
+    private @Nullable String range(Expr value, Operator operator, Expr bound) {
+        return range(
+                value,
+                operator.sql().startsWith("<") ? null : bound,
+                operator.sql().startsWith(">") ? null : bound);
     }
 
     /** Returns conditions, each with an AND after it, that are true wherever the exact value is within the bounds. */
-    private @Nullable String range(Operand value, @Nullable Operand low, @Nullable Operand high) {
+    private @Nullable String range(Expr value, @Nullable Expr low, @Nullable Expr high) {
         Estimate estimate = indexed(value);
-        if (estimate == null || !(estimate.absolute() < MAX_ERROR)) {
+        if (estimate == null
+                || !(estimate.absolute() < MAX_ERROR)
+                || !Stream.of(low, high).allMatch(bound -> bound == null || edits.isRepeatable(bound))) {
             return null;
         }
         double margin = 2 * estimate.absolute();
@@ -78,27 +79,19 @@ final class IndexedCalculations {
     }
 
     /** The list has the bound itself, since a text is above all numbers, but counts as one in a product. */
-    private String around(Operand bound, String margin) {
-        String value = "(" + bound.number(sql) + ")";
+    private String around(Expr bound, String margin) {
+        String value = edits.operand(bound);
         return "(" + value + " * " + LESS + margin + ", " + value + " * " + MORE + margin + ", " + value + ")";
     }
 
-    /**
-     * Is called for the last term of an ORDER BY, whose equal values may come in any order.
-     *
-     * @param value the term, or the column of the result for which it stands
-     */
-    void sorted(Operand term, Operand value) {
-        Estimate estimate = indexed(value);
-        if (estimate != null && estimate.sorts()) {
-            sql.replace(term.first(), term.last(), estimate.sql());
-        }
-    }
-
-    private @Nullable Estimate indexed(Operand value) {
-        Estimate estimate = value.digits() == null ? null : Estimate.of(value.formula());
-        return estimate != null && estimate.indexed() && value.number(sql).contains(DecimalFunctions.PREFIX)
+    private @Nullable Estimate indexed(Expr value) {
+        Estimate estimate = estimate(value);
+        return estimate != null && estimate.indexed() && edits.text(value).contains(DecimalFunctions.PREFIX)
                 ? estimate
                 : null;
+    }
+
+    @Nullable Estimate estimate(Expr value) {
+        return Units.isShort(sql, value) ? Estimate.of(sql, value, generated::estimate) : null;
     }
 }

@@ -3,7 +3,6 @@ package dev.corrosion.store.sqlite.rewrite;
 import dev.corrosion.Row;
 import dev.corrosion.sql.Decimals;
 import dev.corrosion.sql.TimeType;
-import dev.corrosion.store.sqlite.rewrite.Scope.Column;
 import java.math.BigDecimal;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -32,14 +31,15 @@ public final class ResultDecimals {
         times = new TimeType[columns];
     }
 
-    static ResultDecimals of(List<Column> columns, boolean asDigits) {
+    /** @param digits the columns in which SQLite returns a decimal as a text */
+    static ResultDecimals of(List<Column> columns, BitSet digits) {
         ResultDecimals result = new ResultDecimals(columns.size());
-        for (int i = 0; i < columns.size() && !columns.get(i).equals(Scope.UNKNOWN); i++) {
-            Operand value = columns.get(i).value();
-            result.scales[i] = columns.get(i).type().scale();
-            result.times[i] = columns.get(i).type().time();
-            result.decimals.set(i, columns.get(i).type().isDecimal());
-            result.digits.set(i, asDigits && value != null && value.calculated());
+        result.digits.or(digits);
+        for (int i = 0; i < columns.size(); i++) {
+            ValueType type = columns.get(i).type();
+            result.scales[i] = type.scale();
+            result.times[i] = type.time();
+            result.decimals.set(i, type.isDecimal());
         }
         return result.isEmpty() && Arrays.stream(result.times).allMatch(Objects::isNull) ? NONE : result;
     }

@@ -1,126 +1,104 @@
 package dev.corrosion.store.sqlite.rewrite;
 
+import dev.corrosion.sql.SqlNames;
+import dev.corrosion.sql.TableColumn;
+import dev.corrosion.sql.syntax.Expr;
+import dev.corrosion.sql.syntax.Select;
+import dev.corrosion.store.sqlite.rewrite.TypedSql.Reference;
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** The names that a part of a statement can use, in lower case. */
+/** One SELECT or write, with the names that its expressions can use, in lower case. */
 final class Scope {
 
     /**
-     * Column of a table or of a result.
+     * An item of FROM.
      *
-     * @param listed whether {@code *} has it
-     * @param value its expression in a result; null if it comes from {@code *} or a table
-     * @param named whether the result has an alias for it
+     * @param table null for a view or a subquery
+     * @param unlisted the columns that {@code *} leaves out, such as those that USING takes from an earlier table
+     * @param isWrittenRow whether it is the row of an upsert or a trigger, which the table need not have
      */
-    record Column(
-            String name,
-            ValueType type,
-            boolean listed,
-            @Nullable Operand value,
-            boolean named) {
+    record Source(
+            String name, @Nullable String table, List<Column> columns, Set<String> unlisted, boolean isWrittenRow) {
 
-        Column(String name, ValueType type, boolean listed) {
-            this(name, type, listed, null, false);
+        Source(String name, @Nullable String table, List<Column> columns) {
+            this(name, table, columns, new HashSet<>(0), false);
+        }
+
+        static Source writtenRow(String name, String table, Catalog catalog) {
+            return new Source(name, table, catalog.columns(table), Set.of(), true);
+        }
+
+        String qualified(String column) {
+            return (name.isEmpty() ? "" : SqlNames.quote(name) + ".") + SqlNames.quote(column);
         }
     }
 
-    /** Stands for the columns of a table that is not known. */
-    static final Column UNKNOWN = new Column("", ValueType.OTHER, true);
+    /** The tables of a WITH, which can use each other in any order. */
+    record With(List<Select.CommonTable> tables, @Nullable With outer) {}
 
-    /** @param shared columns of USING, which {@code *} takes from an earlier table */
-    record Source(String name, List<Column> columns, List<String> shared) {}
+    final @Nullable Scope outer;
+    final @Nullable With with;
+    final List<Source> sources = new ArrayList<>(2);
 
-    final List<Source> sources = new ArrayList<>();
-    final Map<String, List<Column>> withTables = new HashMap<>();
+    /** The columns of the result that have an alias. Only later clauses can use them. */
+    Map<String, Column> aliases = Map.of();
 
-    /** The result, once it has been read. Later clauses can use its aliases. */
-    List<Column> result = List.of();
+    @Nullable Expr where;
 
-    /** The first token of the condition of the WHERE, once that is reached. */
-    int where = -1;
+    List<Select.SortKey> order = List.of();
 
-    /** Whether the result is that of a UNION, whose ORDER BY must repeat its columns. */
-    boolean compound;
-
-    private final @Nullable Scope outer;
-
-    Scope(@Nullable Scope outer) {
+    Scope(@Nullable Scope outer, @Nullable With with) {
         this.outer = outer;
+        this.with = with;
     }
 
-    /** Returns the names that a subquery in FROM can use, which are not those of its neighbours. */
-    Scope outer() {
-        return outer == null ? new Scope(null) : outer;
+    /** Returns the scope of a query or write in this one. */
+    Scope inner(List<Select.CommonTable> tables) {
+        return new Scope(this, tables.isEmpty() ? with : new With(tables, with));
     }
 
-    @Nullable List<Column> withTable(String name) {
-        List<Column> own = withTables.get(name);
-        return own != null || outer == null ? own : outer.withTable(name);
+    /** Returns a scope with the same surroundings, and without the tables of this one. */
+    Scope sibling() {
+        return new Scope(outer, with);
     }
 
-    /** Returns a column of a table, without a value, or else one of the result. */
-    @Nullable Column find(@Nullable String table, String name) {
-        for (Source source : sources) {
-            if (table == null || table.equals(source.name)) {
-                for (Column column : source.columns) {
-                    if (column.name.equals(name)) {
-                        return column;
+    @Nullable Reference find(@Nullable String table, String name) {
+        for (Scope scope = this; scope != null; scope = scope.outer) {
+            for (Source source : scope.sources) {
+                if (table == null || table.equals(source.name)) {
+                    for (Column column : source.columns) {
+                        if (column.name().equals(name)) {
+                            return new Reference(column, source, this);
+                        }
                     }
                 }
             }
-        }
-        Column alias = table == null ? alias(name) : null;
-        return alias != null || outer == null ? alias : outer.find(table, name);
-    }
-
-    /** Returns the table in which this very column was found. */
-    @SuppressWarnings("ReferenceEquality") // a table that is joined with itself has equal ones
-    @Nullable Source sourceOf(Column found) {
-        for (Source source : sources) {
-            if (source.columns.stream().anyMatch(column -> column == found)) {
-                return source;
-            }
-        }
-        return outer == null ? null : outer.sourceOf(found);
-    }
-
-    @Nullable Column alias(String name) {
-        for (Column column : result) {
-            if (column.named && column.name.equals(name)) {
-                return column;
+            Column alias = table == null ? scope.aliases.get(name) : null;
+            if (alias != null) {
+                return new Reference(alias, null, this);
             }
         }
         return null;
     }
 
     /** Returns the columns of {@code *} or {@code table.*}. */
-    List<Column> star(@Nullable String table) {
-        List<Column> all = new ArrayList<>();
+    List<Reference> star(@Nullable String table) {
+        List<Reference> all = new ArrayList<>();
         for (Source source : sources) {
             for (Column column : source.columns) {
-                if (column.listed
-                        && (table == null ? !source.shared.contains(column.name) : table.equals(source.name))) {
-                    all.add(column);
+                TableColumn declared = column.declared();
+                boolean isHidden = declared != null && declared.kind() == TableColumn.Kind.HIDDEN;
+                if (!isHidden
+                        && (table == null ? !source.unlisted.contains(column.name()) : table.equals(source.name))) {
+                    all.add(new Reference(column, source, this));
                 }
             }
         }
-        return all.isEmpty() ? List.of(UNKNOWN) : all;
-    }
-
-    /** Returns a result as a table, whose columns may have other names. */
-    static List<Column> asTable(List<Column> result, List<String> names) {
-        List<Column> columns = new ArrayList<>();
-        for (int i = 0; i < (names.isEmpty() ? result.size() : names.size()); i++) {
-            Column column = i < result.size() ? result.get(i) : UNKNOWN;
-            columns.add(
-                    names.isEmpty() && column.equals(UNKNOWN)
-                            ? UNKNOWN
-                            : new Column(names.isEmpty() ? column.name : names.get(i), column.type, true));
-        }
-        return columns;
+        return all;
     }
 }

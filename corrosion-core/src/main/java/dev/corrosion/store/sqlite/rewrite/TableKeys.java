@@ -15,15 +15,15 @@ import java.util.Map;
  *
  * @param keys the primary key, and then the foreign keys
  */
-public record TableKeys(List<Index> indexes, List<Key> keys) {
+record TableKeys(List<Index> indexes, List<Key> keys) {
 
     /** An index with its columns, among which an expression has the empty name. */
-    public record Index(String name, List<String> columns, boolean partial) {}
+    record Index(String name, List<String> columns, boolean partial) {}
 
     /** Columns that name a row of a table, and the columns of that table in the same order. */
-    public record Key(List<String> columns, String table, List<String> referred) {}
+    record Key(List<String> columns, String table, List<String> referred) {}
 
-    public static TableKeys read(Connection connection, String table) throws SQLException {
+    static TableKeys read(Connection connection, String table) throws SQLException {
         Map<String, Index> indexes = new LinkedHashMap<>();
         PlainSql.forEach(
                 connection,
@@ -62,6 +62,10 @@ public record TableKeys(List<Index> indexes, List<Key> keys) {
         return TableColumn.primaryKey(TableColumn.read(connection, table)).stream()
                 .map(column -> SqlNames.lower(column.name()))
                 .toList();
+    }
+
+    boolean isInKey(String column) {
+        return keys.stream().anyMatch(key -> key.columns().contains(column));
     }
 
     boolean has(String index) {

@@ -1,163 +1,266 @@
 package dev.corrosion.store.sqlite.rewrite;
 
-import static dev.corrosion.store.sqlite.rewrite.EditedSql.words;
-
 import dev.corrosion.sql.SqlNames;
-import dev.corrosion.sql.SqlToken;
 import dev.corrosion.sql.TimeSql;
 import dev.corrosion.sql.TimeType;
+import dev.corrosion.sql.syntax.Expr;
+import dev.corrosion.sql.syntax.From;
+import dev.corrosion.sql.syntax.Node;
+import dev.corrosion.sql.syntax.Operator;
+import dev.corrosion.sql.syntax.Select;
+import dev.corrosion.sql.syntax.Span;
 import dev.corrosion.store.sqlite.rewrite.TimeValues.Kind;
 import dev.corrosion.store.sqlite.rewrite.TimeValues.Time;
+import dev.corrosion.store.sqlite.rewrite.TypedSql.Reference;
 import dev.corrosion.values.internal.TimeForms;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.regex.Pattern;
+import java.util.StringJoiner;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Lets comparisons with {@link TimeValues}, and those between columns of times, go by value, whatever forms their sides have. */
 final class TimeComparisons {
 
-    private static final Set<String> RANGES = words("< <= > >=");
-    private static final Set<String> EQUALITIES = words("= == <> != IS");
-    private static final Map<String, String> MIRRORED = Map.of("<", ">", "<=", ">=", ">", "<", ">=", "<=");
-
-    /** Operators that would take an operand away from a comparison beside them. */
-    private static final Set<String> OPERATORS = words("< <= > >= & | << >> ESCAPE");
-
-    private static final Set<String> BEFORE = words("= == <> != IS LIKE GLOB MATCH REGEXP BETWEEN");
-
-    /** Functions whose result may be the text of a time. */
-    private static final Set<String> PASSING_ON = words("DATE MIN MAX COALESCE IFNULL LAG LEAD FIRST_VALUE LAST_VALUE");
-
-    private static final Pattern PARAMETER = Pattern.compile("\\?\\d+|replace\\(\\?\\d+, 'Z', '\\+00:00'\\)");
-
-    private record Side(int first, int last) {}
-
-    private final EditedSql sql;
-    private final Rewrite rewrite;
+    private final TypedSql sql;
+    private final Edits edits;
     private final TimeValues times;
 
-    TimeComparisons(EditedSql sql, Rewrite rewrite, TimeValues times) {
+    /** The operands that the replacement of the present node has repeated. */
+    private final List<Expr> repeated = new ArrayList<>();
+
+    TimeComparisons(TypedSql sql, Edits edits, TimeValues times) {
         this.sql = sql;
-        this.rewrite = rewrite;
+        this.edits = edits;
         this.times = times;
     }
 
-    /**
-     * Looks at the operator between the last two operands of an expression.
-     *
-     * @param start first token of the expression
-     * @param before the operand before these, which is the subject if they are the bounds of a BETWEEN
-     */
-    void read(Scope scope, int start, @Nullable Operand before, Operand leftOperand, Operand rightOperand) {
-        Side left = side(leftOperand);
-        Side right = side(rightOperand);
-        String operator = sql.word(left.last() + 1);
-        boolean between = before != null
-                && operator.equals("AND")
-                && sql.word(left.first() - 1).equals("BETWEEN");
-        if (!(between || RANGES.contains(operator) || EQUALITIES.contains(operator))
-                || OPERATORS.contains(sql.word())) {
-            return;
-        }
-        Side subject = before != null && between ? side(before) : left;
-        String previous = subject.first() > start ? sql.word(subject.first() - 1) : "";
-        if (OPERATORS.contains(previous) || BEFORE.contains(previous) || right.first() != rightOperand.first()) {
-            return;
-        }
+    void visit(Node node) {
+        repeated.clear();
         String text = null;
-        if (between) {
-            String low = compare(scope, subject, ">=", left);
-            String high = compare(scope, subject, "<=", right);
-            if (low != null || high != null) {
-                text = (sql.word(subject.last() + 1).equals("NOT") ? "NOT (" : "(")
-                        + (low == null ? text(subject) + " >= " + text(left) : low) + " AND "
-                        + (high == null ? text(subject) + " <= " + text(right) : high) + ")";
-            }
-        } else if (operator.equals("IS")) {
-            boolean negated = sql.word(left.last() + 2).equals("NOT")
-                    != sql.word(right.first() - 1).equals("FROM");
-            String equal = sql.word(right.first()).equals("NULL") ? null : compare(scope, left, "=", right);
-            text = equal == null ? null : (negated ? "NOT " : "") + "(" + isSame(left, right, equal) + ")";
-        } else if (right.first() == left.last() + 2) {
-            text = compare(scope, left, operator, right);
+        if (node instanceof Expr.Binary binary && binary.operator().isComparison()) {
+            text = ofRows(binary.left().row(), binary.operator(), binary.right().row());
+        } else if (node instanceof Expr.Between between) {
+            text = between(between);
+        } else if (node instanceof Expr.In in) {
+            text = in(in);
+        } else if (node instanceof Expr.Case choice && choice.subject() != null) {
+            text = searched(choice, choice.subject());
         }
         if (text != null) {
-            sql.replace(subject.first(), right.last(), "(" + text + ")");
+            edits.replace(node, "(" + (repeated.stream().allMatch(edits::isRepeatable) ? text : once(node)) + ")");
         }
     }
 
-    private String isSame(Side left, Side right, String equal) {
-        return "(" + equal + ") AND " + text(left) + " NOTNULL AND " + text(right) + " NOTNULL OR " + text(left)
-                + " ISNULL AND " + text(right) + " ISNULL";
+    /** Compares in Java, without an index. */
+    private String once(Node comparison) {
+        Map<Span, String> parts = new HashMap<>();
+        repeated.forEach(operand -> parts.put(operand.span(), TimeRoutines.ZONED + "(" + times.value(operand) + ")"));
+        return edits.text(comparison, parts);
     }
 
-    /** The reader takes a NOT for a part of the operand that follows it. */
-    private Side side(Operand operand) {
-        int first = operand.first();
-        while (sql.word(first).equals("NOT")) {
-            first++;
-        }
-        return new Side(first, operand.last());
+    private @Nullable String between(Expr.Between between) {
+        List<Expr> value = between.value().row();
+        String low = ofRows(value, Operator.GREATER_OR_EQUAL, between.low().row());
+        String high = ofRows(value, Operator.LESS_OR_EQUAL, between.high().row());
+        return low == null && high == null
+                ? null
+                : (between.negated() ? "NOT (" : "(")
+                        + (low == null ? plain(between.value(), Operator.GREATER_OR_EQUAL, between.low()) : low)
+                        + " AND "
+                        + (high == null ? plain(between.value(), Operator.LESS_OR_EQUAL, between.high()) : high) + ")";
     }
 
-    /** Returns null if SQLite's comparison is right. */
-    private @Nullable String compare(Scope scope, Side left, String operator, Side right) {
-        String mark = sql.token(Math.max(right.first(), right.last() - 1)).text();
-        if (mark.equals(TimeSql.BOUND) || mark.equals(TimeSql.BOUND_WITHOUT_OFFSETS)) {
-            return ranges(scope, left).marked(operator, right.first(), right.last());
+    /** Takes a comparison of row values apart. Returns null if SQLite's comparison is right. */
+    private @Nullable String ofRows(List<Expr> left, Operator operator, List<Expr> right) {
+        if (left.size() != right.size() || left.isEmpty()) {
+            return null;
+        } else if (left.size() == 1) {
+            return compare(left.get(0), operator, right.get(0));
         }
-        int leftRank = rank(left);
-        int rightRank = rank(right);
-        if (mark.equals(TimeSql.DAY)) {
+        int before = repeated.size();
+        boolean isLess = operator == Operator.LESS || operator == Operator.LESS_OR_EQUAL;
+        int last = left.size() - 1;
+        String text = byValue(left.get(last), operator, right.get(last));
+        for (int i = last - 1; i >= 0; i--) {
+            text = operator.isRange()
+                    ? byValue(left.get(i), isLess ? Operator.LESS_OR_EQUAL : Operator.GREATER_OR_EQUAL, right.get(i))
+                            + " AND (" + byValue(left.get(i), isLess ? Operator.LESS : Operator.GREATER, right.get(i))
+                            + " OR " + text + ")"
+                    : byValue(left.get(i), operator, right.get(i))
+                            + (operator == Operator.EQUAL || operator == Operator.IS ? " AND " : " OR ")
+                            + text;
+        }
+        return repeated.size() == before ? null : "(" + text + ")";
+    }
+
+    private String byValue(Expr left, Operator operator, Expr right) {
+        String text = compare(left, operator, right);
+        return text == null ? plain(left, operator, right) : "(" + text + ")";
+    }
+
+    private String plain(Expr left, Operator operator, Expr right) {
+        return edits.operand(left) + " " + operator.sql() + " " + edits.operand(right);
+    }
+
+    /** Turns {@code CASE x WHEN y} into {@code CASE WHEN x = y}. */
+    private @Nullable String searched(Expr.Case choice, Expr subject) {
+        Map<Span, String> parts = new HashMap<>(Map.of(subject.span(), ""));
+        if (sql.type(subject).time() != null) {
+            choice.branches()
+                    .forEach(when ->
+                            parts.put(when.condition().span(), byValue(subject, Operator.EQUAL, when.condition())));
+        }
+        if (!repeated.isEmpty() && edits.isRepeatable(subject)) {
+            // The branches may still be replaced, so the CASE as a whole is not.
+            parts.forEach(edits::replace);
+        }
+        return null;
+    }
+
+    private @Nullable String in(Expr.In in) {
+        List<Expr> left = in.value().row();
+        if (left.stream().allMatch(value -> sql.type(value).time() == null)) {
             return null;
         }
-        if (leftRank == 0 && rightRank == 0) {
-            if (times.isDate(left.first(), left.last())) {
-                return withDate(scope, right, MIRRORED.getOrDefault(operator, operator), left);
+        List<Expr> items = in.members() instanceof Expr.Parentheses list ? list.items() : List.of();
+        List<Column> selected = sql.columns(in.members());
+        List<String> names =
+                IntStream.range(0, left.size()).mapToObj(i -> "c" + i).toList();
+        StringJoiner columns = new StringJoiner(", ");
+        StringBuilder joins = new StringBuilder();
+        Map<Span, String> parts = new HashMap<>();
+        for (int i = 0; i < left.size(); i++) {
+            int column = i;
+            TimeType type = times.ofColumn(left.get(i));
+            List<Expr> values = selected.size() == left.size()
+                    ? selected.get(i).values()
+                    : items.stream()
+                            .map(Expr::row)
+                            .filter(row -> row.size() == left.size())
+                            .map(row -> row.get(column))
+                            .toList();
+            List<Time> calculated = items.isEmpty() || type == null
+                    ? List.of()
+                    : values.stream().flatMap(value -> times.of(value).stream()).toList();
+            calculated.forEach(
+                    time -> parts.put(time.node().span(), time.kind() == Kind.WRITTEN ? time.given() : time.stored()));
+            boolean hasTimes = type != null
+                    && (!calculated.isEmpty()
+                            || !times.texts(values, type, true).isEmpty());
+            columns.add(hasTimes ? "f" + i + ".value" : names.get(i));
+            joins.append(hasTimes ? " LEFT JOIN json_each(" + TimeRoutines.FORMS + "(c" + i + ")) f" + i : "");
+        }
+        if (joins.isEmpty() || in.members() instanceof From.Table) {
+            return null;
+        }
+        String rows = items.isEmpty()
+                ? edits.text(in.members())
+                : items.stream()
+                        .map(item -> row(item, parts, left.size() == 1))
+                        .collect(Collectors.joining(", ", "VALUES ", ""));
+        return times.value(in.value()) + (in.negated() ? " NOT IN (" : " IN (")
+                + Names.renamed(rows, names, columns.toString()) + joins + ")";
+    }
+
+    private String row(Expr item, Map<Span, String> replaced, boolean isSingle) {
+        Map<Span, String> parts = new HashMap<>();
+        for (Expr part : item.all(Expr.class)) {
+            if (replaced.containsKey(part.span())) {
+                parts.put(part.span(), replaced.get(part.span()));
             }
-            return times.isDate(right.first(), right.last())
-                    ? withDate(scope, left, operator, right)
-                    : ofColumns(scope, left, operator, right);
         }
-        return leftRank > rightRank
-                ? withTime(scope, right, MIRRORED.getOrDefault(operator, operator), left)
-                : withTime(scope, left, operator, right);
+        return isSingle ? "(" + edits.text(item, parts) + ")" : edits.text(item, parts);
     }
 
-    private TimeRanges ranges(Scope scope, Side side) {
-        return new TimeRanges(sql, rewrite, scope, side.first(), side.last());
+    private @Nullable String compare(Expr left, Operator operator, Expr right) {
+        String mark = sql.mark(right);
+        if (mark.equals(TimeSql.BOUND) || mark.equals(TimeSql.BOUND_WITHOUT_OFFSETS)) {
+            return new TimeRanges(sql, edits, left).marked(operator, (Expr.Call) right);
+        } else if (mark.equals(TimeSql.DAY)
+                || (right instanceof Expr.Literal none && none.kind() == Expr.Literal.Kind.NULL)) {
+            return null;
+        } else if (operator == Operator.IS || operator == Operator.IS_NOT) {
+            String equal = compare(left, Operator.EQUAL, right);
+            return equal == null
+                    ? null
+                    : (operator == Operator.IS ? "(" : "NOT (")
+                            + isSame(edits.operand(left), edits.operand(right), equal) + ")";
+        }
+        String text = rank(left) > rank(right) ? null : withRight(left, operator, right);
+        text = text != null || rank(right) > rank(left) ? text : withRight(right, operator.mirrored(), left);
+        if (text != null) {
+            repeated.addAll(List.of(left, right));
+        }
+        return text;
     }
 
-    /** Of two times, the one whose kind is known decides. */
-    private int rank(Side side) {
-        int rank = 0;
-        for (Time time : times.of(side.first(), side.last())) {
-            rank = Math.max(rank, time.kind() == Kind.SQLITE || time.kind() == Kind.CALCULATED ? 2 : 1);
+    private static String isSame(String left, String right, String equal) {
+        return "(" + equal + ") AND " + left + " NOTNULL AND " + right + " NOTNULL OR " + left + " ISNULL AND " + right
+                + " ISNULL";
+    }
+
+    /** Of two times, the one whose kind is known decides. A column decides what a text beside it means. */
+    private int rank(Expr side) {
+        if (sql.type(side).time() != null && times.only(side) == null) {
+            return 0;
         }
-        return rank;
+        return times.of(side).stream()
+                .mapToInt(time -> time.kind() == Kind.SQLITE || time.kind() == Kind.CALCULATED ? 2 : 1)
+                .max()
+                .orElse(0);
+    }
+
+    /** Compares in the way that the right side asks for. Returns null if it asks for none. */
+    private @Nullable String withRight(Expr left, Operator operator, Expr right) {
+        TimeType type = times.ofColumn(left);
+        Reference column = sql.column(left);
+        if (!times.of(right).isEmpty()
+                && (rank(right) > 0 || sql.type(left).time() != null || sql.column(left) != null)) {
+            return withTime(left, operator, right);
+        } else if (times.isDate(right) || (type == TimeType.DATE && column != null && isDay(right))) {
+            return withDate(left, operator, right);
+        } else if (type == null) {
+            return isOfJson(right) ? withJson(left, operator, right) : null;
+        }
+        List<Time> texts = times.texts(List.of(right), type, true);
+        if (!texts.isEmpty()) {
+            return withText(left, operator, right, texts);
+        }
+        return isOfJson(right)
+                ? withJson(left, operator, right)
+                : sql.type(right).time() == null ? null : ofColumns(left, operator, right);
+    }
+
+    private boolean isDay(Expr value) {
+        String literal = sql.literal(value);
+        return literal != null && TimeTexts.areStored(List.of(SqlNames.textOf(literal)), TimeType.DATE, false);
     }
 
     /** Beside a column of dates with times, a date is its midnight in the zone of this process. */
-    private @Nullable String withDate(Scope scope, Side other, String operator, Side side) {
-        if (sql.word(side.first()).equals("CURRENT_DATE")
-                && sql.word(other.first()).equals("DATE")
-                && sql.word(other.first() + 1).equals("(")) {
-            return withToday(scope, other, operator, text(side));
+    private @Nullable String withDate(Expr other, Operator operator, Expr side) {
+        String date = edits.text(side);
+        if (TimeValues.isKeyword(side, "CURRENT_DATE")
+                && other instanceof Expr.Call call
+                && SqlNames.same(call.name(), "date")) {
+            return withToday(call, operator, date);
         }
-        TableColumnName column = TableColumnName.at(sql, rewrite, scope, other.first(), other.last());
+        Reference column = sql.column(other);
         if (column == null || column.column().type().kind() != ValueType.Kind.OTHER) {
             return null;
         }
-        String compared = text(other);
-        String date = text(side);
-        String is = " " + operator + " ";
+        String compared = edits.text(other);
+        String is = " " + operator.sql() + " ";
         String distant = TimeSql.isOldDistant(compared);
+        TimeRanges ranges = new TimeRanges(sql, edits, other);
         if (column.column().type().time() != TimeType.TIMESTAMP) {
             return switch (operator) {
-                case ">", ">=" -> ranges(scope, other).exactlyFrom(operator, date);
-                case "<", "<=" -> compared + is + date + " AND NOT (" + distant + ")";
+                case GREATER, GREATER_OR_EQUAL -> ranges.exactlyFrom(operator.sql(), date);
+                case LESS, LESS_OR_EQUAL -> compared + is + date + " AND NOT (" + distant + ")";
                 default -> null;
             };
         }
@@ -168,199 +271,216 @@ final class TimeComparisons {
         String exact = "iif(" + TimeSql.isLocal(compared) + ", " + TimeSql.local(compared) + is + TimeRoutines.LOCAL
                 + "(" + date + "), " + TimeSql.instant(compared) + is + TimeRoutines.ZONED + "(" + date + "))";
         return switch (operator) {
-            case ">", ">=" ->
-                ranges(scope, other).from(low) + " AND (" + compared + " > " + high + " OR " + exact + ")";
-            case "<", "<=" ->
+            case GREATER, GREATER_OR_EQUAL ->
+                ranges.from(low) + " AND (" + compared + " > " + high + " OR " + exact + ")";
+            case LESS, LESS_OR_EQUAL ->
                 compared + " < " + high + " AND (" + compared + " < " + low + " AND NOT (" + distant + ") OR " + exact
                         + ")";
-            case "=", "==" -> compared + " BETWEEN " + low + " AND " + high + " AND " + exact;
+            case EQUAL -> compared + " BETWEEN " + low + " AND " + high + " AND " + exact;
             default -> exact;
         };
     }
 
     /** SQLite's {@code date} gives the day of an instant in UTC, so both sides are brought into one zone. */
-    private @Nullable String withToday(Scope scope, Side call, String operator, String today) {
-        String written = text(call);
-        String is = " " + operator + " ";
-        if (TableColumnName.at(sql, rewrite, scope, call.first() + 2, call.last() - 1) == null) {
-            sql.dependsOnTexts = true;
+    private @Nullable String withToday(Expr.Call call, Operator operator, String today) {
+        String written = edits.text(call);
+        String is = " " + operator.sql() + " ";
+        if (call.arguments().size() != 1 || sql.column(call.arguments().get(0)) == null) {
             return SqlNames.lower(written).contains("'localtime'") ? null : written + is + "CURRENT_DATE";
         }
         // The call may have an index.
-        String from = operator.matches("[>=]=?") ? written + " >= date(" + today + ", '-1 day') AND " : "";
-        String to = operator.matches("[<=]=?") ? written + " <= date(" + today + ", '+1 day') AND " : "";
-        String column = sql.text(call.first() + 2, call.last() - 1);
+        String from = hasLowerBound(operator) ? written + " >= date(" + today + ", '-1 day') AND " : "";
+        String to = hasLowerBound(operator.mirrored()) ? written + " <= date(" + today + ", '+1 day') AND " : "";
+        String column = edits.text(call.arguments().get(0));
         return from + to + "date(" + TimeRoutines.LOCAL + "(" + TimeRoutines.ZONED + "(" + column + ")))" + is + today;
     }
 
-    private @Nullable String withTime(Scope scope, Side other, String operator, Side side) {
-        Time only = times.only(side.first(), side.last());
-        Time otherTime = times.only(other.first(), other.last());
-        SqlToken single = other.first() == other.last() ? sql.token(other.first()) : null;
-        boolean literal = single != null && single.kind() == SqlToken.Kind.LITERAL;
-        sql.dependsOnTexts |= literal;
-        if ((only != null && otherTime != null && only.kind() == Kind.SQLITE && otherTime.kind() == Kind.SQLITE)
-                || (single != null && literal && TimeForms.parse(SqlNames.textOf(single.text())) == null)) {
+    private static boolean hasLowerBound(Operator operator) {
+        return operator == Operator.EQUAL || operator == Operator.GREATER || operator == Operator.GREATER_OR_EQUAL;
+    }
+
+    /** A text compares as the {@code Instant}, {@code LocalDateTime} or {@code LocalTime} that it is. */
+    private String withText(Expr other, Operator operator, Expr side, List<Time> texts) {
+        String compared = times.value(other);
+        String is = " " + operator.sql() + " ";
+        if (!operator.isRange()) {
+            return compared + (operator == Operator.EQUAL ? " IN (" : " NOT IN (") + "SELECT value FROM (SELECT "
+                    + edits.text(side) + " AS corrosion_text) LEFT JOIN json_each(" + TimeRoutines.FORMS
+                    + "(corrosion_text)))";
+        }
+        if (sql.type(other).time() == TimeType.TIME) {
+            // Each form is a start of the sortable one, so the shortest and the longest enclose the others.
+            String time = times.text(side, texts, Time::stored);
+            boolean isShortest = operator == Operator.LESS || operator == Operator.GREATER_OR_EQUAL;
+            return compared + is + (isShortest ? "max(rtrim(" + time + ", '0.:'), substr(" + time + ", 1, 5))" : time);
+        }
+        String value = times.text(side, texts, Time::value);
+        String instant = TimeRoutines.ZONED + "(" + value + ")";
+        String local = "rtrim(" + TimeRoutines.INSTANT + "(" + value + "), 'Z')";
+        return within(
+                other,
+                operator,
+                side,
+                instant,
+                local,
+                ofDateTimes(compared, is, instant, local, TimeSql.isLocal(compared)));
+    }
+
+    private @Nullable String withTime(Expr other, Operator operator, Expr side) {
+        Time only = times.only(side);
+        Time otherTime = times.only(other);
+        String literal = sql.literal(other);
+        boolean isOfSqlite = only != null && only.kind() == Kind.SQLITE && !times.isFormatted(only);
+        if ((isOfSqlite && otherTime != null && otherTime.kind() == Kind.SQLITE && !times.isFormatted(otherTime))
+                || (literal != null && TimeForms.parse(SqlNames.textOf(literal)) == null)) {
             return null;
         }
-        String value = times.text(side.first(), side.last(), Time::value);
-        String compared = times.text(other.first(), other.last(), Time::value);
-        String is = " " + operator + " ";
-        TableColumnName column = TableColumnName.at(sql, rewrite, scope, other.first(), other.last());
-        boolean ranged = column != null
-                && column.mayHaveIndex(rewrite)
-                && !column.column().type().equals(ValueType.INTEGER);
-        TimeRanges ranges = ranges(scope, other);
+        String value = times.value(side);
+        String compared = times.value(other);
+        String is = " " + operator.sql() + " ";
         if (rank(side) == 1) {
-            return ofAnyKind(compared, operator, value, only != null, ranged ? ranges : null);
+            return ofAnyKind(other, operator, value, only != null);
         }
-        String written = text(side);
-        if (only != null
-                && only.kind() == Kind.SQLITE
-                && !value.contains("'subsec")
-                && single != null
-                && (literal || single.kind() == SqlToken.Kind.PARAMETER)) {
+        if (isOfSqlite && !value.contains("'subsec") && (literal != null || other instanceof Expr.Parameter)) {
             // The call may have an index, so the constant takes its form.
             String instant = TimeRoutines.INSTANT + "(" + compared + ")";
             return "coalesce(datetime(substr(" + instant + ", 1, 19)) || rtrim(substr(" + instant + ", 20, 10), '.0'), "
-                    + compared + ")" + is + written;
+                    + compared + ")" + is + edits.text(side);
         }
         // SQLite's functions take a time without a zone for UTC.
-        boolean ofSqlite = times.of(side.first(), side.last()).stream().anyMatch(time -> time.kind() == Kind.SQLITE);
-        String instant = (ofSqlite ? TimeRoutines.INSTANT : TimeRoutines.ZONED) + "(" + value + ")";
+        boolean isInUtc = times.of(side).stream().anyMatch(time -> time.kind() == Kind.SQLITE) && rank(side) > 0;
+        String instant = (isInUtc ? TimeRoutines.INSTANT : TimeRoutines.ZONED) + "(" + value + ")";
         String local = TimeRoutines.LOCAL + "(" + value + ")";
-        if (has(side, "SELECT") && !has(side, "OVER")) {
+        if (side.has(Select.class) && !side.has(Select.Window.class)) {
             // SQLite calls a function of a subquery for each row, but runs a subquery only once.
             instant = "(SELECT " + instant + ")";
             local = "(SELECT " + local + ")";
         }
-        String both = "(" + instant + ", " + local + ")";
-        String exact = ofDateTimes(compared, is, instant, local);
-        if (!ranged) {
+        return within(
+                other,
+                operator,
+                side,
+                instant,
+                local,
+                ofDateTimes(compared, is, instant, local, TimeSql.isLocalWithoutSpace(compared)));
+    }
+
+    private boolean isRanged(Expr other) {
+        return sql.column(other) != null
+                && sql.mayHaveIndex(other)
+                && !sql.type(other).equals(ValueType.INTEGER);
+    }
+
+    /** Adds the range of an index to an exact comparison. */
+    private String within(Expr other, Operator operator, Expr side, String instant, String local, String exact) {
+        if (!isRanged(other)) {
             return exact;
         }
-        // The local time is within the reach of offsets too.
-        String withOffsets = only != null && times.isLikeInstant(only) ? null : instant;
-        String start = ranges.start(new TimeRanges.Bound("min" + both, withOffsets, isConstant(side)));
-        String end = ranges.end(new TimeRanges.Bound("max" + both, withOffsets, isConstant(side)));
-        return TimeSql.within(compared, operator, instant, instant, start, end, exact);
+        // A user who formats a time as an instant has no offsets beside it. The local time is within their reach too.
+        String format = times.format(side.bare());
+        String withOffsets = format.endsWith("Z'") && !format.equals(TimeSql.INSTANT_FORMAT) ? null : instant;
+        boolean isConstant = !side.has(Expr.Name.class) && !side.has(Select.class);
+        String both = "(" + instant + ", " + local + ")";
+        TimeRanges ranges = new TimeRanges(sql, edits, other);
+        String start = ranges.start(new TimeRanges.Bound("min" + both, withOffsets, isConstant));
+        String end = ranges.end(new TimeRanges.Bound("max" + both, withOffsets, isConstant));
+        return TimeSql.within(edits.text(other), operator.sql(), instant, instant, start, end, exact);
     }
 
-    private boolean has(Side side, String word) {
-        return IntStream.rangeClosed(side.first(), side.last())
-                .anyMatch(i -> sql.word(i).equals(word));
-    }
-
-    private boolean isConstant(Side side) {
-        return IntStream.rangeClosed(side.first(), side.last())
-                .noneMatch(i -> sql.token(i).kind() == SqlToken.Kind.QUOTED
-                        || (sql.token(i).kind() == SqlToken.Kind.WORD
-                                && !sql.word(i).equals("CURRENT_TIMESTAMP")
-                                && !sql.word(i + 1).equals("(")));
-    }
-
-    /** A row without a zone is a local time, unless it has the space with which SQLite writes UTC. */
-    private static String ofDateTimes(String other, String is, String instant, String local) {
+    /** @param isLocal whether a row is a local time. With the space with which SQLite writes UTC, that depends on the other side */
+    private static String ofDateTimes(String other, String is, String instant, String local, String isLocal) {
         // Most rows are sortable instants, and the first test is the cheapest.
-        return "CASE WHEN " + TimeSql.isSortableInstant(other) + " THEN " + other + is + instant + " WHEN "
-                + TimeSql.isLocalWithoutSpace(other) + " THEN " + TimeSql.local(other) + is + local + " ELSE "
-                + TimeSql.instant(other) + is + instant + " END";
+        return "CASE WHEN " + TimeSql.isSortableInstant(other) + " THEN " + other + is + instant + " WHEN " + isLocal
+                + " THEN " + TimeSql.local(other) + is + local + " ELSE " + TimeSql.instant(other) + is + instant
+                + " END";
     }
 
-    private static String ofAnyKind(
-            String other, String operator, String value, boolean alone, @Nullable TimeRanges ranges) {
-        Object time = alone && value.matches("'[^']*'") ? TimeForms.parse(SqlNames.textOf(value)) : null;
+    private String ofAnyKind(Expr side, Operator operator, String value, boolean isAlone) {
+        String other = times.value(side);
+        Object time = isAlone && value.matches("'[^']*'") ? TimeForms.parse(SqlNames.textOf(value)) : null;
         if (time != null) {
-            return TimeSql.compare(other, operator, time, form -> SqlNames.literal(form.apply(time)));
+            return TimeSql.compare(other, operator.sql(), time, form -> SqlNames.literal(form.apply(time)));
         }
-        if (alone && operator.startsWith("=") && PARAMETER.matcher(value).matches()) {
-            return other + " IN " + TimeWrites.forms(value);
+        if (isAlone && operator == Operator.EQUAL && value.matches("\\?\\d+|replace\\(\\?\\d+, 'Z', '\\+00:00'\\)")) {
+            return other + " IN " + KeyForms.all(value);
         }
-        String is = " " + operator + " ";
+        String is = " " + operator.sql() + " ";
         String hasDate = "substr(" + value + ", 5, 1) = '-'";
         String day = "coalesce(date(iif(" + hasDate + ", substr(" + value + ", 1, 10), NULL), ";
-        String from =
-                ranges != null && operator.matches("[>=]=?") ? ranges.from(day + "'-2 days'), '')") + " AND " : "";
-        String to = ranges != null && operator.matches("[<=]=?") ? other + " < " + day + "'+3 days'), 'z') AND " : "";
+        String from = isRanged(side) && hasLowerBound(operator)
+                ? new TimeRanges(sql, edits, side).from(day + "'-2 days'), '')") + " AND "
+                : "";
+        String to = isRanged(side) && hasLowerBound(operator.mirrored())
+                ? other + " < " + day + "'+3 days'), 'z') AND "
+                : "";
+        String instant = TimeRoutines.ZONED + "(" + value + ")";
         return from + to + "iif(" + hasDate + ", "
-                + ofDateTimes(other, is, TimeRoutines.ZONED + "(" + value + ")", TimeRoutines.LOCAL + "(" + value + ")")
+                + ofDateTimes(
+                        other, is, instant, TimeRoutines.LOCAL + "(" + value + ")", TimeSql.isLocalWithoutSpace(other))
                 + ", " + TimeRoutines.SORTABLE + "(" + other + ")" + is + TimeRoutines.SORTABLE + "(" + value + "))";
     }
 
     /** Between two tables, an index is kept: a key is looked for in both forms, and other indexed columns compare their texts. */
-    private @Nullable String ofColumns(Scope scope, Side left, String operator, Side right) {
-        if (isOfJson(left) != isOfJson(right)) {
-            return isOfJson(left)
-                    ? withJson(scope, right, MIRRORED.getOrDefault(operator, operator), left)
-                    : withJson(scope, left, operator, right);
-        }
-        TableColumnName second = TableColumnName.at(sql, rewrite, scope, right.first(), right.last());
-        TableColumnName first = second == null || !second.isTime()
-                ? null
-                : TableColumnName.at(sql, rewrite, scope, left.first(), left.last());
-        if (first == null || second == null || !first.isTime()) {
-            return null;
-        }
-        String one = text(left);
-        String other = text(right);
-        boolean withoutIndex =
-                RANGES.contains(operator) && !first.mayHaveIndex(rewrite) && !second.mayHaveIndex(rewrite);
-        if (withoutIndex || first.source().name().equals(second.source().name())) {
-            String is = " " + operator + " ";
+    private @Nullable String ofColumns(Expr left, Operator operator, Expr right) {
+        Reference first = sql.column(left);
+        Reference second = sql.column(right);
+        boolean isJoin = first == null || second == null || !first.isOfSameRow(second);
+        if (!isJoin
+                || (operator.isRange()
+                        && Stream.of(left, right)
+                                .noneMatch(side -> sql.mayHaveIndex(side) || side.has(Select.class)))) {
+            String one = edits.operand(left);
+            String other = edits.operand(right);
+            String is = " " + operator.sql() + " ";
             // Most rows have the same form in both, and without an offset.
-            return "iif(length(" + one + ") = length(" + other + ") AND substr(" + one + ", -1) = substr(" + other
-                    + ", -1) AND substr(" + one + ", -1) = 'Z' AND min(" + one + ", " + other + ") >= '-' OR " + one
-                    + " < '', " + one + is + other + ", "
-                    + "iif(" + TimeSql.isLocal(one) + " AND " + TimeSql.isLocal(other) + ", " + TimeSql.local(one) + is
-                    + TimeSql.local(other) + ", "
-                    + TimeRoutines.ZONED + "(" + one + ")" + is + TimeRoutines.ZONED + "(" + other + ")))";
+            String areAlike =
+                    sql.type(left).time() == TimeType.DATE && sql.type(right).time() == TimeType.DATE
+                            ? "octet_length(" + one + ") + octet_length(" + other + ") = 20"
+                            : "substr(" + one + ", 30) = 'Z' AND substr(" + other + ", 30) = 'Z' AND min(" + one + ", "
+                                    + other + ") >= '-'";
+            return "CASE WHEN " + areAlike + " THEN " + one + is + other + " WHEN " + one + " < '' OR " + other
+                    + " ISNULL THEN " + one + is + other
+                    + " WHEN " + TimeSql.isLocal(one) + " AND " + TimeSql.isLocal(other) + " THEN " + TimeSql.local(one)
+                    + is + TimeSql.local(other)
+                    + " WHEN " + one + " NOTNULL THEN " + TimeRoutines.ZONED + "(" + one + ")" + is + TimeRoutines.ZONED
+                    + "(" + other + ") END";
         }
-        return operator.startsWith("=") && (first.isKey(rewrite) || second.isKey(rewrite))
-                ? one + " IN " + TimeWrites.bothForms(other) + " AND " + other + " IN " + TimeWrites.bothForms(one)
+        return operator == Operator.EQUAL
+                        && first != null
+                        && second != null
+                        && (first.column().isKey() || second.column().isKey())
+                ? edits.text(left) + " IN " + KeyForms.both(edits.text(right)) + " AND " + edits.text(right) + " IN "
+                        + KeyForms.both(edits.text(left))
                 : null;
     }
 
     /** Returns whether an operand is {@code doc ->> 'path'} or {@code json_extract(doc, 'path')}. */
-    private boolean isOfJson(Side side) {
-        int length = side.last() - side.first();
-        return sql.word(side.first()).equals("JSON_EXTRACT")
-                ? (length == 5 || length == 7) && sql.word(side.last()).equals(")")
-                : length >= 2 && sql.word(side.last() - 1).equals("->>");
+    private static boolean isOfJson(Expr side) {
+        return (side instanceof Expr.Binary part && part.operator() == Operator.JSON_VALUE)
+                || (side instanceof Expr.Call call
+                        && SqlNames.same(call.name(), "json_extract")
+                        && call.arguments().size() == 2);
     }
 
     /** A document has its times as Jackson has written them. Between two tables, only a column of a type for times is affected. */
-    private @Nullable String withJson(Scope scope, Side other, String operator, Side json) {
-        TableColumnName column = TableColumnName.at(sql, rewrite, scope, other.first(), other.last());
+    private @Nullable String withJson(Expr other, Operator operator, Expr json) {
+        Reference column = sql.column(other);
         if (column == null || column.column().type().kind() != ValueType.Kind.OTHER) {
             return null;
         }
-        int name = json.first() + (sql.word(json.first()).equals("JSON_EXTRACT") ? 2 : 0);
-        TableColumnName document = TableColumnName.at(
-                sql, rewrite, scope, name, name + (sql.word(name + 1).equals(".") ? 2 : 0));
-        String compared = text(other);
-        String value = text(json);
-        String is = " " + operator + " ";
+        Reference document = sql.column((Expr) json.children().get(0));
+        String compared = edits.text(other);
+        String value = edits.operand(json);
+        String is = " " + operator.sql() + " ";
         String sortable = TimeRoutines.SORTABLE + "(" + value + ")";
-        if (document != null && document.source().name().equals(column.source().name())) {
+        if (document != null && document.isOfSameRow(column)) {
             return "iif(" + compared + " GLOB '[0-9P][0-9T-]*[:S]*', " + TimeRoutines.SORTABLE + "(" + compared + ")"
                     + is + sortable + ", " + compared + is + value + ")";
         }
-        return operator.startsWith("=") && column.isTime() ? compared + " IN (" + value + ", " + sortable + ")" : null;
-    }
-
-    /** Refuses a sum or difference with the text of a time, for which SQLite would take its year. Milliseconds stay numbers. */
-    void added(Scope scope, Operand value) {
-        TableColumnName column = TableColumnName.at(sql, rewrite, scope, value.first(), value.last());
-        boolean passedOn = value.type().equals(ValueType.OTHER)
-                && ((column != null && column.table() == null)
-                        || (sql.word(value.first() + 1).equals("(") && PASSING_ON.contains(sql.word(value.first())))
-                        || sql.word(value.first() + 1).equals("SELECT"));
-        if (value.type().time() != null || passedOn || times.only(value.first(), value.last()) != null) {
-            sql.replace(value.first(), value.last(), TimeRoutines.NUMBER + "(" + value.number(sql) + ")");
-        }
-    }
-
-    private String text(Side side) {
-        return sql.text(side.first(), side.last());
+        return operator == Operator.EQUAL
+                        && column.table() != null
+                        && sql.type(other).time() != null
+                ? compared + " IN (" + value + ", " + sortable + ")"
+                : null;
     }
 }

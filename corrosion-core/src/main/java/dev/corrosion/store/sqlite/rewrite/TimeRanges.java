@@ -1,14 +1,15 @@
 package dev.corrosion.store.sqlite.rewrite;
 
-import static dev.corrosion.store.sqlite.rewrite.EditedSql.words;
-
 import dev.corrosion.sql.SqlNames;
-import dev.corrosion.sql.SqlToken;
 import dev.corrosion.sql.TimeSql;
+import dev.corrosion.sql.syntax.Expr;
+import dev.corrosion.sql.syntax.Node;
+import dev.corrosion.sql.syntax.Operator;
+import dev.corrosion.store.sqlite.rewrite.TypedSql.Reference;
 import java.util.ArrayList;
-import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -25,12 +26,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class TimeRanges {
 
-    private static final Set<String> END = words("GROUP HAVING WINDOW ORDER LIMIT UNION INTERSECT EXCEPT ON RETURNING");
-    private static final Set<String> EQUALS = words("= == IN");
-    private static final Set<String> IN_CONSTANTS = words("( ) , TRUE FALSE");
-    private static final Set<SqlToken.Kind> CONSTANTS =
-            Set.of(SqlToken.Kind.PARAMETER, SqlToken.Kind.LITERAL, SqlToken.Kind.NUMBER);
-
     /**
      * A time at which a range begins or ends.
      *
@@ -40,43 +35,31 @@ final class TimeRanges {
      */
     record Bound(String time, @Nullable String withOffsets, boolean constant) {}
 
-    private final EditedSql sql;
-    private final Rewrite rewrite;
-    private final Scope scope;
-    private final int first;
-    private final int last;
+    private final TypedSql sql;
+    private final Edits edits;
+    private final Expr operand;
     private final String left;
-    private final @Nullable TableColumnName column;
+    private final @Nullable Reference column;
 
-    /** The conditions of the WHERE that give a column of the table constant values, and these columns. */
-    private final List<String> conditions = new ArrayList<>();
-
-    private final Set<String> fixed = new HashSet<>();
-    private boolean collected;
-
-    /** The tokens are those of the operand that has the times of the rows. */
-    TimeRanges(EditedSql sql, Rewrite rewrite, Scope scope, int first, int last) {
+    /** @param operand has the times of the rows */
+    TimeRanges(TypedSql sql, Edits edits, Expr operand) {
         this.sql = sql;
-        this.rewrite = rewrite;
-        this.scope = scope;
-        this.first = first;
-        this.last = last;
-        this.left = sql.text(first, last);
-        this.column = TableColumnName.at(sql, rewrite, scope, first, last);
+        this.edits = edits;
+        this.operand = operand;
+        this.left = edits.operand(operand);
+        this.column = sql.column(operand);
     }
 
-    /** Returns the comparison with the marked bound that has these tokens; null if it is right as it stands. */
-    @Nullable String marked(String operator, int boundFirst, int boundLast) {
+    /** Returns the comparison with a marked bound; null if it is right as it stands. */
+    @Nullable String marked(Operator operator, Expr.Call mark) {
         // The time follows a call and the text for its absence.
-        String time = sql.text(closing(boundFirst + 3) + 4, boundLast - 3);
-        boolean offsets = sql.token(boundLast - 1).text().equals(TimeSql.BOUND_WITHOUT_OFFSETS);
-        Bound bound = new Bound(time, offsets ? time : null, true);
-        boolean upper = operator.startsWith("<");
-        String plain = column == null || !column.mayHaveIndex(rewrite)
-                ? null
-                : upper ? left + " < " + end(bound) : start(bound);
-        if (column == null || !isSortedWithoutZone()) {
-            return plain != null || upper ? plain : from(sql.text(boundFirst, boundLast));
+        String time =
+                edits.text(mark.arguments().get(Math.max(0, mark.arguments().size() - 2)));
+        Bound bound = new Bound(time, sql.mark(mark).equals(TimeSql.BOUND_WITHOUT_OFFSETS) ? time : null, true);
+        boolean upper = operator == Operator.LESS;
+        String plain = column == null || !mayHaveIndex() ? null : upper ? left + " < " + end(bound) : start(bound);
+        if (column == null || !isSortedWithoutZone(column.scope())) {
+            return plain != null || upper ? plain : from(edits.text(mark));
         }
         String sorted = withoutZone(left) + (upper ? " < " + end(bound) : " >= " + firstText(bound, true));
         return plain == null ? sorted : sorted + " AND " + plain;
@@ -110,12 +93,7 @@ final class TimeRanges {
 
     /** An OR would keep an index from giving the order. */
     private boolean mayHaveIndex() {
-        return column != null
-                ? column.mayHaveIndex(rewrite)
-                : scope.sources.stream()
-                        .map(rewrite::tableOf)
-                        .anyMatch(table ->
-                                table == null || rewrite.schema().keys(table).isIndexed(""));
+        return sql.mayHaveIndex(operand);
     }
 
     /** Only in this way do instants in several forms sort by value, so a poller may have an index on it. */
@@ -123,16 +101,13 @@ final class TimeRanges {
         return "rtrim(" + column + ", 'Z')";
     }
 
-    private boolean isSortedWithoutZone() {
-        int at = last;
-        while (at < sql.size() && !sql.word(at).equals("ORDER") && !sql.word(at).equals("SELECT")) {
-            at = closing(at) + 1;
-        }
-        int end = at + 4 + last - first;
-        return sql.word(at + 2).equals("RTRIM")
-                && sql.word(end + 3).equals(")")
-                && sql.original(at + 4, end).equalsIgnoreCase(sql.original(first, last))
-                && sql.token(end + 2).text().equals("'Z'");
+    private boolean isSortedWithoutZone(Scope scope) {
+        return !scope.order.isEmpty()
+                && scope.order.get(0).value() instanceof Expr.Call call
+                && SqlNames.same(call.name(), "rtrim")
+                && call.arguments().size() == 2
+                && sql.parsed.text(call.arguments().get(0)).equalsIgnoreCase(sql.parsed.text(operand))
+                && "'Z'".equals(sql.literal(call.arguments().get(1)));
     }
 
     /** Returns the text from which an index is read, which may be that on the column {@link #withoutZone}. */
@@ -143,7 +118,7 @@ final class TimeRanges {
     /** SQLite would call the functions of a calculated time for each place that has it, which takes longer than the search. */
     private static String once(Bound bound, Function<Bound, String> text) {
         String offsets = bound.withOffsets();
-        if (!bound.constant() || !bound.time().contains(TimeRoutines.LOCAL)) {
+        if (!bound.constant() || !bound.time().contains("time_as_")) {
             return text.apply(bound);
         }
         // With an OFFSET, SQLite does not put the expressions in place of the names.
@@ -190,7 +165,7 @@ final class TimeRanges {
     /** Returns SQL that asks the {@link OldTimesIndex} of the column for a row; null if there is none. */
     private @Nullable String probeOldForms(UnaryOperator<String> condition) {
         OldTimesIndex index = column == null ? null : column.column().type().origin();
-        return index != null && rewrite.schema().keys(index.table()).has(index.name()) ? index.probe(condition) : null;
+        return index != null && sql.catalog.keys(index.table()).has(index.name()) ? index.probe(condition) : null;
     }
 
     /** Returns SQL that asks an index for a row that the WHERE may select; null if none can tell that by one search. */
@@ -199,73 +174,51 @@ final class TimeRanges {
         if (column == null || table == null) {
             return null;
         }
-        if (!collected && scope.where >= 0) {
-            collect(column, scope.where, sql.size());
-        }
-        collected = true;
+        Map<String, String> fixed = fixedColumns(column);
         String name = column.column().name();
-        boolean searched = rewrite.schema().keys(table).indexes().stream().anyMatch(index -> {
+        boolean searched = sql.catalog.keys(table).indexes().stream().anyMatch(index -> {
             int position = index.columns().indexOf(trimmed ? "" : name);
             return !index.partial()
                     && position >= 0
-                    && fixed.containsAll(index.columns().subList(0, position));
+                    && fixed.keySet().containsAll(index.columns().subList(0, position));
         });
-        List<String> all = new ArrayList<>(conditions);
+        List<String> all = new ArrayList<>(fixed.values());
         all.add(condition.apply(trimmed ? withoutZone(SqlNames.quote(name)) : SqlNames.quote(name)));
         return searched
                 ? "EXISTS (SELECT 1 FROM main." + SqlNames.quote(table) + " WHERE " + String.join(" AND ", all) + ")"
                 : null;
     }
 
-    /** Reads the conditions that AND joins from a token on. */
-    private void collect(TableColumnName column, int first, int limit) {
-        List<Integer> ends = new ArrayList<>();
-        int at = first;
-        for (; at < limit && !END.contains(sql.word(at)) && !sql.word(at).equals(")"); at = closing(at) + 1) {
-            if (sql.word(at).equals("OR")
-                    || sql.word(at).equals("CASE")
-                    || sql.word(at).equals("SELECT")) {
-                return;
-            }
-            if (sql.word(at).equals("AND")) {
-                ends.add(at);
+    /** Returns the columns of the same row to which the WHERE gives constant values, each with its condition. */
+    private Map<String, String> fixedColumns(Reference time) {
+        Map<String, String> fixed = new LinkedHashMap<>();
+        Expr where = time.scope().where;
+        for (Expr conjunct : where == null ? List.<Expr>of() : where.conjuncts()) {
+            Expr test = conjunct.bare();
+            boolean isEquality = (test instanceof Expr.Binary equal && equal.operator() == Operator.EQUAL)
+                    || (test instanceof Expr.In in && !in.negated());
+            Expr name = isEquality ? (Expr) test.children().get(0) : test;
+            Reference other = isEquality ? sql.column(name) : null;
+            if (other != null
+                    && other.isOfSameRow(time)
+                    && sql.type(name).time() == null
+                    && isConstant(test.children().get(1))) {
+                fixed.put(
+                        other.column().name(),
+                        SqlNames.quote(other.column().name()) + " "
+                                + edits.text(name.span().end(), test.span().end()));
             }
         }
-        ends.add(Math.min(at, limit));
-        int start = first;
-        for (int end : ends) {
-            if (sql.word(start).equals("(") && closing(start) == end - 1) {
-                collect(column, start + 1, end - 1);
-            } else if (end - start > 2) {
-                equality(column, start, end - 1);
-            }
-            start = end + 1;
-        }
+        return fixed;
     }
 
-    private void equality(TableColumnName column, int first, int last) {
-        int operator = first + (sql.word(first + 1).equals(".") ? 3 : 1);
-        for (int i = operator + 1; i <= last; i++) {
-            if (!CONSTANTS.contains(sql.token(i).kind()) && !IN_CONSTANTS.contains(sql.word(i))) {
-                return;
-            }
-        }
-        TableColumnName other = operator < last && EQUALS.contains(sql.word(operator))
-                ? TableColumnName.at(sql, rewrite, scope, first, operator - 1)
-                : null;
-        if (other != null && other.source().name().equals(column.source().name())) {
-            fixed.add(other.column().name());
-            conditions.add(SqlNames.quote(other.column().name()) + " " + sql.text(operator, last));
-        }
-    }
-
-    /** Returns the parenthesis that closes this token, or else the token. */
-    private int closing(int token) {
-        int at = token;
-        for (int depth = sql.word(at).equals("(") ? 1 : 0; depth > 0 && at < sql.size(); ) {
-            at++;
-            depth += sql.word(at).equals("(") ? 1 : sql.word(at).equals(")") ? -1 : 0;
-        }
-        return at;
+    private boolean isConstant(Node values) {
+        return values.all(Node.class).stream()
+                .allMatch(part -> part instanceof Expr.Parameter
+                        || part instanceof Expr.Literal
+                        || part instanceof Expr.Parentheses
+                        || (part instanceof Expr.Name truth
+                                && !sql.references.containsKey(truth)
+                                && sql.type(truth).equals(ValueType.INTEGER)));
     }
 }

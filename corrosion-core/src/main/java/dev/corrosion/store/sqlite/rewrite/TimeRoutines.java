@@ -8,7 +8,6 @@ import java.sql.SQLException;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.LocalDateTime;
-import java.util.List;
 import java.util.function.UnaryOperator;
 import org.sqlite.Function;
 
@@ -39,7 +38,10 @@ public final class TimeRoutines {
     /** Returns the old form for a sortable one, and the reverse. */
     static final String OTHER = "time_in_other_form";
 
-    /** Returns the forms of a time as a JSON array. */
+    /** Returns a text of the application as {@link TimeTexts#dateTime} reads it. */
+    static final String OF_TEXT = "time_of_text";
+
+    /** Returns a JSON array with a text, and the forms of the time that it is for {@link #OF_TEXT}. */
     static final String FORMS = "time_forms";
 
     /** Refuses the text of a time. */
@@ -66,11 +68,13 @@ public final class TimeRoutines {
                     : form;
         });
         create(connection, WRITTEN_DAY, TimeRoutines::day);
+        create(connection, OF_TEXT, TimeTexts::normalized);
         create(connection, OTHER, TimeRoutines::other);
         create(connection, FORMS, text -> {
-            Object time = TimeForms.parse(text);
-            List<String> forms = time == null ? List.of() : StoredTimes.all(time);
-            return time == null ? "[]" : "[\"" + text + "\",\"" + String.join("\",\"", forms) + "\"]";
+            Object time = TimeForms.parse(TimeTexts.normalized(text));
+            return time == null
+                    ? "[]"
+                    : "[\"" + text.strip() + "\",\"" + String.join("\",\"", StoredTimes.all(time)) + "\"]";
         });
         create(connection, NUMBER, text -> {
             if (TimeForms.isDay(text) || TimeForms.parse(text) != null) {

@@ -1,25 +1,35 @@
 package dev.corrosion.store.sqlite.rewrite;
 
-import static dev.corrosion.store.sqlite.rewrite.EditedSql.words;
-
 import dev.corrosion.sql.SqlNames;
-import dev.corrosion.sql.SqlToken;
 import dev.corrosion.sql.TimeSql;
 import dev.corrosion.sql.TimeType;
+import dev.corrosion.sql.syntax.Expr;
+import dev.corrosion.sql.syntax.Node;
+import dev.corrosion.sql.syntax.Operator;
+import dev.corrosion.sql.syntax.Select;
+import dev.corrosion.sql.syntax.Span;
+import dev.corrosion.sql.syntax.Write;
+import dev.corrosion.store.sqlite.rewrite.TypedSql.Reference;
+import dev.corrosion.values.internal.TimeForms;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Function;
-import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the expressions of a text whose value is a time that SQLite or Corrosion has formatted. A text of the application is none,
- * whatever it looks like. Each method that finds one is called just after its last token.
+ * Finds the expressions whose value is a time that SQLite or Corrosion has formatted. A text of the application is a time only where it
+ * meets a column of times.
  */
 final class TimeValues {
 
@@ -31,248 +41,365 @@ final class TimeValues {
         /** A date and time that Corrosion has calculated. */
         CALCULATED,
         /** Any kind of time that is given to {@link TimeRoutines#WRITTEN}. */
-        WRITTEN
-    }
-
-    /** The value is SQL for the time with all its digits, and with a zone if it is an instant. */
-    record Time(int first, int last, Kind kind, String value) {}
-
-    private record Span(int first, int last) {}
-
-    private static final String NOW = "(datetime('subsec') || 'Z')";
-    private static final Set<String> CHOICES = words("coalesce ifnull nullif min max iif if");
-    private static final Set<String> OF_MILLISECONDS = words("sum abs ceil ceiling floor trunc");
-    private static final Set<String> ISO_FORMATS =
-            Set.of("'%Y-%m-%dT%H:%M:%fZ'", "'%Y-%m-%dT%H:%M:%SZ'", TimeSql.INSTANT_FORMAT);
-
-    private final EditedSql sql;
-    private final Rewrite rewrite;
-
-    /** The times that each expression may pass on, in the order of the text. */
-    private final Map<Span, List<Time>> found = new HashMap<>(0);
-
-    private final List<Time> written = new ArrayList<>(0);
-
-    private final Set<Span> dates = new HashSet<>(0);
-
-    TimeValues(EditedSql sql, Rewrite rewrite) {
-        this.sql = sql;
-        this.rewrite = rewrite;
-    }
-
-    List<Time> of(int first, int last) {
-        return found.isEmpty() ? List.of() : found.getOrDefault(new Span(first, last), List.of());
-    }
-
-    List<Time> of(Operand value) {
-        return of(value.first(), value.last());
-    }
-
-    /** Returns the time that is all of an expression, apart from parentheses. */
-    @Nullable Time only(int first, int last) {
-        List<Time> times = of(first, last);
-        if (times.size() != 1) {
-            return null;
-        }
-        for (int i = first; i < times.get(0).first(); i++) {
-            if (!sql.word(i).equals("(")) {
-                return null;
-            }
-        }
-        return times.get(0);
-    }
-
-    /** Returns whether an expression is {@code CURRENT_DATE}, or a parameter that was marked with {@link TimeSql#DATE}. */
-    boolean isDate(int first, int last) {
-        return dates.contains(new Span(first, last));
-    }
-
-    /** Returns whether a user has formatted a time as an instant, so that no offsets are expected beside it. */
-    boolean isLikeInstant(Time time) {
-        return sql.word(time.first()).equals("STRFTIME")
-                && !sql.token(time.first() + 2).text().equals(TimeSql.INSTANT_FORMAT);
-    }
-
-    List<Time> writtenSince(int token) {
-        return written.stream().filter(time -> time.first() >= token).toList();
-    }
-
-    /** Returns an expression with other SQL for its times. */
-    String text(int first, int last, Function<Time, String> replacement) {
-        StringBuilder text = new StringBuilder();
-        int next = first;
-        for (Time time : of(first, last)) {
-            text.append(sql.text(next, time.first() - 1))
-                    .append(' ')
-                    .append(replacement.apply(time))
-                    .append(' ');
-            next = time.last() + 1;
-        }
-        return text.append(sql.text(next, last)).toString().strip();
-    }
-
-    /** Returns an expression as a column stores it, which may convert each of its times further. */
-    String stored(Operand value, UnaryOperator<String> column) {
-        return text(value.first(), value.last(), time -> {
-            String text = sql.text(time.first(), time.last());
-            return column.apply(
-                    switch (time.kind()) {
-                        case SQLITE -> TimeRoutines.WRITTEN + "(" + text + ", " + time.value() + ")";
-                        case OF_DAY, CALCULATED -> TimeRoutines.WRITTEN + "(" + text + ")";
-                        case WRITTEN -> text;
-                    });
-        });
-    }
-
-    /** A subscription refuses the present, and names it as it is written. */
-    void keyword(int first) {
-        String local = TimeRoutines.LOCAL + NOW;
-        switch (rewrite.isSubscribed() ? "" : sql.word(first)) {
-            case "CURRENT_TIMESTAMP" -> add(first, Kind.SQLITE, NOW);
-            case "CURRENT_DATE" -> {
-                sql.replace(first, first, "substr(" + local + ", 1, 10)");
-                dates.add(new Span(first, first));
-            }
-            case "CURRENT_TIME" -> {
-                sql.replace(first, first, "substr(" + local + ", 12, 8)");
-                add(first, Kind.OF_DAY, sql.text(first, first));
-            }
-            default -> {}
-        }
-    }
-
-    /** Returns the type of a name that is no column. */
-    ValueType typeOfKeyword(int token) {
-        String word = sql.word(token);
-        return ValueType.of(word.startsWith("CURRENT_") ? TimeType.of(word.substring("CURRENT_".length())) : null);
-    }
-
-    /** Corrects the type of a call, which is otherwise that of its argument or unknown. */
-    static Operand typed(String function, Operand call) {
-        if (function.equals("date")) {
-            return new Operand(call.first(), call.last(), ValueType.of(TimeType.DATE));
-        }
-        return call.type().time() != null && OF_MILLISECONDS.contains(function)
-                ? new Operand(call.first(), call.last(), ValueType.OTHER)
-                : call;
+        WRITTEN,
+        /** A literal or a {@code String}, or a column of a subquery that has them. */
+        TEXT
     }
 
     /**
-     * Called for a column of a result. The present gets its zone, since a {@code Timestamp} would read it as a local time.
-     *
-     * @return whether the column is a keyword for the present that has been replaced
+     * @param value SQL for the time with all its digits, and with a zone if it is an instant
+     * @param stored SQL for its sortable form
+     * @param given SQL for the text that an older row may have for it
      */
-    boolean returned(Operand value) {
-        boolean present = value.first() == value.last()
-                && sql.word(value.first()).equals("CURRENT_TIMESTAMP")
-                && !of(value).isEmpty();
-        if (present) {
-            sql.replace(value.first(), value.last(), TimeRoutines.SORTABLE + NOW);
-        }
-        return value.first() == value.last()
-                && sql.word(value.first()).startsWith("CURRENT_")
-                && value.digits() == null
-                && sql.isEdited(value.first(), value.last());
+    record Time(Expr node, Kind kind, String value, String stored, String given) {}
+
+    private static final String NOW = "(datetime('subsec') || 'Z')";
+    private static final Set<String> ISO_FORMATS =
+            Set.of("'%Y-%m-%dT%H:%M:%fZ'", "'%Y-%m-%dT%H:%M:%SZ'", TimeSql.INSTANT_FORMAT);
+
+    /** With this, {@code strftime} is {@code datetime} with milliseconds. jOOQ calculates times in that way. */
+    private static final String SQLITE_FORMAT = "'%Y-%m-%d %H:%M:%f'";
+
+    private final TypedSql sql;
+    private final Edits edits;
+    private final Assumptions assumptions;
+    private final IdentityHashMap<Expr, Time> found = new IdentityHashMap<>(1);
+
+    /** SQL for the old forms of the {@link Kind#WRITTEN} times, by their places in the text. */
+    private final NavigableMap<Integer, String> written = new TreeMap<>();
+
+    /** The parameters with which {@link TimeSql#PLACE a page} compares stored forms. */
+    private @Nullable Set<Integer> ofPages;
+
+    TimeValues(TypedSql sql, Edits edits, Assumptions assumptions) {
+        this.sql = sql;
+        this.edits = edits;
+        this.assumptions = assumptions;
     }
 
-    /** Notes an expression whose value is that of one of its parts. */
-    void choice(int first, List<Operand> parts) {
-        if (!found.isEmpty()) {
-            List<Time> times = parts.stream().flatMap(part -> of(part).stream()).toList();
-            found.put(new Span(first, sql.at - 1), times);
+    /** Returns the times that an expression may pass on. */
+    List<Time> of(Expr value) {
+        return found.isEmpty()
+                ? List.of()
+                : leaves(value).map(found::get).filter(Objects::nonNull).toList();
+    }
+
+    private Stream<Expr> leaves(Expr value) {
+        List<Expr> parts = found.containsKey(value) ? List.of() : sql.candidates(value);
+        return parts.isEmpty() ? Stream.of(value) : parts.stream().flatMap(this::leaves);
+    }
+
+    /** Like {@link #leaves}, but stops where a value is compared, as when {@code nullif} keeps a text that is no time from a column. */
+    private Stream<Expr> places(Expr value) {
+        List<Expr> parts = found.containsKey(value) || isPlace(value) ? List.of() : sql.branches(value);
+        return parts.isEmpty() ? Stream.of(value) : parts.stream().flatMap(this::places);
+    }
+
+    /** Returns the time that is all of an expression, apart from parentheses. */
+    @Nullable Time only(Expr value) {
+        return found.get(value.bare());
+    }
+
+    /** Returns the type of an expression that may have the times of a column; otherwise null. */
+    @Nullable TimeType ofColumn(Expr value) {
+        TimeType type = sql.type(value).time();
+        return type != null
+                        && leaves(value).anyMatch(leaf -> leaf instanceof Expr.Name || leaf instanceof Expr.Subquery)
+                ? type
+                : null;
+    }
+
+    /** Returns an expression with other SQL for some of its times. */
+    String text(Expr value, List<Time> times, Function<Time, String> replacement) {
+        Map<Span, String> parts = new HashMap<>();
+        times.forEach(time -> parts.put(time.node().span(), replacement.apply(time)));
+        return Edits.enclosed(value, edits.text(value, parts));
+    }
+
+    /** Returns an expression as it is compared by value. A choice between several times needs them in one form. */
+    String value(Expr value) {
+        return text(value, of(value), only(value) == null ? Time::stored : Time::value);
+    }
+
+    List<String> writtenIn(Node node) {
+        return List.copyOf(
+                written.subMap(node.span().start(), node.span().end()).values());
+    }
+
+    /** Returns whether an expression is {@code CURRENT_DATE}, or a parameter that was marked with {@link TimeSql#DATE}. */
+    boolean isDate(Expr value) {
+        return isKeyword(value.bare(), "CURRENT_DATE") || sql.mark(value.bare()).equals(TimeSql.DATE);
+    }
+
+    static boolean isKeyword(Expr value, String keyword) {
+        return value instanceof Expr.CurrentTime present && present.keyword().equals(keyword);
+    }
+
+    /** Returns the format of a call of {@code strftime}; otherwise an empty text. */
+    String format(Expr value) {
+        return value instanceof Expr.Call call
+                        && SqlNames.same(call.name(), "strftime")
+                        && !call.arguments().isEmpty()
+                ? Objects.requireNonNullElse(sql.literal(call.arguments().get(0)), "")
+                : "";
+    }
+
+    /** Returns whether a user has formatted a time as a text that a TEXT column should keep. */
+    boolean isFormatted(Time time) {
+        return format(time.node()).equals(SQLITE_FORMAT);
+    }
+
+    /**
+     * Returns the texts that some operands bring to a column of times; none if SQLite can take them as they are.
+     *
+     * @throws CorrosionException if a literal is no time
+     */
+    List<Time> texts(List<Expr> operands, TimeType type, boolean isCompared) {
+        List<Expr> places = new ArrayList<>();
+        List<String> literals = new ArrayList<>();
+        List<Integer> parameters = new ArrayList<>();
+        for (Expr place : operands.stream().flatMap(this::places).toList()) {
+            int before = literals.size() + parameters.size();
+            for (Expr origin : origins(place)) {
+                String literal = sql.literal(origin);
+                if (literal != null && !(isCompared && TimeTexts.isSeparator(literal))) {
+                    literals.add(SqlNames.textOf(literal));
+                } else if (origin instanceof Expr.Parameter parameter
+                        && !ofPages().contains(parameter.number())) {
+                    parameters.add(parameter.number());
+                }
+            }
+            if (literals.size() + parameters.size() > before) {
+                places.add(place);
+            }
+        }
+        boolean areStored = parameters.isEmpty() || assumptions.areStoredTimes(parameters, type, isCompared);
+        if (!TimeTexts.areStored(literals, type, isCompared)) {
+            TimeTexts.texts(literals).forEach(literal -> TimeTexts.require(literal, type));
+            areStored = false;
+        }
+        return areStored ? List.of() : places.stream().map(this::ofText).toList();
+    }
+
+    /** Follows a column of a subquery to the expressions that give its values. */
+    private List<Expr> origins(Expr place) {
+        if (!(place instanceof Expr.Name)) {
+            return List.of(place);
+        }
+        List<Expr> all = new ArrayList<>(List.of(place));
+        Set<Span> seen = new HashSet<>();
+        for (int i = 0; i < all.size(); i++) {
+            Reference name = sql.references.get(all.get(i));
+            if (name != null) {
+                name.column().values().stream()
+                        .filter(value -> seen.add(value.span()))
+                        .flatMap(this::places)
+                        .forEach(all::add);
+            }
+        }
+        return all;
+    }
+
+    private Time ofText(Expr text) {
+        String given = edits.text(text);
+        String literal = sql.literal(text);
+        if (literal == null) {
+            String value = TimeRoutines.OF_TEXT + "(" + given + ")";
+            return new Time(text, Kind.TEXT, value, TimeRoutines.WRITTEN + "(" + value + ")", given);
+        }
+        String value = TimeTexts.normalized(SqlNames.textOf(literal));
+        return new Time(
+                text, Kind.TEXT, SqlNames.literal(value), SqlNames.literal(TimeForms.converted(value)), literal);
+    }
+
+    /** Returns whether an expression gives the form that a time has in the row after which a page starts. */
+    private boolean isPlace(Expr value) {
+        return value instanceof Expr.Call call
+                && call.name().equals("iif")
+                && call.arguments().size() == 3
+                && call.arguments().get(0) instanceof Expr.Between
+                && sql.parsed.text(call.arguments().get(1)).startsWith("coalesce((SELECT " + TimeSql.PLACE);
+    }
+
+    private Set<Integer> ofPages() {
+        if (ofPages == null) {
+            ofPages = sql.nodes.stream()
+                    .filter(node -> node instanceof Expr value && isPlace(value))
+                    .flatMap(place -> place.children().get(0).all(Expr.Parameter.class).stream())
+                    .map(Expr.Parameter::number)
+                    .collect(Collectors.toSet());
+        }
+        return ofPages;
+    }
+
+    void visit(Node node) {
+        if (node instanceof Expr.CurrentTime present) {
+            keyword(present);
+        } else if (node instanceof Expr.Cast cast) {
+            cast(cast);
+        } else if (node instanceof Expr.Binary sum
+                && (sum.operator() == Operator.ADD || sum.operator() == Operator.SUBTRACT)) {
+            added(sum.left());
+            added(sum.right());
+        } else if (node instanceof Select.SortKey key) {
+            Expr value = sql.aliased(key.value());
+            if (mayMixKinds(value)) {
+                edits.replace(key.value(), TimeRoutines.ZONED + "(" + edits.text(value) + ")");
+            }
+        } else if (node instanceof Select || node instanceof Write) {
+            sql.columns(node).forEach(column -> unify(column.results(), column.type()));
+        } else if (node instanceof Expr value) {
+            List<Expr> parts = sql.candidates(value);
+            unify(parts.size() > 1 ? parts : List.of(), sql.type(value));
+            if (value instanceof Expr.Call call) {
+                function(call, SqlNames.lower(call.name()), call.arguments());
+            }
         }
     }
 
-    void function(int first, String name, List<Operand> arguments) {
-        int count = arguments.size();
-        sql.dependsOnTexts |= name.equals("strftime")
-                || name.equals("datetime")
-                || (name.equals("coalesce") && sql.token(sql.at - 2).kind() == SqlToken.Kind.LITERAL);
-        if (name.equals("coalesce") && count == 2 && is(arguments.get(1), TimeSql.WRITTEN)) {
-            written(first, arguments.get(0).number(sql));
-        } else if (name.equals("coalesce") && count == 2 && is(arguments.get(1), TimeSql.WRITTEN_IN_UTC)) {
-            written(first, arguments.get(0).number(sql));
-            add(first, Kind.WRITTEN, "replace(" + arguments.get(0).number(sql) + ", 'Z', '+00:00')");
-        } else if (name.equals("coalesce") && count == 2 && is(arguments.get(1), TimeSql.DATE)) {
-            sql.replace(first, sql.at - 1, arguments.get(0).number(sql));
-            dates.add(new Span(first, sql.at - 1));
-        } else if (name.equals("coalesce") && count == 3 && is(arguments.get(2), TimeSql.WRITTEN)) {
-            writtenJson(first, arguments.get(0).number(sql), arguments.get(1).number(sql));
-        } else if (name.equals(TimeRoutines.WRITTEN) && count == 1) {
-            written(first, arguments.get(0).number(sql));
+    /**
+     * Gives the alternatives for one value the form of a column. The present always gets it, since a {@code Timestamp} would read
+     * SQLite's text as a local time.
+     */
+    private void unify(List<Expr> parts, ValueType type) {
+        boolean isColumn = type.time() == TimeType.TIMESTAMP;
+        if (found.isEmpty() && !isColumn) {
+            return;
+        }
+        for (Expr leaf : parts.stream().flatMap(this::leaves).toList()) {
+            Time time = isColumn && sql.literal(leaf) != null ? ofText(leaf) : found.get(leaf);
+            if (time != null && (isColumn || isKeyword(leaf, "CURRENT_TIMESTAMP"))) {
+                edits.replace(leaf, time.stored());
+            }
+        }
+    }
+
+    /** Returns whether an expression chooses between the present and a column, which may have local times. */
+    private boolean mayMixKinds(Expr value) {
+        return only(value) == null && of(value).stream().anyMatch(time -> isKeyword(time.node(), "CURRENT_TIMESTAMP"));
+    }
+
+    private void extreme(Expr.Call call) {
+        if (mayMixKinds(call)) {
+            call.arguments()
+                    .forEach(
+                            argument -> edits.replace(argument, TimeRoutines.ZONED + "(" + edits.text(argument) + ")"));
+            add(call, Kind.CALCULATED, edits.text(call));
+        }
+    }
+
+    private void keyword(Expr.CurrentTime present) {
+        String local = TimeRoutines.LOCAL + NOW;
+        switch (present.keyword()) {
+            case "CURRENT_TIMESTAMP" -> add(present, Kind.SQLITE, NOW);
+            case "CURRENT_DATE" -> edits.replace(present, "substr(" + local + ", 1, 10)");
+            default -> {
+                edits.replace(present, "substr(" + local + ", 12, 8)");
+                add(present, Kind.OF_DAY, edits.text(present));
+            }
+        }
+    }
+
+    private void function(Expr.Call call, String name, List<Expr> arguments) {
+        String mark = sql.mark(call);
+        String format = format(call);
+        if (mark.equals(TimeSql.WRITTEN) && arguments.size() == 3) {
+            // JSON is no time itself, but its times may reach a key. Both parameters are bound.
+            edits.replace(call, "coalesce(" + edits.text(arguments.get(1)) + ", " + edits.text(arguments.get(0)) + ")");
+            written.put(call.span().start(), edits.text(call));
+        } else if (mark.equals(TimeSql.WRITTEN) || (name.equals(TimeRoutines.WRITTEN) && arguments.size() == 1)) {
+            written(call, edits.text(arguments.get(0)));
+        } else if (mark.equals(TimeSql.WRITTEN_IN_UTC)) {
+            written(call, edits.text(arguments.get(0)));
+            add(call, Kind.WRITTEN, "replace(" + edits.text(arguments.get(0)) + ", 'Z', '+00:00')");
+        } else if (mark.equals(TimeSql.DATE)) {
+            edits.replace(call, edits.text(arguments.get(0)));
         } else if (name.equals("datetime")) {
-            add(first, Kind.SQLITE, dateTime(arguments));
+            add(call, Kind.SQLITE, dateTime(arguments, false));
+        } else if (format.equals(SQLITE_FORMAT)) {
+            add(call, Kind.SQLITE, dateTime(arguments.subList(1, arguments.size()), true));
         } else if (name.equals("time")) {
-            add(first, Kind.OF_DAY, sql.text(first, sql.at - 1));
+            add(call, Kind.OF_DAY, edits.text(call));
         } else if (name.equals(TimeRoutines.INSTANT)
                 || name.equals(TimeRoutines.LOCAL)
-                || (name.equals("strftime")
-                        && count > 0
-                        && ISO_FORMATS.contains(arguments.get(0).number(sql)))) {
-            add(first, Kind.CALCULATED, sql.text(first, sql.at - 1));
-        } else if (CHOICES.contains(name) && count > 0) {
-            choice(first, name.endsWith("if") && !name.equals("nullif") ? arguments.subList(1, count) : arguments);
+                || ISO_FORMATS.contains(format)) {
+            add(call, Kind.CALCULATED, edits.text(call));
+        } else if (name.equals("min") || name.equals("max")) {
+            extreme(call);
         }
     }
 
-    /** It is no time itself, but its times may reach a key. */
-    private void writtenJson(int first, String old, String sortable) {
-        String json = "coalesce(" + sortable + ", " + old + ")"; // both parameters are bound
-        sql.replace(first, sql.at - 1, json);
-        written.add(new Time(first, sql.at - 1, Kind.WRITTEN, json));
-    }
-
-    private void written(int first, String time) {
-        sql.replace(first, sql.at - 1, TimeRoutines.WRITTEN + "(" + time + ")");
-        add(first, Kind.WRITTEN, time);
-        written.addAll(of(first, sql.at - 1));
+    private void written(Expr node, String time) {
+        edits.replace(node, TimeRoutines.WRITTEN + "(" + time + ")");
+        add(node, Kind.WRITTEN, time);
+        written.put(node.span().start(), time);
     }
 
     /** SQLite returns UTC without saying so. The result has a zone if the time that it begins with has one. */
-    private String dateTime(List<Operand> arguments) {
-        List<String> texts =
-                arguments.stream().map(argument -> argument.number(sql)).toList();
+    private String dateTime(List<Expr> arguments, boolean withFraction) {
+        List<String> texts = arguments.stream().map(edits::text).toList();
+        arguments.forEach(sql::literal);
         String all = String.join(", ", texts);
         String words = all.toLowerCase(Locale.ROOT);
         String start = texts.isEmpty() ? "'now'" : texts.get(0).toLowerCase(Locale.ROOT);
         boolean now = start.equals("'now'") || start.startsWith("'subsec") || start.equals("current_timestamp");
-        String call = "datetime(" + (texts.isEmpty() ? "'subsec'" : now ? all + ", 'subsec'" : all) + ")";
+        String call =
+                "datetime(" + (texts.isEmpty() ? "'subsec'" : now || withFraction ? all + ", 'subsec'" : all) + ")";
         String local = "replace(" + call + ", ' ', 'T')";
         if (words.contains("'localtime'")) {
             return local;
         }
-        if (now || words.contains("'utc'")) {
+        if (now || words.contains("'utc'") || !arguments.stream().allMatch(edits::isRepeatable)) {
             return "(" + call + " || 'Z')";
         }
-        String typed = local + " || iif(" + TimeSql.isLocal(texts.get(0)) + ", '', 'Z')";
+        String first = edits.operand(arguments.get(0));
+        String typed = local + " || iif(" + TimeSql.isLocal(first) + ", '', 'Z')";
         return start.matches("'[^']*'")
                 ? "(" + typed + ")"
-                : "iif(substr(" + texts.get(0) + ", 11, 1) = ' ', " + call + ", " + typed + ")";
+                : "iif(substr(" + first + ", 11, 1) = ' ', " + call + ", " + typed + ")";
     }
 
     /** Replaces a CAST to a type of times, of which SQLite would make the year. */
-    void cast(int first, Operand value, String type) {
-        String name = SqlNames.lower(type).replaceAll("\\s*\\(.*\\)| without time zone", "");
-        String text = text(value.first(), value.last(), Time::value);
+    private void cast(Expr.Cast cast) {
+        if (sql.type(cast).time() == null) {
+            return;
+        }
+        String name = SqlNames.lower(cast.type()).replaceAll("\\s*\\(.*\\)| without time zone", "");
+        String text = value(cast.value());
         String local = TimeRoutines.LOCAL + "(" + text + ")";
         switch (name) {
-            case "date" -> sql.replace(first, sql.at - 1, "date(" + local + ")");
-            case "time" -> written(first, "substr(" + local + ", -" + "00:00:00.000000000".length() + ")");
+            case "date" -> edits.replace(cast, "date(" + local + ")");
+            case "time" -> written(cast, "substr(" + local + ", -" + "00:00:00.000000000".length() + ")");
             case "timestamp", "datetime", "timestamptz", "timestamp with time zone" -> {
                 // Instants are stored in columns of each of these types, so a zone stays.
-                String time = "replace(" + text + ", ' ', 'T')";
-                sql.replace(first, sql.at - 1, time);
-                add(first, Kind.CALCULATED, time);
+                edits.replace(cast, "replace(" + text + ", ' ', 'T')");
+                add(cast, Kind.CALCULATED, edits.text(cast));
             }
             default -> {}
         }
     }
 
-    boolean is(Operand value, String literal) {
-        return value.first() == value.last() && sql.token(value.first()).text().equals(literal);
+    /** Refuses a sum or difference with the text of a time, for which SQLite would take its year. Milliseconds stay numbers. */
+    private void added(Expr value) {
+        Reference column = sql.column(value);
+        boolean mayBeTime = sql.type(value).equals(ValueType.OTHER)
+                && (column == null
+                        ? value.bare() instanceof Expr.Subquery
+                                || !sql.candidates(value.bare()).isEmpty()
+                        : column.table() == null);
+        if (sql.type(value).time() != null || mayBeTime || only(value) != null) {
+            edits.replace(value, TimeRoutines.NUMBER + "(" + edits.text(value) + ")");
+        }
     }
 
-    private void add(int first, Kind kind, String value) {
-        found.put(new Span(first, sql.at - 1), List.of(new Time(first, sql.at - 1, kind, value)));
+    private void add(Expr node, Kind kind, String value) {
+        String text = edits.text(node);
+        String stored =
+                switch (kind) {
+                    case SQLITE -> TimeRoutines.WRITTEN + "(" + text + ", " + value + ")";
+                    case OF_DAY, CALCULATED -> TimeRoutines.WRITTEN + "(" + text + ")";
+                    case WRITTEN, TEXT -> text;
+                };
+        found.put(node, new Time(node, kind, value, stored, value));
     }
 }

@@ -1,5 +1,7 @@
 package dev.corrosion.store.sqlite.rewrite;
 
+import dev.corrosion.sql.syntax.Expr;
+import dev.corrosion.store.sqlite.rewrite.TypedSql.Reference;
 import dev.corrosion.store.sqlite.rewrite.ValueType.Kind;
 import java.math.BigDecimal;
 import java.util.List;
@@ -34,41 +36,49 @@ record Units(String sql, List<String> doubts, int scale, double size, boolean is
     /** Adding 1.5 * 2^52 rounds to a whole number, faster than a function. */
     private static final String ROUNDED = " + 6755399441055744.0 - 6755399441055744.0";
 
-    /** Returns null unless the value is a decimal from sums and products of columns whose scales are declared. */
-    static @Nullable Units of(Operand value) {
-        Units units = value.type().isDecimal() ? of(value.formula()) : null;
-        return units != null && units.scale == value.type().scale() && !units.doubts.isEmpty() ? units : null;
+    /** Bounds the length of the derived SQL, and the rounding errors of an {@link Estimate}. */
+    private static final int MAX_TOKENS = 100;
+
+    static boolean isShort(TypedSql sql, Expr value) {
+        return sql.parsed.tokens(value).size() <= MAX_TOKENS;
     }
 
-    private static @Nullable Units of(@Nullable Formula formula) {
+    /** Returns null unless the value is a decimal from sums and products of columns whose scales are declared. */
+    static @Nullable Units of(TypedSql sql, Edits edits, Expr value) {
+        ValueType type = sql.type(value);
+        Units units = type.isDecimal() && isShort(sql, value) ? ofPart(sql, edits, value) : null;
+        return units != null && units.scale == type.scale() && !units.doubts.isEmpty() ? units : null;
+    }
+
+    private static @Nullable Units ofPart(TypedSql sql, Edits edits, Expr part) {
+        Expr node = part.bare();
+        Reference name = sql.column(node);
+        BigDecimal number = Types.number(sql, node);
         Units units = null;
-        if (formula instanceof Formula.Name name) {
-            units = column(name);
-        } else if (formula instanceof Formula.Literal literal) {
-            BigDecimal whole = new BigDecimal(literal.value().unscaledValue());
+        if (name != null && name.table() != null && !name.column().isGenerated()) {
+            units = column(edits.text(node), sql.type(node));
+        } else if (number != null) {
+            BigDecimal whole = new BigDecimal(number.unscaledValue());
             units = whole.doubleValue() < MAX_REAL
-                    ? new Units(
-                            whole.toPlainString(), List.of(), literal.value().scale(), whole.doubleValue() + 1)
+                    ? new Units(whole.toPlainString(), List.of(), number.scale(), whole.doubleValue() + 1)
                     : null;
-        } else if (formula instanceof Formula.Cast cast) {
-            units = of(cast.value());
-        } else if (formula instanceof Formula.Negation negation) {
-            Units value = of(negation.value());
+        } else if (node instanceof Expr.Cast cast && Types.isPlainDecimal(cast)) {
+            units = ofPart(sql, edits, cast.value());
+        } else if (node instanceof Expr.Unary minus && minus.prefix() == Expr.Unary.Prefix.MINUS) {
+            Units value = ofPart(sql, edits, minus.operand());
             units = value == null ? null : new Units("(-" + value.sql + ")", value.doubts, value.scale, value.size);
-        } else if (formula instanceof Formula.Operation operation) {
-            Units left = of(operation.left());
-            Units right = of(operation.right());
-            units = left == null || right == null ? null : left.apply(operation.operator(), right);
+        } else if (node instanceof Expr.Binary operation) {
+            Units left = ofPart(sql, edits, operation.left());
+            Units right = ofPart(sql, edits, operation.right());
+            units = left == null || right == null
+                    ? null
+                    : left.apply(operation.operator().sql(), right);
         }
         return units != null && units.scale <= MAX_SCALE ? units : null;
     }
 
-    private static @Nullable Units column(Formula.Name name) {
-        ValueType type = name.type();
-        String column = name.sql();
-        if (!(type.isDecimal() || type.kind() == Kind.INTEGER)
-                || !type.hasScale()
-                || name.column().get() == null) {
+    private static @Nullable Units column(String column, ValueType type) {
+        if (!(type.isDecimal() || type.kind() == Kind.INTEGER) || !type.hasScale()) {
             return null;
         }
         if (type.scale() == 0) {

@@ -4,6 +4,7 @@ import dev.corrosion.sql.Affinity;
 import dev.corrosion.sql.DecimalType;
 import dev.corrosion.sql.Decimals;
 import dev.corrosion.sql.TimeType;
+import dev.corrosion.sql.syntax.Operator;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -94,7 +95,7 @@ record ValueType(
     }
 
     /** Returns the type of the result of an arithmetic operator. */
-    ValueType apply(String operator, ValueType right) {
+    ValueType apply(Operator operator, ValueType right) {
         Kind both = or(right).kind;
         boolean unknown = kind == Kind.ANY || right.kind == Kind.ANY || both == Kind.OTHER;
         if (both != Kind.DECIMAL && both != Kind.REAL) {
@@ -107,14 +108,14 @@ record ValueType(
         if (both == Kind.INTEGER) {
             return INTEGER;
         }
-        if (!hasScale() || !right.hasScale() || operator.equals("/")) {
+        if (!hasScale() || !right.hasScale() || operator == Operator.DIVIDE) {
             return new ValueType(both, Decimals.ANY_SCALE);
         }
         return new ValueType(
                 both,
                 Math.min(
                         Decimals.MAX_DIGITS,
-                        operator.equals("*") ? scale + right.scale : Math.max(scale, right.scale)));
+                        operator == Operator.MULTIPLY ? scale + right.scale : Math.max(scale, right.scale)));
     }
 
     boolean isLiteral() {

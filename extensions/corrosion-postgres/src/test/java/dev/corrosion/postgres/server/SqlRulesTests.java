@@ -2,6 +2,8 @@ package dev.corrosion.postgres.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.corrosion.sql.UncheckedWrites;
+import dev.corrosion.values.internal.TimeForms;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -67,7 +69,9 @@ class SqlRulesTests {
 
     @Test
     void writesSortableTimesAndKeepsOldKeys() throws SQLException {
-        store("INSERT INTO slot VALUES ('2024-06-01T12:00:00Z', 0, '08:00', ?)", Duration.ofSeconds(-90));
+        store(
+                "INSERT INTO slot VALUES ('2024-06-01T12:00:00Z', 0, '08:00', ?)",
+                TimeForms.sortable(Duration.ofSeconds(-90)));
         TestNode.answer(client, """
                 INSERT INTO slot VALUES ('2024-06-01 14:00+02', 0, NULL, NULL), ('2024-06-01 12:00:00.2', 0, '9:00', '1 hour')
                 ON CONFLICT (at) DO UPDATE SET n = slot.n + 1""");
@@ -80,9 +84,10 @@ class SqlRulesTests {
                 .isEqualTo("-00:01:30 01:00:00");
     }
 
+    /** Stores texts as they are, as an import does. */
     private static void store(String sql, Object... parameters) throws SQLException {
         try (Connection connection = node.corrosion.dataSource().getConnection();
-                PreparedStatement insert = connection.prepareStatement(sql)) {
+                PreparedStatement insert = connection.prepareStatement(UncheckedWrites.mark(sql))) {
             for (int i = 0; i < parameters.length; i++) {
                 insert.setObject(i + 1, parameters[i]);
             }

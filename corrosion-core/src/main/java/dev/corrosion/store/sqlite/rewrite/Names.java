@@ -1,0 +1,122 @@
+package dev.corrosion.store.sqlite.rewrite;
+
+import dev.corrosion.sql.SqlNames;
+import dev.corrosion.sql.TableColumn;
+import dev.corrosion.sql.syntax.Expr;
+import dev.corrosion.sql.syntax.From;
+import dev.corrosion.sql.syntax.Node;
+import dev.corrosion.sql.syntax.Select;
+import dev.corrosion.sql.syntax.Span;
+import dev.corrosion.sql.syntax.View;
+import dev.corrosion.sql.syntax.Write;
+import dev.corrosion.store.sqlite.rewrite.Rewrite.Use;
+import dev.corrosion.store.sqlite.rewrite.Scope.Source;
+import dev.corrosion.store.sqlite.rewrite.TypedSql.Reference;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** Keeps the meaning of names when other passes move or replace SQL, and puts the query of a view in place of its name if that changes. */
+final class Names {
+
+    private final TypedSql sql;
+    private final Edits edits;
+    private final Use use;
+    private final List<String> unknown = new ArrayList<>(0);
+
+    Names(TypedSql sql, Edits edits, Use use) {
+        this.sql = sql;
+        this.edits = edits;
+        this.use = use;
+    }
+
+    /** Returns a query that selects from another one, whose columns get these names. */
+    static String renamed(String query, List<String> names, String selected) {
+        return "WITH corrosion_rows (" + names.stream().map(SqlNames::quote).collect(Collectors.joining(", "))
+                + ") AS (" + query + ") SELECT " + selected + " FROM corrosion_rows";
+    }
+
+    /** Returns the names in double quotes that may be no columns. */
+    List<String> unknown() {
+        return List.copyOf(unknown);
+    }
+
+    void visit(Node node) {
+        if (node instanceof Expr.Name name) {
+            column(name);
+        } else if (node instanceof From.Table table) {
+            table(table);
+        } else if (node instanceof From.Source source
+                && source.alias() == null
+                && source.rows() instanceof From.Table table
+                && query(table) != null) {
+            edits.replace(table, edits.text(table) + " AS " + SqlNames.quote(table.name()));
+        }
+    }
+
+    private void column(Expr.Name name) {
+        Reference reference = sql.references.get(name);
+        Source source = reference == null ? null : reference.source();
+        if (source != null && (use == Use.ROW || (name.schema() != null && source.table() == null))) {
+            // Other tables may have the names of a generated column too, and a subquery in place of a view has no
+            // schema.
+            edits.respell(name.span(), source.qualified(name.column()));
+        } else if (reference == null
+                && name.table() == null
+                && (use == Use.STATEMENT || use == Use.SUBSCRIPTION)
+                && sql.parsed.text(name).startsWith("\"")) {
+            edits.replace(name, SqlNames.backQuote(name.column()));
+            unknown.add(name.column());
+        }
+    }
+
+    private void table(From.Table table) {
+        String query = query(table);
+        if (query != null) {
+            edits.replace(table, "(" + query + ")");
+        } else if (sql.parsed.tree() instanceof View && table.schema() == null && table.arguments() == null) {
+            // The WITH of a statement that uses the view must not hide the table.
+            edits.respell(table.span(), "main." + sql.parsed.text(table));
+        }
+    }
+
+    private @Nullable String query(From.Table table) {
+        Catalog.TypedView view = sql.results.containsKey(table) ? null : sql.catalog.view(SqlNames.lower(table.name()));
+        return view == null ? null : view.query();
+    }
+
+    /** Names the columns of a result that SQLite would name after their replacements. */
+    void keepLabels(Node node) {
+        if (edits.isEmpty()) {
+            return;
+        }
+        if (node instanceof Write write) {
+            keepLabels(write.returning());
+        } else if (node instanceof Select select && select.terms().get(0) instanceof Select.Core first) {
+            keepLabels(first.results());
+        }
+    }
+
+    private void keepLabels(List<Select.Result> results) {
+        for (Select.Result result : results) {
+            String text = result instanceof Select.ResultColumn item && item.alias() == null ? edits.text(item) : null;
+            if (text != null && !text.equals(sql.parsed.text(result))) {
+                // The piece begins a character early, so that the text of the expression stays without the alias.
+                int before = result.span().start() - 1;
+                String label = label(((Select.ResultColumn) result).value());
+                edits.respell(
+                        new Span(before, result.span().end()),
+                        sql.parsed.text().charAt(before) + " " + text + " AS " + SqlNames.quote(label));
+            }
+        }
+    }
+
+    private String label(Expr value) {
+        Reference name = sql.column(value);
+        TableColumn declared = name == null ? null : name.column().declared();
+        return declared != null
+                ? declared.name()
+                : value.bare() instanceof Expr.Name other ? other.column() : sql.parsed.text(value);
+    }
+}

@@ -1,0 +1,423 @@
+package dev.corrosion.store.sqlite.rewrite;
+
+import dev.corrosion.sql.Affinity;
+import dev.corrosion.sql.DecimalType;
+import dev.corrosion.sql.SqlNames;
+import dev.corrosion.sql.TableColumn;
+import dev.corrosion.sql.TimeType;
+import dev.corrosion.sql.UncheckedWrites;
+import dev.corrosion.sql.syntax.Expr;
+import dev.corrosion.sql.syntax.From;
+import dev.corrosion.sql.syntax.Select;
+import dev.corrosion.sql.syntax.Span;
+import dev.corrosion.sql.syntax.Write;
+import dev.corrosion.store.sqlite.rewrite.TimeValues.Kind;
+import dev.corrosion.store.sqlite.rewrite.TimeValues.Time;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.StringJoiner;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Gives what one INSERT or UPDATE stores the form of its column, also for defaults: decimals are rounded, and times become sortable. */
+final class Writes {
+
+    /** Each is tried for each row. */
+    private static final int MAX_CANDIDATES = 1000;
+
+    private final TypedSql sql;
+    private final Edits edits;
+    private final Calculations calculations;
+    private final TimeValues times;
+    private final Assumptions assumptions;
+    private final Write write;
+    private final String table;
+    private final Map<String, Column> columns = new LinkedHashMap<>();
+
+    /** An import must bring back the fractions and texts that earlier releases have stored. */
+    private final boolean imports;
+
+    Writes(
+            TypedSql sql,
+            Edits edits,
+            Calculations calculations,
+            TimeValues times,
+            Assumptions assumptions,
+            Write write) {
+        this.sql = sql;
+        this.edits = edits;
+        this.calculations = calculations;
+        this.times = times;
+        this.assumptions = assumptions;
+        this.write = write;
+        this.table = SqlNames.lower(((From.Table) write.target().rows()).name());
+        this.imports = UncheckedWrites.isMarked(sql.parsed.text());
+        // The trigger of a view decides what is stored.
+        sql.catalog.columns(table).stream()
+                .filter(column -> column.declared() != null)
+                .forEach(column -> columns.put(column.name(), column));
+    }
+
+    void rewrite() {
+        if (write instanceof Write.Insert insert) {
+            insert(insert);
+            insert.upserts().forEach(upsert -> upsert.set().forEach(this::assignment));
+        } else if (write instanceof Write.Update update) {
+            List<Write.Assignment> set = update.set();
+            set.forEach(this::assignment);
+            if (update.from() == null && set.stream().anyMatch(one -> one.has(Select.class))) {
+                // Only with FROM does SQLite calculate all values first. Without it, a subquery sees the rows changed
+                // so far.
+                Write.Assignment last = set.get(set.size() - 1);
+                edits.replace(last, edits.text(last) + " FROM (SELECT 1)");
+            }
+        }
+    }
+
+    private void assignment(Write.Assignment assignment) {
+        List<String> names = assignment.columns().stream().map(SqlNames::lower).toList();
+        String alias = Objects.requireNonNullElse(write.target().alias(), table);
+        if (names.size() > 1 && assignment.value().bare() instanceof Expr.Subquery row) {
+            query(names, row.select(), List.of(), null);
+        } else {
+            row(
+                    names,
+                    names.size() > 1 ? assignment.value().row() : List.of(assignment.value()),
+                    column -> SqlNames.quote(alias) + "." + SqlNames.quote(column));
+        }
+    }
+
+    private void insert(Write.Insert insert) {
+        Select rows = insert.rows();
+        List<String> names = insert.columns().isEmpty() && rows != null
+                ? columns.values().stream()
+                        .filter(column -> declared(column.name()).kind() == TableColumn.Kind.ORDINARY)
+                        .map(Column::name)
+                        .toList()
+                : insert.columns().stream().map(SqlNames::lower).toList();
+        Map<String, String> defaults = defaults(names);
+        String added = String.join(", ", defaults.values());
+        if (!defaults.isEmpty()) {
+            String all = Stream.concat(names.stream(), defaults.keySet().stream())
+                    .map(SqlNames::quote)
+                    .collect(Collectors.joining(", ", " (", ") "));
+            int start = insert.target().span().end();
+            edits.replace(
+                    new Span(
+                            start,
+                            rows == null ? endOfValues(start) : rows.span().start()),
+                    all + (rows == null ? "VALUES (" + added + ")" : ""));
+        }
+        List<Expr.Parentheses> values = rows == null ? List.of() : plainRows(rows);
+        if (rows != null && (values.isEmpty() || (values.size() > 1 && hasTimeInKey(names, sql.columns(rows))))) {
+            query(names, rows, defaults.values(), this::defaultOf);
+            return;
+        }
+        for (Expr.Parentheses row : values) {
+            row(names, row.items(), this::defaultOf);
+            if (!defaults.isEmpty()) {
+                edits.replace(new Span(row.span().end() - 1, row.span().end()), ", " + added + ")");
+            }
+        }
+    }
+
+    private int endOfValues(int start) {
+        return sql.parsed.tokens(write).stream()
+                .filter(token -> token.start() >= start && token.is("VALUES"))
+                .findFirst()
+                .orElseThrow()
+                .end();
+    }
+
+    /** Returns the rows of a query that is nothing but VALUES; otherwise none. */
+    private static List<Expr.Parentheses> plainRows(Select query) {
+        return query.children().size() == 1 && query.terms().get(0) instanceof Select.Values values
+                ? values.rows()
+                : List.of();
+    }
+
+    /** A search for the key in each row of VALUES would take SQLite 100 KiB and a millisecond to prepare. */
+    private boolean hasTimeInKey(List<String> names, List<Column> given) {
+        return names.size() == given.size()
+                && IntStream.range(0, names.size())
+                        .filter(i -> sql.catalog.keys(table).isInKey(names.get(i)))
+                        .anyMatch(i -> given.get(i).values().stream().anyMatch(value -> !timesFor(names.get(i), value)
+                                .isEmpty()));
+    }
+
+    /** Returns the columns without a value whose defaults SQLite would store wrongly, with SQL for these. */
+    private Map<String, String> defaults(List<String> names) {
+        Map<String, String> defaults = new LinkedHashMap<>(0);
+        for (Column column : columns.values()) {
+            TableColumn declared = declared(column.name());
+            String value = names.contains(column.name()) || !declared.hasDefault() ? null : declared.defaultValue();
+            DecimalType decimal = value == null ? null : DecimalType.of(declared.type());
+            if (value != null && decimal != null && !decimal.keeps(value)) {
+                Passes passes = Passes.ofExpression(value, sql.catalog, List.of(), Rewrite.Use.SCHEMA);
+                String source = decimal.precision() == 0
+                        ? passes.edits.text(passes.value())
+                        : passes.calculations.exact(passes.value());
+                defaults.put(column.name(), Calculations.stored(source, decimal, label(column.name())));
+            } else if (value != null
+                    && (SqlNames.lower(value).contains("time")
+                            || SqlNames.lower(value).contains("current_date"))) {
+                Passes passes = Passes.ofExpression(value, sql.catalog, List.of(), Rewrite.Use.SCHEMA);
+                List<Time> found = storedTimes(passes.times, column.name(), passes.value());
+                if (!found.isEmpty() || passes.times.isDate(passes.value())) {
+                    defaults.put(
+                            column.name(),
+                            passes.times.text(passes.value(), found, time -> inColumn(column.name(), time.stored())));
+                }
+            }
+        }
+        return defaults;
+    }
+
+    private String defaultOf(String name) {
+        return "(" + Objects.requireNonNullElse(declared(name).defaultValue(), "NULL") + ")";
+    }
+
+    /** @param absent gives the value of a column that is not among the names */
+    private void row(List<String> names, List<Expr> values, UnaryOperator<String> absent) {
+        if (names.size() != values.size()) {
+            return;
+        }
+        // All texts are taken before any is replaced, since each may be a part of the search for another.
+        Map<Span, String> stored = new HashMap<>(0);
+        UnaryOperator<String> test = column -> names.contains(column)
+                ? keyTest(column, values.get(names.indexOf(column)))
+                : " = " + absent.apply(column);
+        for (int i = 0; i < names.size(); i++) {
+            String name = names.get(i);
+            Expr value = values.get(i);
+            List<Time> found = timesFor(name, value);
+            String text = found.isEmpty()
+                    ? decimal(name, value)
+                    : times.text(value, found, time -> inColumn(name, time.stored()));
+            if (hasOldForms(found)) {
+                text = KeyForms.existing(sql.catalog.keys(table), name, Objects.requireNonNull(text), test);
+            } else if (found.isEmpty()
+                    && sql.type(value).time() == TimeType.TIMESTAMP
+                    && timeType(name) == TimeType.DATE) {
+                text = inColumn(name, edits.text(value));
+            }
+            if (text != null) {
+                stored.put(value.span(), text);
+            }
+        }
+        stored.forEach(edits::replace);
+    }
+
+    private String keyTest(String column, Expr value) {
+        List<Time> found = timesFor(column, value);
+        return hasOldForms(found)
+                ? " IN " + KeyForms.all(times.text(value, found, Time::given))
+                : " = (" + edits.text(value) + ")";
+    }
+
+    private static boolean hasOldForms(List<Time> times) {
+        return times.stream().anyMatch(time -> time.kind() == Kind.WRITTEN || time.kind() == Kind.TEXT);
+    }
+
+    /** Returns the parts of a value that a column stores as times. */
+    private List<Time> timesFor(String name, Expr value) {
+        List<Time> texts = texts(name, List.of(value));
+        return texts.isEmpty()
+                ? storedTimes(times, name, value)
+                : Stream.concat(storedTimes(times, name, value).stream(), texts.stream())
+                        .toList();
+    }
+
+    private List<Time> storedTimes(TimeValues of, String name, Expr value) {
+        List<Time> found = of.of(value);
+        return found.isEmpty() || timeType(name) != null
+                ? found
+                : found.stream().filter(time -> !of.isFormatted(time)).toList();
+    }
+
+    private List<Time> texts(String name, List<Expr> values) {
+        TimeType type = imports ? null : timeType(name);
+        return type == null ? List.of() : times.texts(values, type, false);
+    }
+
+    /** A DATE column keeps only the day. What comes from such a column stays, since an old row may have a time there. */
+    private String inColumn(String name, String time) {
+        return timeType(name) == TimeType.DATE ? TimeRoutines.WRITTEN_DAY + "(" + time + ")" : time;
+    }
+
+    /** Returns SQL for a number as its column stores it; null if SQLite does that right. */
+    private @Nullable String decimal(String name, Expr value) {
+        DecimalType type = roundedTo(name, sql.type(value), List.of(value));
+        return type != null
+                ? Calculations.stored(source(type, value), type, label(name))
+                : keepsDigits(name, sql.type(value)) ? calculations.withScale(value) : null;
+    }
+
+    /** Returns whether a column gets a decimal as a text. */
+    private boolean keepsDigits(String name, ValueType value) {
+        return value.isDecimal() && Affinity.of(declared(name).type(), false) == Affinity.TEXT;
+    }
+
+    /** Returns the type to which values are rounded; null if they are stored as they are. */
+    private @Nullable DecimalType roundedTo(String name, ValueType type, List<Expr> values) {
+        ValueType.Kind kind =
+                columns.containsKey(name) ? columns.get(name).type().kind() : ValueType.Kind.OTHER;
+        if (kind == ValueType.Kind.DECIMAL) {
+            return DecimalType.of(declared(name).type());
+        } else if (kind != ValueType.Kind.INTEGER
+                || imports
+                || !ValueType.isWhole(declared(name).type())) {
+            return null;
+        }
+        boolean mayBeWhole = type.kind() == ValueType.Kind.INTEGER || type.kind() == ValueType.Kind.ANY;
+        return mayBeWhole && values.stream().allMatch(this::isWhole) ? null : DecimalType.WHOLE;
+    }
+
+    /** A column of a subquery may stand for any parameter. */
+    private boolean isWhole(Expr value) {
+        return value.all(Expr.Name.class).stream()
+                        .map(sql::column)
+                        .anyMatch(column -> column != null && column.table() == null)
+                ? assumptions.areAllWhole()
+                : assumptions.areWhole(value.all(Expr.Parameter.class));
+    }
+
+    /** A REAL that the user has asked for, as with {@code 1 / 3.0}, is stored as one where no scale is declared. */
+    private String source(DecimalType type, Expr value) {
+        boolean isReal = sql.type(value).isLiteral()
+                && type.scale() < 0
+                && !sql.type(value).hasScale();
+        return isReal ? edits.text(value) : calculations.exact(value);
+    }
+
+    /**
+     * Puts a query around the one whose rows are stored, if a column needs that.
+     *
+     * @param added SQL for further columns
+     * @param absent gives the value of a column that is not among the names; null if no keys are looked up
+     */
+    private void query(
+            List<String> names, Select query, Collection<String> added, @Nullable UnaryOperator<String> absent) {
+        List<Column> given = sql.columns(query);
+        if (given.size() != names.size()) {
+            return; // SQLite refuses it
+        }
+        List<String> inner =
+                IntStream.range(0, names.size()).mapToObj(i -> "c" + i).toList();
+        Map<Span, String> parts = new HashMap<>();
+        List<Selected> all = IntStream.range(0, names.size())
+                .mapToObj(i -> selected(names.get(i), given.get(i), inner.get(i), query, parts))
+                .toList();
+        List<String> outer = new ArrayList<>();
+        for (int i = 0; i < names.size(); i++) {
+            Selected one = all.get(i);
+            outer.add(
+                    absent == null || one.forms() == null
+                            ? one.stored()
+                            : KeyForms.existing(
+                                    sql.catalog.keys(table),
+                                    names.get(i),
+                                    one.stored(),
+                                    column -> names.contains(column)
+                                            ? all.get(names.indexOf(column)).test()
+                                            : " = " + absent.apply(column)));
+        }
+        outer.addAll(added);
+        if (!outer.equals(inner)) {
+            // Without a WHERE, SQLite would take the ON of an upsert for that of a join.
+            edits.replace(query, Names.renamed(edits.text(query, parts), inner, String.join(", ", outer)) + " WHERE 1");
+        } else if (!parts.isEmpty()) {
+            edits.replace(query, edits.text(query, parts));
+        }
+    }
+
+    /**
+     * What the outer query has for one column.
+     *
+     * @param forms the texts that a key may have for it; null if there is only one
+     */
+    private record Selected(String stored, @Nullable String forms) {
+
+        String test() {
+            return forms == null ? " = " + stored : " IN " + forms;
+        }
+    }
+
+    /** @param parts gets replacements for the results of the inner query */
+    private Selected selected(String name, Column column, String inner, Select query, Map<Span, String> parts) {
+        DecimalType type = roundedTo(name, column.type(), column.values());
+        if (type != null || keepsDigits(name, column.type())) {
+            for (Expr value : TypedSql.comparesResults(query) ? List.<Expr>of() : column.results()) {
+                parts.put(value.span(), type == null ? calculations.exact(value) : source(type, value));
+            }
+            return new Selected(
+                    type == null
+                            ? DecimalFunctions.TEXT + "(" + inner + ", "
+                                    + column.type().scale() + ")"
+                            : Calculations.stored(inner, type, label(name)),
+                    null);
+        }
+        boolean hasTexts = !texts(name, column.values()).isEmpty();
+        String converted = inColumn(
+                name, TimeRoutines.WRITTEN + "(" + (hasTexts ? TimeRoutines.OF_TEXT + "(" + inner + ")" : inner) + ")");
+        List<Time> own = column.results().stream()
+                .flatMap(value -> storedTimes(times, name, value).stream())
+                .toList();
+        if (!plainRows(query).isEmpty()
+                && hasOldForms(own)
+                && own.stream().allMatch(time -> time.kind() == Kind.WRITTEN)
+                && (timeType(name) != null || column.results().stream().allMatch(value -> times.only(value) != null))) {
+            own.forEach(time -> parts.put(time.node().span(), time.given()));
+            return new Selected(converted, KeyForms.all(inner));
+        }
+        own.forEach(time -> parts.put(time.node().span(), time.stored()));
+        if (hasTexts) {
+            return new Selected(converted, KeyForms.all(inner));
+        }
+        // A time may reach a column through any subquery, or through a table of the statement's WITH.
+        List<String> written = times.writtenIn(write);
+        boolean mayBeWritten = !written.isEmpty() && (plainRows(query).isEmpty() || hasOldForms(own));
+        boolean isTime = column.type().time() == TimeType.TIMESTAMP
+                || !own.isEmpty()
+                || (mayBeWritten && column.value() == null);
+        String stored = isTime ? inColumn(name, inner) : inner;
+        return new Selected(stored, mayBeWritten ? candidates(name, stored, written) : null);
+    }
+
+    /** The sortable form does not tell the offset of an old one, but the parameter from which it comes does. */
+    private String candidates(String column, String value, List<String> written) {
+        StringJoiner list = new StringJoiner(", ", "(", ")").add(value).add(TimeRoutines.OTHER + "(" + value + ")");
+        written.stream()
+                .filter(time -> time.matches("\\?\\d+"))
+                .distinct()
+                .limit(MAX_CANDIDATES)
+                .forEach(time -> list.add("iif(" + inColumn(column, TimeRoutines.WRITTEN + "(" + time + ")") + " = "
+                        + value + ", " + time + ", NULL)"));
+        return list.toString();
+    }
+
+    private @Nullable TimeType timeType(String name) {
+        Column column = columns.get(name);
+        return column == null ? null : column.type().time();
+    }
+
+    /** Returns a column without a type for the rowid, and for a name that SQLite will refuse. */
+    private TableColumn declared(String name) {
+        Column column = columns.get(name);
+        return column == null
+                ? new TableColumn(name, "", false, null, 0, TableColumn.Kind.HIDDEN)
+                : Objects.requireNonNull(column.declared());
+    }
+
+    private String label(String name) {
+        return table + "." + declared(name).name();
+    }
+}

@@ -1,0 +1,265 @@
+package dev.corrosion.jdbc;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import dev.corrosion.Row;
+import dev.corrosion.Statement;
+import dev.corrosion.sql.UncheckedWrites;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Instant;
+import java.time.LocalDateTime;
+import java.time.LocalTime;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.TimeZone;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import reactor.core.Disposable;
+
+/** A literal, a {@code String} and the present are times where they meet a column of times. The zone is nine hours ahead of UTC. */
+class TimeTextsTest {
+
+    private static final Instant EIGHT = Instant.parse("2026-03-01T08:30:00Z");
+    private static final Pattern LITERAL = Pattern.compile("'([^']*)'");
+
+    private static TestNode node;
+    private final TimeZone zone = TimeZone.getDefault();
+
+    @BeforeAll
+    static void open(@TempDir Path directory) {
+        node = TestNode.withSchema(directory, """
+                CREATE TABLE t (id INTEGER PRIMARY KEY, at TIMESTAMP, wall TIMESTAMP, due DATE, opens TIME, note TEXT);
+                CREATE INDEX by_at ON t (at);
+                CREATE TABLE k (at TIMESTAMP PRIMARY KEY, n INTEGER);
+                CREATE TABLE log (id INTEGER PRIMARY KEY, at TIMESTAMP);
+                CREATE VIEW late AS SELECT id, at FROM t WHERE at >= '2026-03-01T08:30:00Z';
+                CREATE TRIGGER logged AFTER UPDATE OF note ON t WHEN new.at = '2026-03-01 17:30' BEGIN
+                    INSERT INTO log VALUES (new.id, '2026-03-01 08:30:00Z');
+                END;
+                """);
+    }
+
+    @AfterAll
+    static void close() {
+        node.close();
+    }
+
+    @BeforeEach
+    void fill() {
+        TimeZone.setDefault(TimeZone.getTimeZone("Asia/Tokyo"));
+        List.of("t", "k", "log").forEach(table -> write("DELETE FROM " + table));
+        for (int id = 1; id <= 3; id++) {
+            insert(id);
+        }
+    }
+
+    @AfterEach
+    void restoreZone() {
+        TimeZone.setDefault(zone);
+    }
+
+    private static void insert(int id) {
+        LocalDateTime wall = LocalDateTime.parse("2026-03-01T08:30").plusMinutes(id - 2);
+        write(
+                "INSERT INTO t VALUES (?, ?, ?, ?, ?, '2026-03-01 08:30')",
+                id,
+                EIGHT.plusSeconds(60L * (id - 2)),
+                wall,
+                wall.toLocalDate().plusDays(id - 2),
+                LocalTime.from(wall));
+    }
+
+    private static void write(String sql, Object... values) {
+        node.corrosion.write(Statement.of(sql, values));
+    }
+
+    private static String text(List<Row> rows) {
+        return rows.stream().map(row -> String.valueOf(row.get(0))).collect(Collectors.joining(" "));
+    }
+
+    private static String query(String sql, Object... values) {
+        return text(node.corrosion.query(Statement.of(sql, values)));
+    }
+
+    /** Returns a statement as it is, and with parameters in place of its literals. */
+    private static List<Statement> bothWays(String sql) {
+        Matcher literals = LITERAL.matcher(sql);
+        Object[] values = literals.results().map(literal -> literal.group(1)).toArray();
+        return List.of(Statement.of(sql), Statement.of(literals.replaceAll("?"), values));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '~', textBlock = """
+            at = '2026-03-01T08:30:00Z'                                      | 2
+            at IS '2026-03-01 10:30:00+02'                                   | 2
+            at <> '2026-03-01 17:30:00.0'                                    | 1 3
+            '2026-03-01T08:30Z' <= at                                        | 2 3
+            at < '2026-03-01 17:30'                                          | 1
+            at BETWEEN '2026-03-01 00:00:00' AND '2026-03-01 17:30:00'       | 1 2
+            at > '2026-03-01' AND at < '9999-12-31 23:59:59'                 | 1 2 3
+            at IN ('2026-03-01T08:29:00.000000000Z', '2026-03-01T08:30:00Z') | 1 2
+            at NOT IN ('2026-03-01T08:30:00Z')                               | 1 3
+            at NOT IN ('2026-03-01T08:30:00Z', NULL)                         | ~~
+            at IN (SELECT '2026-03-01T08:30:00Z')                            | 2
+            (at, id) > ('2026-03-01T08:30:00Z', 1)                           | 2 3
+            (id, at) IN ((1, '2026-03-01T08:30:00Z'), (2, '2026-03-01T08:30:00Z')) | 2
+            at > coalesce('2026-03-01T08:30:00Z', at)                        | 3
+            at = (SELECT x FROM (SELECT '2026-03-01T08:30:00Z' AS x))        | 2
+            CASE at WHEN '2026-03-01T08:30:00Z' THEN 1 END                   | 2
+            id IN (SELECT id FROM late WHERE at <= '2026-03-01T08:30:00Z')   | 2
+            wall = '2026-03-01 08:30'                                        | 2
+            wall > '2026-03-01 08:30:00'                                     | 3
+            due = '2026-03-01 00:00:00'                                      | 2
+            due < '2026-03-01 12:00'                                         | 1 2
+            due >= '2026-03-01'                                              | 2 3
+            opens = '08:30'                                                  | 2
+            opens <= '08:30:00'                                              | 1 2
+            opens < '08:30:00'                                               | 1
+            at LIKE '2026-03-01T08:3%'                                       | 2 3
+            note = '2026-03-01 08:30' AND note <> '2026-03-01T08:30'         | 1 2 3
+            at IN (datetime('2026-03-01T08:30:00Z'))                         | 2
+            """)
+    void aTextIsComparedAsATime(String condition, String ids) {
+        for (Statement query : bothWays("SELECT id FROM t WHERE " + condition + " ORDER BY id")) {
+            assertThat(text(node.corrosion.query(query))).as(query.sql()).isEqualTo(ids);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '~', textBlock = """
+            UPDATE t SET at = '2026-03-01 23:00:00Z' WHERE id = 1 RETURNING at                   | 2026-03-01T23:00:00.000000000Z
+            UPDATE t SET at = coalesce('2026-03-01 23:00', at) WHERE id = 1 RETURNING at         | 2026-03-01T23:00:00.000000000
+            UPDATE t SET (id, at) = (SELECT 1, '2026-03-01') WHERE id = 1 RETURNING at           | 2026-03-01T00:00:00.000000000
+            REPLACE INTO t (id, at) VALUES (1, '2026-03-01T10:30+02:00') RETURNING at            | 2026-03-01T08:30:00.000000000Z
+            REPLACE INTO t (id, at) SELECT * FROM (VALUES (1, '2026-03-01T08:30Z')) RETURNING at | 2026-03-01T08:30:00.000000000Z
+            REPLACE INTO t (id, due) VALUES (1, '2026-03-01 23:00') RETURNING due                | 2026-03-01
+            REPLACE INTO t (id, opens) VALUES (1, '08:30') RETURNING opens                       | 08:30:00.000000000
+            REPLACE INTO t (id, note) VALUES (1, '2026-03-01 23:00') RETURNING note              | 2026-03-01 23:00
+            REPLACE INTO t (id, at) VALUES (1, nullif('', '')) RETURNING at                      | null
+            REPLACE INTO t (id, at) VALUES (1, '1772353800000') RETURNING at                     | 1772353800000
+            """)
+    void aTextIsStoredAsATime(String sql, String stored) {
+        for (Statement write : bothWays(sql)) {
+            assertThat(text(node.corrosion.write(write).returned().get(0)))
+                    .as(write.sql())
+                    .isEqualTo(stored);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "DELETE FROM k WHERE at > 'yesterday'",
+                "DELETE FROM t WHERE due IN ('2026-02-30')",
+                "DELETE FROM t WHERE opens = '2026-03-01'",
+                "INSERT INTO k VALUES ('', 1)",
+                "INSERT INTO k SELECT '01.03.2026', 1",
+                "UPDATE t SET at = '08:30'"
+            })
+    void aTextThatIsNoTimeIsRefused(String sql) {
+        for (Statement write : bothWays(sql)) {
+            assertThatThrownBy(() -> node.corrosion.write(write)).hasMessageContaining("column; write one such as '");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"2026-03-01 08:30:00.0", "2026-03-01T08:30:00.12Z", "2026-03-01 08:30:00+00:00", "2026-03-01"})
+    void aKeyThatWasStoredAsATextStaysTheSameKey(String text) {
+        write(UncheckedWrites.mark("INSERT INTO k VALUES (?, 0)"), text);
+
+        for (String rows :
+                List.of("VALUES ('%s', 0)", "VALUES ('%s', 0), ('2030-01-01', 0)", "SELECT '%s', 0 WHERE true")) {
+            bothWays("INSERT INTO k " + rows.formatted(text) + " ON CONFLICT DO UPDATE SET n = n + 1")
+                    .forEach(node.corrosion::write);
+        }
+
+        assertThat(query("SELECT at || ' ' || n FROM k WHERE at = ?1 AND at >= ?1 AND at <= ?1", text))
+                .isEqualTo(text + " 6");
+    }
+
+    @Test
+    void aTriggerReadsItsLiteralsAsTimes() {
+        write("UPDATE t SET note = 'x'");
+
+        assertThat(query("SELECT id || ' ' || at FROM log")).isEqualTo("2 2026-03-01T08:30:00.000000000Z");
+    }
+
+    @Test
+    void aRangeOfTextsKeepsItsIndex() {
+        for (Statement plan : bothWays(
+                "EXPLAIN QUERY PLAN SELECT note FROM t WHERE (at, id) > ('2026-03-01 08:30', 1) ORDER BY at, id")) {
+            assertThat(node.corrosion.query(plan).stream().map(row -> row.getString("detail")))
+                    .anyMatch(step -> step.startsWith("SEARCH t USING INDEX by_at"))
+                    .noneMatch(step -> step.contains("B-TREE"));
+        }
+    }
+
+    @Test
+    void theFormsOfAJavaTimeAreNoTimesOfTheirOwn() {
+        // As a local time, the form '2026-03-01 17:30:00' of this instant would be that of the second row.
+        assertThat(query("SELECT id FROM t WHERE at = ?1 OR at IN (?1)", EIGHT.plusSeconds(9 * 3600)))
+                .isEmpty();
+    }
+
+    @Test
+    void aLiveQueryFindsTheRowsOfAText() {
+        write("DELETE FROM t");
+        List<Statement> queries = new ArrayList<>(bothWays("SELECT id FROM t WHERE at = '2026-03-01T08:30:00Z'"));
+        queries.add(Statement.of(
+                "SELECT id FROM t WHERE at IN (?" + ", ?".repeat(1100) + ")",
+                Collections.nCopies(1101, "2026-03-01 17:30").toArray()));
+        Map<Statement, String> latest = new ConcurrentHashMap<>();
+        List<Disposable> live = queries.stream()
+                .map(query -> node.corrosion.live(query).subscribe(rows -> latest.put(query, text(rows))))
+                .toList();
+        await().until(() -> latest.size() == queries.size());
+
+        insert(1);
+        insert(2);
+
+        await().untilAsserted(() -> assertThat(latest.values()).containsExactly("2", "2", "2"));
+        live.forEach(Disposable::dispose);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"at", "wall"})
+    void thePresentInAChoiceIsThePresent(String column) throws SQLException {
+        Instant before = Instant.now().minusSeconds(60);
+        LocalDateTime local =
+                LocalDateTime.now(TimeZone.getDefault().toZoneId()).minusSeconds(60);
+        write("UPDATE t SET at = iif(id = 1, NULL, ?), wall = iif(id = 1, NULL, ?) WHERE id < 3", before, local);
+        String end = "coalesce(" + column + ", CURRENT_TIMESTAMP)";
+
+        assertThat(query("SELECT id FROM t ORDER BY " + end)).isEqualTo("3 2 1");
+        assertThat(query("SELECT id, " + end + " AS e FROM t ORDER BY e")).isEqualTo("3 2 1");
+        assertThat(query("SELECT id FROM t WHERE " + end + " > ?", local)).isEqualTo("1");
+        assertThat(query("SELECT id FROM t WHERE " + end + " > ?", local.toString()))
+                .isEqualTo("1");
+        try (Connection connection = node.connect();
+                java.sql.Statement statement = connection.createStatement()) {
+            for (String value : List.of(end, "max(" + end + ")", "(SELECT x FROM (SELECT CURRENT_TIMESTAMP AS x))")) {
+                var rows = statement.executeQuery("SELECT " + value + " FROM t WHERE id < 3 ORDER BY id");
+                rows.next();
+                assertThat(rows.getTimestamp(1).toInstant()).as(value).isBetween(before.plusSeconds(30), Instant.now());
+            }
+        }
+    }
+}
