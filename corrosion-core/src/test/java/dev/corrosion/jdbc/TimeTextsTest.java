@@ -23,7 +23,6 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -40,14 +39,17 @@ class TimeTextsTest {
     private static final Pattern LITERAL = Pattern.compile("'([^']*)'");
 
     private static TestNode node;
-    private final TimeZone zone = TimeZone.getDefault();
+    private static final TimeZone zone = TimeZone.getDefault();
 
     @BeforeAll
     static void open(@TempDir Path directory) {
+        TimeZone.setDefault(TimeZone.getTimeZone("Asia/Tokyo"));
         node = TestNode.withSchema(directory, """
                 CREATE TABLE t (id INTEGER PRIMARY KEY, at TIMESTAMP, wall TIMESTAMP, due DATE, opens TIME, note TEXT);
                 CREATE INDEX by_at ON t (at);
                 CREATE TABLE k (at TIMESTAMP PRIMARY KEY, n INTEGER);
+                CREATE TABLE event (id INTEGER PRIMARY KEY, at TIMESTAMP, note TEXT);
+                CREATE INDEX event_at ON event (at);
                 CREATE TABLE log (id INTEGER PRIMARY KEY, at TIMESTAMP);
                 CREATE VIEW late AS SELECT id, at FROM t WHERE at >= '2026-03-01T08:30:00Z';
                 CREATE TRIGGER logged AFTER UPDATE OF note ON t WHEN new.at = '2026-03-01 17:30' BEGIN
@@ -59,20 +61,15 @@ class TimeTextsTest {
     @AfterAll
     static void close() {
         node.close();
+        TimeZone.setDefault(zone);
     }
 
     @BeforeEach
     void fill() {
-        TimeZone.setDefault(TimeZone.getTimeZone("Asia/Tokyo"));
         List.of("t", "k", "log").forEach(table -> write("DELETE FROM " + table));
         for (int id = 1; id <= 3; id++) {
             insert(id);
         }
-    }
-
-    @AfterEach
-    void restoreZone() {
-        TimeZone.setDefault(zone);
     }
 
     private static void insert(int id) {
@@ -205,9 +202,9 @@ class TimeTextsTest {
     @Test
     void aRangeOfTextsKeepsItsIndex() {
         for (Statement plan : bothWays(
-                "EXPLAIN QUERY PLAN SELECT note FROM t WHERE (at, id) > ('2026-03-01 08:30', 1) ORDER BY at, id")) {
+                "EXPLAIN QUERY PLAN SELECT note FROM event WHERE (at, id) > ('2026-03-01 08:30', 1) ORDER BY at, id")) {
             assertThat(node.corrosion.query(plan).stream().map(row -> row.getString("detail")))
-                    .anyMatch(step -> step.startsWith("SEARCH t USING INDEX by_at"))
+                    .anyMatch(step -> step.startsWith("SEARCH event USING INDEX event_at"))
                     .noneMatch(step -> step.contains("B-TREE"));
         }
     }

@@ -6,6 +6,7 @@ import dev.corrosion.crdt.TableReader;
 import dev.corrosion.sql.PlainSql;
 import dev.corrosion.sql.SqlNames;
 import dev.corrosion.sql.TableColumn;
+import dev.corrosion.store.sqlite.rewrite.TimeKinds;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
@@ -55,6 +56,7 @@ final class InstalledTriggers {
         for (ReplicatedTable table : tables) {
             add(guards, table, Triggers.guards(table, kept.contains(table.name())));
             RenameGuards.of(table).forEach((name, sql) -> guards.add(new Trigger(name, RenameGuards.TABLE, sql)));
+            add(recording, table, TimeKinds.triggers(connection, table.name()));
             if (HiddenRows.exist(connection, table.name())) {
                 add(guards, table, Triggers.ofHiddenRows(table));
             }

@@ -39,7 +39,7 @@ public record GroupPlan(
         List<String> selected = new ArrayList<>();
         selected.add(parts.items());
         expressions.forEach(expression -> selected.add("(" + expression + ")"));
-        ordering.expressions().forEach(expression -> selected.add("(" + expression + ")"));
+        selected.addAll(ordering.columns());
         GroupPlan plan = new GroupPlan(
                 KeyedPlan.rowsOf(parts, expressions),
                 "SELECT " + String.join(", ", selected) + " FROM " + parts.from(),

@@ -44,7 +44,7 @@ public record KeyedPlan(
         List<String> selected = new ArrayList<>();
         selected.add(parts.items());
         parts.sources().forEach(source -> selected.add(source.keys()));
-        ordering.expressions().forEach(expression -> selected.add("(" + expression + ")"));
+        selected.addAll(ordering.columns());
         return selecting(parts, selected, columns, ordering.order(), parts.copied());
     }
 

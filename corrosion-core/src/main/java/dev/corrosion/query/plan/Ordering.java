@@ -5,6 +5,7 @@ import dev.corrosion.query.plan.SortOrder.Term;
 import dev.corrosion.sql.SqlNames;
 import dev.corrosion.sql.syntax.Expr;
 import dev.corrosion.sql.syntax.Select;
+import dev.corrosion.store.sqlite.rewrite.Rewrite;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -15,9 +16,9 @@ import org.jspecify.annotations.Nullable;
  * Order of a query.
  *
  * @param order compares the values of the expressions
- * @param expressions expressions to select in addition to the result columns
+ * @param columns what to select in addition to the result columns
  */
-record Ordering(SortOrder order, List<String> expressions) {
+record Ordering(SortOrder order, List<String> columns) {
 
     private static final Ordering NONE = new Ordering(SortOrder.NONE, List.of());
 
@@ -43,7 +44,7 @@ record Ordering(SortOrder order, List<String> expressions) {
                     tree != null && Aggregates.isIn(tree, catalog)
                             ? ofAggregate(key, tree)
                             : ofRows(connection, parts, key, expression));
-            expressions.add(expression);
+            expressions.add("(" + expression + ") AS " + Rewrite.SORT_KEY);
         }
         return new Ordering(new SortOrder(List.copyOf(terms)), List.copyOf(expressions));
     }

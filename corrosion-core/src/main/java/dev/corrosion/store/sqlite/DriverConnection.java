@@ -4,6 +4,7 @@ import dev.corrosion.sql.PlainSql;
 import dev.corrosion.store.sqlite.NativeStack.Call;
 import dev.corrosion.store.sqlite.SchemaDepths.Need;
 import dev.corrosion.store.sqlite.rewrite.DecimalFunctions;
+import dev.corrosion.store.sqlite.rewrite.TimeKinds;
 import dev.corrosion.store.sqlite.rewrite.TimeRoutines;
 import dev.corrosion.store.sqlite.routines.Routine;
 import java.lang.reflect.InvocationHandler;
@@ -64,6 +65,7 @@ final class DriverConnection extends JDBC4Connection implements PlainSql.Prepare
             DecimalFunctions.install(this);
             Routine.install(this);
             TimeRoutines.install(this);
+            depths.timeKinds.install(this);
         } catch (SQLException e) {
             super.close();
             throw e;
@@ -101,6 +103,10 @@ final class DriverConnection extends JDBC4Connection implements PlainSql.Prepare
 
     UserSql userSql() {
         return userSql;
+    }
+
+    TimeKinds timeKinds() {
+        return depths.timeKinds;
     }
 
     SchemaDepths.Changed lastChange() {

@@ -3,6 +3,7 @@ package dev.corrosion.store.sqlite;
 import dev.corrosion.internal.BoundedMap;
 import dev.corrosion.sql.Nesting;
 import dev.corrosion.sql.SqlToken;
+import dev.corrosion.store.sqlite.rewrite.TimeKinds;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
@@ -71,6 +72,9 @@ final class SchemaDepths {
         /** Like {@link #running}, for what only a write computes. */
         int writing;
     }
+
+    /** Has the same life, since it also knows the file. */
+    final TimeKinds timeKinds = new TimeKinds();
 
     private final String file;
     private final Map<String, Definitions> byName = new ConcurrentHashMap<>();

@@ -45,6 +45,7 @@ public final class UserSql {
     private int characters;
     private @Nullable Changed seen;
     private long version = -1;
+    private int timeKinds;
 
     UserSql(DriverConnection connection) {
         this.connection = connection;
@@ -110,7 +111,9 @@ public final class UserSql {
     /** SQLite is asked for the version of the schema only until this connection sees the last change. */
     private Rewritten get(Key key) throws SQLException {
         Changed last = connection.lastChange();
-        if (!last.equals(seen) || version < last.version()) {
+        if (!last.equals(seen)
+                || version < last.version()
+                || timeKinds != connection.timeKinds().revision()) {
             follow(last);
         }
         Rewritten known = texts.get(key);
@@ -135,13 +138,15 @@ public final class UserSql {
         return rewritten;
     }
 
-    /** Forgets an earlier schema. */
+    /** Forgets an earlier schema, and what was rewritten before a column got another kind of times. */
     private void follow(Changed last) throws SQLException {
         long now = PlainSql.number(connection, "PRAGMA schema_version");
-        if (now != version || !last.equals(seen)) {
+        int kinds = connection.timeKinds().revision();
+        if (now != version || !last.equals(seen) || kinds != timeKinds) {
             seen = null;
+            timeKinds = kinds;
             forgetTexts();
-            catalog = new Catalog(connection);
+            catalog = new Catalog(connection, now, connection.timeKinds());
             version = now;
             seen = last;
         }

@@ -4,6 +4,7 @@ import dev.corrosion.internal.BoundedMap;
 import dev.corrosion.sql.PlainSql;
 import dev.corrosion.sql.SqlNames;
 import dev.corrosion.sql.TableColumn;
+import dev.corrosion.sql.TimeType;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -43,6 +44,8 @@ public final class Catalog {
     private static final int MAX_NESTED_VIEWS = 200;
 
     private final Connection connection;
+    private final long version;
+    private final TimeKinds kinds;
     private final Map<String, String> definitions = new HashMap<>();
     private final Map<String, TypedView> views = new HashMap<>();
     private final Set<String> openViews = new HashSet<>();
@@ -50,8 +53,10 @@ public final class Catalog {
     private final Map<String, TableKeys> keys = BoundedMap.lru(MAX_TABLES);
     private final Map<List<String>, Generation> generations = BoundedMap.lru(MAX_TABLES);
 
-    public Catalog(Connection connection) throws SQLException {
+    public Catalog(Connection connection, long version, TimeKinds kinds) throws SQLException {
         this.connection = connection;
+        this.version = version;
+        this.kinds = kinds;
         // That view of the node has no decimals, and is large.
         PlainSql.forEach(
                 connection,
@@ -101,6 +106,18 @@ public final class Catalog {
     Generation generation(String table, String column) {
         return generations.computeIfAbsent(
                 List.of(table, column), key -> read(() -> Generation.read(connection, table, column)));
+    }
+
+    /** Returns whether values of this type may be both instants and local times, whose texts do not sort together. */
+    boolean isMixed(ValueType type) {
+        int found = 0;
+        for (OldTimesIndex origin :
+                type.time() == TimeType.TIMESTAMP && TimeKinds.differ() ? type.origins() : Set.<OldTimesIndex>of()) {
+            found |= origin.equals(ValueType.CALCULATED)
+                    ? TimeKinds.INSTANTS
+                    : read(() -> kinds.of(connection, version, origin.table(), origin.column()));
+        }
+        return found == (TimeKinds.INSTANTS | TimeKinds.LOCAL);
     }
 
     private static <T> T read(Reading<T> reading) {

@@ -3,6 +3,7 @@ package dev.corrosion.store.sqlite.rewrite;
 import dev.corrosion.sql.syntax.Expr;
 import dev.corrosion.sql.syntax.Node;
 import dev.corrosion.sql.syntax.ParsedSql;
+import dev.corrosion.sql.syntax.Select;
 import dev.corrosion.sql.syntax.UnknownSyntaxException;
 import dev.corrosion.sql.syntax.View;
 import dev.corrosion.sql.syntax.Write;
@@ -58,6 +59,9 @@ final class Passes {
                 digits = calculations.returnDigits(node);
             }
             names.keepLabels(node);
+            if (node instanceof Select select && !select.compounds().isEmpty()) {
+                times.sortCompound(select);
+            }
         }
         if (sql.root() instanceof Write write) {
             new Writes(sql, edits, calculations, times, assumptions, write).rewrite();

@@ -102,6 +102,7 @@ final class Resolver {
         }
         List<Column> columns = union(terms);
         if (terms.size() > 1) {
+            scope.isCompound = true;
             scope.aliases = new HashMap<>();
             columns.forEach(column -> scope.aliases.putIfAbsent(column.name(), column));
         }

@@ -66,6 +66,9 @@ public final class Rewrite {
         }
     }
 
+    /** The alias with which the plan of a live query selects a value by which it sorts. */
+    public static final String SORT_KEY = "corrosion_sort_key";
+
     private static final Set<String> VERBS =
             Set.of("select", "values", "with", "insert", "replace", "update", "delete");
 

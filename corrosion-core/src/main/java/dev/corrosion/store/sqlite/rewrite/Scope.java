@@ -48,6 +48,8 @@ final class Scope {
     /** The columns of the result that have an alias. Only later clauses can use them. */
     Map<String, Column> aliases = Map.of();
 
+    boolean isCompound;
+
     @Nullable Expr where;
 
     List<Select.SortKey> order = List.of();

@@ -230,6 +230,8 @@ final class TimeComparisons {
         List<Time> texts = times.texts(List.of(right), type, true);
         if (!texts.isEmpty()) {
             return withText(left, operator, right, texts);
+        } else if (times.isStoredForm(right, operator) && sql.catalog.isMixed(sql.type(left))) {
+            return times.sortKey(left) + " " + operator.sql() + " " + times.sortKey(right);
         }
         return isOfJson(right)
                 ? withJson(left, operator, right)

@@ -8,6 +8,8 @@ import java.sql.SQLException;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.LocalDateTime;
+import java.time.ZoneId;
+import java.time.zone.ZoneOffsetTransition;
 import java.util.function.UnaryOperator;
 import org.sqlite.Function;
 
@@ -34,6 +36,9 @@ public final class TimeRoutines {
 
     /** Like {@link #INSTANT}, but a date, or a time without a zone and without SQLite's space, is in the zone of this process. */
     static final String ZONED = "time_as_zoned";
+
+    /** Returns the form of its instant for a local time, so that it sorts among instants, and among local times as before. */
+    static final String SORT_KEY = "time_sort_key";
 
     /** Returns the old form for a sortable one, and the reverse. */
     static final String OTHER = "time_in_other_form";
@@ -69,6 +74,7 @@ public final class TimeRoutines {
         });
         create(connection, WRITTEN_DAY, TimeRoutines::day);
         create(connection, OF_TEXT, TimeTexts::normalized);
+        create(connection, SORT_KEY, TimeRoutines::sortKey);
         create(connection, OTHER, TimeRoutines::other);
         create(connection, FORMS, text -> {
             Object time = TimeForms.parse(TimeTexts.normalized(text));
@@ -92,6 +98,18 @@ public final class TimeRoutines {
     private static boolean isLocal(String form) {
         int day = form.length() - MIDNIGHT.length();
         return form.startsWith("T", day) && TimeForms.isDay(form.substring(0, day));
+    }
+
+    private static String sortKey(String text) {
+        if (text.endsWith("Z")
+                || !(TimeForms.parse(TimeForms.isDay(text) ? text + MIDNIGHT : text) instanceof LocalDateTime local)) {
+            return text;
+        }
+        ZoneOffsetTransition change = ZoneId.systemDefault().getRules().getTransition(local);
+        // A time that the clocks skip would otherwise follow later ones.
+        return change != null && change.isGap()
+                ? TimeForms.sortable(change.getInstant().minusNanos(1)) + text
+                : TimeForms.sortable(StoredTimes.zoned(local));
     }
 
     private static String day(String text) {

@@ -242,12 +242,9 @@ final class TimeValues {
             added(sum.left());
             added(sum.right());
         } else if (node instanceof Select.SortKey key) {
-            Expr value = sql.aliased(key.value());
-            if (mayMixKinds(value)) {
-                edits.replace(key.value(), TimeRoutines.ZONED + "(" + edits.text(value) + ")");
-            }
+            sorted(key.value());
         } else if (node instanceof Select || node instanceof Write) {
-            sql.columns(node).forEach(column -> unify(column.results(), column.type()));
+            sql.columns(node).forEach(this::result);
         } else if (node instanceof Expr value) {
             List<Expr> parts = sql.candidates(value);
             unify(parts.size() > 1 ? parts : List.of(), sql.type(value));
@@ -274,17 +271,69 @@ final class TimeValues {
         }
     }
 
-    /** Returns whether an expression chooses between the present and a column, which may have local times. */
-    private boolean mayMixKinds(Expr value) {
-        return only(value) == null && of(value).stream().anyMatch(time -> isKeyword(time.node(), "CURRENT_TIMESTAMP"));
+    /** A live query sorts its rows itself, and keeps them when a column becomes mixed. */
+    private void result(Column column) {
+        unify(column.results(), column.type());
+        Expr value = column.value();
+        if (value != null
+                && column.name().equals(Rewrite.SORT_KEY)
+                && column.type().time() == TimeType.TIMESTAMP
+                && TimeKinds.differ()) {
+            edits.replace(value, sortKey(value));
+        }
+    }
+
+    private void sorted(Expr term) {
+        Reference name = sql.references.get(term.bare());
+        if (!sql.catalog.isMixed(sql.type(term.bare()))) {
+            return;
+        } else if (name == null || name.source() != null || name.column().value() != null) {
+            edits.replace(term, sortKey(sql.aliased(term)));
+        } else if (!name.scope().isCompound) { // a position in *
+            edits.replace(
+                    term,
+                    TimeRoutines.SORT_KEY + "(" + SqlNames.quote(name.column().name()) + ")");
+        }
+    }
+
+    /** Returns whether an operand is a stored form with which a page is compared. */
+    boolean isStoredForm(Expr value, Operator operator) {
+        return isPlace(value.bare()) || (operator.isRange() && value.bare() instanceof Expr.Parameter);
+    }
+
+    String sortKey(Expr value) {
+        return TimeRoutines.SORT_KEY + "(" + edits.text(value) + ")";
     }
 
     private void extreme(Expr.Call call) {
-        if (mayMixKinds(call)) {
+        if (sql.catalog.isMixed(sql.type(call))) {
             call.arguments()
                     .forEach(
                             argument -> edits.replace(argument, TimeRoutines.ZONED + "(" + edits.text(argument) + ")"));
             add(call, Kind.CALCULATED, edits.text(call));
+        }
+    }
+
+    /** Compounds are sorted only by their own columns, so a query around one does that. */
+    void sortCompound(Select select) {
+        List<Column> columns = sql.columns(select);
+        Map<Span, String> keys = new HashMap<>();
+        for (Select.SortKey key : select.order()) {
+            Reference sorted = sql.references.get(key.value());
+            if (sorted != null
+                    && sorted.source() == null
+                    && sql.catalog.isMixed(sorted.column().type())) {
+                keys.put(
+                        key.value().span(),
+                        TimeRoutines.SORT_KEY + "("
+                                + SqlNames.quote(sorted.column().name()) + ")");
+            }
+        }
+        if (!keys.isEmpty() && columns.stream().map(Column::name).distinct().count() == columns.size()) {
+            int start = select.terms().get(0).span().start();
+            int end = select.terms().get(select.terms().size() - 1).span().end();
+            keys.forEach(edits::replace);
+            edits.replace(new Span(start, end), "SELECT * FROM (" + edits.text(start, end) + ")");
         }
     }
 

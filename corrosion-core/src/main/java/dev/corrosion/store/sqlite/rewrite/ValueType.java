@@ -5,20 +5,19 @@ import dev.corrosion.sql.DecimalType;
 import dev.corrosion.sql.Decimals;
 import dev.corrosion.sql.TimeType;
 import dev.corrosion.sql.syntax.Operator;
+import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * What is known about the values of an expression.
  *
  * @param time null unless the kind is {@code OTHER}, and all values have a type of times
- * @param origin the column of a table that has all these times, if that is known
+ * @param origins the columns of tables from which these times come, and {@link #CALCULATED} if some come from elsewhere
  */
-record ValueType(
-        Kind kind,
-        int scale,
-        @Nullable TimeType time,
-        @Nullable OldTimesIndex origin) {
+record ValueType(Kind kind, int scale, @Nullable TimeType time, Set<OldTimesIndex> origins) {
 
     /** In the order in which one prevails over another when a CASE chooses between them. */
     enum Kind {
@@ -34,6 +33,8 @@ record ValueType(
         REAL
     }
 
+    static final OldTimesIndex CALCULATED = new OldTimesIndex("", "");
+
     static final ValueType ANY = new ValueType(Kind.ANY, Decimals.ANY_SCALE);
     static final ValueType INTEGER = new ValueType(Kind.INTEGER, 0);
     static final ValueType OTHER = new ValueType(Kind.OTHER, Decimals.ANY_SCALE);
@@ -47,16 +48,23 @@ record ValueType(
     }
 
     ValueType(Kind kind, int scale) {
-        this(kind, scale, null, null);
+        this(kind, scale, null, Set.of());
     }
 
     static ValueType of(@Nullable TimeType time) {
-        return time == null ? OTHER : new ValueType(Kind.OTHER, Decimals.ANY_SCALE, time, null);
+        return time == null ? OTHER : new ValueType(Kind.OTHER, Decimals.ANY_SCALE, time, Set.of(CALCULATED));
     }
 
     /** Returns this type as that of a column of a table. */
     ValueType in(String table, String column) {
-        return time == null ? this : new ValueType(kind, scale, time, new OldTimesIndex(table, column));
+        return time == null ? this : new ValueType(kind, scale, time, Set.of(new OldTimesIndex(table, column)));
+    }
+
+    /** Returns the column of a table that has all these times, if there is one. */
+    @Nullable OldTimesIndex origin() {
+        return origins.size() == 1 && !origins.contains(CALCULATED)
+                ? origins.iterator().next()
+                : null;
     }
 
     static ValueType decimal(int scale) {
@@ -84,8 +92,16 @@ record ValueType(
     ValueType or(ValueType other) {
         Kind both = kind.compareTo(other.kind) > 0 ? kind : other.kind;
         if (both == Kind.OTHER) {
-            return of(
-                    kind == Kind.ANY ? other.time : other.kind == Kind.ANY ? time : TimeType.either(time, other.time));
+            TimeType either =
+                    kind == Kind.ANY ? other.time : other.kind == Kind.ANY ? time : TimeType.either(time, other.time);
+            return either == null
+                    ? OTHER
+                    : new ValueType(
+                            both,
+                            Decimals.ANY_SCALE,
+                            either,
+                            Stream.concat(origins.stream(), other.origins.stream())
+                                    .collect(Collectors.toSet()));
         }
         if (both == Kind.DECIMAL) {
             boolean unknown = (isDecimal() && !hasScale()) || (other.isDecimal() && !other.hasScale());

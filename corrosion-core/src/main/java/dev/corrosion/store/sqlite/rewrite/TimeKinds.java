@@ -1,0 +1,112 @@
+package dev.corrosion.store.sqlite.rewrite;
+
+import dev.corrosion.sql.PlainSql;
+import dev.corrosion.sql.SqlNames;
+import dev.corrosion.sql.TableColumn;
+import dev.corrosion.sql.TimeSql;
+import dev.corrosion.sql.TimeType;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
+import org.sqlite.Function;
+
+/**
+ * Knows which columns of a file have instants, and which have local times. Outside UTC their texts do not sort together, so only a column
+ * with one kind can be sorted by its index. A column is read when a statement first sorts it, and temporary triggers report all later
+ * values. A kind that is no longer there counts until the file is closed. Thread-safe.
+ */
+public final class TimeKinds {
+
+    static final int INSTANTS = 1;
+    static final int LOCAL = 2;
+
+    private static final String WRITTEN = "__corrosion_time_written";
+
+    private record Scan(long schemaVersion, int kinds) {}
+
+    private final Map<String, Integer> written = new ConcurrentHashMap<>();
+    private final Map<String, Scan> scans = new ConcurrentHashMap<>();
+    private final AtomicInteger revision = new AtomicInteger();
+
+    /** Returns whether the two kinds sort differently in this process. */
+    static boolean differ() {
+        return !ZoneId.systemDefault().normalized().equals(ZoneOffset.UTC);
+    }
+
+    /** Returns a number that changes when a column gets another kind. */
+    public int revision() {
+        return revision.get();
+    }
+
+    public void install(Connection connection) throws SQLException {
+        Function.create(
+                connection,
+                WRITTEN,
+                new Function() {
+                    @Override
+                    protected void xFunc() throws SQLException {
+                        String column = value_text(0);
+                        int kind = value_int(1);
+                        if ((written.getOrDefault(column, 0) & kind) != kind) {
+                            written.merge(column, kind, (one, other) -> one | other);
+                            revision.incrementAndGet();
+                        }
+                    }
+                },
+                2,
+                0);
+    }
+
+    /** Returns the triggers that the writer needs for a table, by their names. */
+    public static Map<String, String> triggers(Connection connection, String table) throws SQLException {
+        List<String> columns = (differ() ? TableColumn.read(connection, table) : List.<TableColumn>of())
+                .stream()
+                        .filter(column -> TimeType.of(column.type()) == TimeType.TIMESTAMP)
+                        .map(TableColumn::name)
+                        .toList();
+        String reports = columns.stream()
+                .map(column -> WRITTEN + "(" + SqlNames.literal(key(table, column)) + ", "
+                        + kind("NEW." + SqlNames.quote(column)) + ")")
+                .collect(Collectors.joining(", "));
+        Map<String, String> triggers = new HashMap<>();
+        for (String event : columns.isEmpty() ? List.<String>of() : List.of("INSERT", "UPDATE")) {
+            String name = WRITTEN + "_" + SqlNames.lower(event) + "_" + table;
+            triggers.put(
+                    name,
+                    "CREATE TRIGGER " + SqlNames.quote(name) + " AFTER " + event + " ON " + SqlNames.quote(table)
+                            + " BEGIN SELECT " + reports + "; END");
+        }
+        return triggers;
+    }
+
+    /** Returns the kinds of a column. A snapshot, whose rows fire no triggers, changes the version of the schema. */
+    int of(Connection connection, long schemaVersion, String table, String column) throws SQLException {
+        String key = key(table, column);
+        Scan scan = scans.get(key);
+        if (scan == null || scan.schemaVersion != schemaVersion) {
+            String has = "EXISTS (SELECT 1 FROM main." + SqlNames.quote(table) + " WHERE "
+                    + kind(SqlNames.quote(column)) + " = ";
+            scan = new Scan(schemaVersion, (int) PlainSql.number(
+                    connection, "SELECT " + has + INSTANTS + ") + " + LOCAL + " * " + has + LOCAL + ")"));
+            scans.put(key, scan);
+        }
+        return scan.kinds | written.getOrDefault(key, 0);
+    }
+
+    /** A text with a space may be of either kind, so it counts for none. */
+    private static String kind(String value) {
+        return "CASE WHEN substr(" + value + ", -1) = 'Z' THEN " + INSTANTS + " WHEN "
+                + TimeSql.isLocalWithoutSpace(value) + " THEN " + LOCAL + " ELSE 0 END";
+    }
+
+    private static String key(String table, String column) {
+        return SqlNames.lower(table + "." + column);
+    }
+}
