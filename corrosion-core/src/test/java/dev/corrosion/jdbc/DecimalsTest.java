@@ -130,7 +130,14 @@ class DecimalsTest {
 
     @ParameterizedTest
     @ValueSource(
-            strings = {"%s", "%s * n", "-%s * 1.19 + n", "%1$s * %1$s - 0.5", "n * 0.5 + 0 * %s", "%1$s * n - n * %1$s"
+            strings = {
+                "%s",
+                "%s * n",
+                "-%s * 1.19 + n",
+                "%1$s * %1$s - 0.5",
+                "n * 0.5 + 0 * %s",
+                "%1$s * n - n * %1$s",
+                "CASE WHEN id %% 3 = 1 THEN %1$s * n WHEN id > 200 THEN %1$s * 0.5 ELSE 0 END"
             })
     void sqlitesIntegersGiveWhatJavaGives(String calculation) throws SQLException {
         List<Number> edges = List.of(

@@ -355,12 +355,22 @@ final class Calculations {
             String[] sums = IntStream.range(0, DecimalFunctions.PARTS)
                     .mapToObj(part -> with(call, "sum", DecimalFunctions.PART + "(" + exact + ", " + part + ")"))
                     .toArray(String[]::new);
-            total(call, name, with(call, "count", edits.text(value)), "of_parts", sums);
+            total(
+                    call,
+                    name,
+                    with(call, "count", edits.text(value)),
+                    DecimalFunctions.call("of_parts", false, sums),
+                    DecimalFunctions.call("of_parts", true, sums));
             return;
         }
         Units units = call.distinct() || call.filter() != null ? null : Units.of(sql, edits, value);
         if (units != null) {
-            total(call, name, units.count(), DecimalFunctions.OF_UNITS, units.sum(exact));
+            total(
+                    call,
+                    name,
+                    "count(" + (value instanceof Expr.Name ? edits.text(value) : units.sql()) + ")",
+                    units.sum(exact, false),
+                    units.sum(exact, true));
             return;
         }
         // Equal decimals may have different texts.
@@ -369,12 +379,13 @@ final class Calculations {
         edits.replace(call, with(call, DecimalFunctions.name(name, false), argument));
     }
 
-    /** Replaces a {@code sum} or {@code avg}, whose sum a function puts together from SQLite's sums of integers. */
-    private void total(Expr.Call call, String name, String count, String function, String[] parts) {
+    /** Replaces a {@code sum} or {@code avg}, whose sum is put together from SQLite's sums of integers. */
+    private void total(Expr.Call call, String name, String count, String number, String exact) {
         if (name.equals("sum")) {
-            call(call, function, parts);
+            edits.replace(call, number);
+            calculated(call, exact);
         } else {
-            call(call, "divide", DecimalFunctions.call(function, true, parts), count);
+            call(call, "divide", exact, count);
         }
     }
 }

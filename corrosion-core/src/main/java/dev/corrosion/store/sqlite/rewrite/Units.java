@@ -1,10 +1,14 @@
 package dev.corrosion.store.sqlite.rewrite;
 
 import dev.corrosion.sql.syntax.Expr;
+import dev.corrosion.sql.syntax.Select;
+import dev.corrosion.sql.syntax.Span;
 import dev.corrosion.store.sqlite.rewrite.TypedSql.Reference;
 import dev.corrosion.store.sqlite.rewrite.ValueType.Kind;
 import java.math.BigDecimal;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -67,6 +71,8 @@ record Units(String sql, List<String> doubts, int scale, double size, boolean is
         } else if (node instanceof Expr.Unary minus && minus.prefix() == Expr.Unary.Prefix.MINUS) {
             Units value = ofPart(sql, edits, minus.operand());
             units = value == null ? null : new Units("(-" + value.sql + ")", value.doubts, value.scale, value.size);
+        } else if (node instanceof Expr.Case choice && !choice.has(Select.class) && edits.isRepeatable(choice)) {
+            units = choice(sql, edits, choice);
         } else if (node instanceof Expr.Binary operation) {
             Units left = ofPart(sql, edits, operation.left());
             Units right = ofPart(sql, edits, operation.right());
@@ -75,6 +81,23 @@ record Units(String sql, List<String> doubts, int scale, double size, boolean is
                     : left.apply(operation.operator().sql(), right);
         }
         return units != null && units.scale <= MAX_SCALE ? units : null;
+    }
+
+    private static @Nullable Units choice(TypedSql sql, Edits edits, Expr.Case choice) {
+        int scale = sql.type(choice).scale();
+        Map<Span, String> values = new HashMap<>();
+        Map<Span, String> doubts = new HashMap<>();
+        double size = 0;
+        for (Expr branch : sql.branches(choice)) {
+            Units units = ofPart(sql, edits, branch);
+            if (units == null || units.scale > scale) {
+                return null;
+            }
+            values.put(branch.span(), units.withScale(scale).sql);
+            doubts.put(branch.span(), units.doubts.isEmpty() ? "0" : String.join(" OR ", units.doubts));
+            size = Math.max(size, units.withScale(scale).size);
+        }
+        return new Units(edits.text(choice, values), List.of(edits.text(choice, doubts)), scale, size);
     }
 
     private static @Nullable Units column(String column, ValueType type) {
@@ -117,20 +140,18 @@ record Units(String sql, List<String> doubts, int scale, double size, boolean is
                 + (scale == 0 ? "" : " / " + power(scale) + ".0") + ")";
     }
 
-    /** Returns SQL for the number of values that are not NULL. */
-    String count() {
-        return "count(" + sql + ")";
-    }
-
-    /** Returns the arguments of {@link DecimalFunctions#OF_UNITS} for the sum of all rows, whose values are {@code exact}. */
-    String[] sum(String exact) {
+    /**
+     * Returns SQL for the sum of all rows, whose values are {@code exact}. SQLite calculates an aggregate once, however often it is written.
+     *
+     * @param digits whether it may be a text
+     */
+    String sum(String exact, boolean digits) {
         String term = isTerm ? sql : bounded(sql);
-        return new String[] {
-            "sum(" + term + ")",
-            String.valueOf(scale),
-            DecimalFunctions.REST + "(" + exact + ", " + term + ", " + scale + ") FILTER (WHERE " + doubtful(MAX_TERM)
-                    + ")"
-        };
+        String sum = "sum(" + term + ")";
+        String rest = DecimalFunctions.REST + "(" + exact + ", " + term + ", " + scale + ") FILTER (WHERE "
+                + doubtful(MAX_TERM) + ")";
+        return new Units(sum, List.of(rest + " NOTNULL"), scale, Double.POSITIVE_INFINITY)
+                .orElse(DecimalFunctions.call(DecimalFunctions.OF_UNITS, digits, sum, String.valueOf(scale), rest));
     }
 
     private String doubtful(long limit) {
