@@ -67,7 +67,11 @@ final class Calculations {
                 : exact(value);
     }
 
-    boolean hasDigits(Expr value) {
+    boolean hasAny() {
+        return !digits.isEmpty();
+    }
+
+    private boolean hasDigits(Expr value) {
         return digits.containsKey(value);
     }
 
@@ -124,7 +128,7 @@ final class Calculations {
             atom((Expr) node);
         } else if (node instanceof Expr.Unary minus && minus.prefix() == Expr.Unary.Prefix.MINUS) {
             wrap(minus, minus.operand(), exact -> DecimalFunctions.call("subtract", true, "0", exact));
-        } else if (node instanceof Expr value) {
+        } else if (node instanceof Expr value && !digits.isEmpty()) {
             choice(value);
         }
         if (node instanceof Expr.Call call && !call.arguments().isEmpty()) {
@@ -155,7 +159,7 @@ final class Calculations {
     }
 
     private void choice(Expr node) {
-        List<Expr> branches = digits.isEmpty() ? List.of() : sql.branches(node);
+        List<Expr> branches = sql.branches(node);
         if (branches.stream().anyMatch(this::hasDigits)) {
             ValueType type = sql.type(node);
             Map<Span, String> parts = new HashMap<>();

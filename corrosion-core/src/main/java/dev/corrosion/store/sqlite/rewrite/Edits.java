@@ -2,6 +2,7 @@ package dev.corrosion.store.sqlite.rewrite;
 
 import dev.corrosion.memory.HeapMeter;
 import dev.corrosion.sql.SqlNames;
+import dev.corrosion.sql.SqlToken;
 import dev.corrosion.sql.syntax.Expr;
 import dev.corrosion.sql.syntax.Node;
 import dev.corrosion.sql.syntax.ParsedSql;
@@ -90,11 +91,7 @@ final class Edits {
     String text(int start, int end) {
         if (!hasNumbers) {
             hasNumbers = true;
-            for (Expr.Parameter parameter : parsed.tree().all(Expr.Parameter.class)) {
-                if (!parameter.text().startsWith("?") || parameter.text().length() == 1) {
-                    edits.put(parameter.span(), "?" + parameter.number());
-                }
-            }
+            numberParameters();
         }
         StringBuilder text = new StringBuilder();
         int at = start;
@@ -110,6 +107,17 @@ final class Edits {
             next = edits.ceilingEntry(new Span(at, end));
         }
         return append(text, parsed.text().substring(at, end)).toString();
+    }
+
+    private void numberParameters() {
+        for (SqlToken token : parsed.tokens(parsed.tree())) {
+            if (token.is("#")
+                    || (token.kind() == SqlToken.Kind.PARAMETER
+                            && (token.is("?") || token.text().charAt(0) != '?'))) {
+                parsed.tree().all(Expr.Parameter.class).forEach(one -> edits.put(one.span(), "?" + one.number()));
+                return;
+            }
+        }
     }
 
     /** A keyword may touch what is replaced, as in {@code SELECT(a)/2}. */

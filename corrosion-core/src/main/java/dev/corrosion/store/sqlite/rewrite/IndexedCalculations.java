@@ -23,17 +23,19 @@ final class IndexedCalculations {
 
     private final TypedSql sql;
     private final Edits edits;
+    private final Calculations calculations;
     private final GeneratedColumns generated;
 
-    IndexedCalculations(TypedSql sql, Edits edits, GeneratedColumns generated) {
+    IndexedCalculations(TypedSql sql, Edits edits, Calculations calculations, GeneratedColumns generated) {
         this.sql = sql;
         this.edits = edits;
+        this.calculations = calculations;
         this.generated = generated;
     }
 
     void visit(Node node) {
         String range = null;
-        if (!edits.hasChanges()) {
+        if (!calculations.hasAny() && !generated.hasAny()) {
             return;
         } else if (node instanceof Expr.Between between && !between.negated()) {
             range = range(between.value(), between.low(), between.high());

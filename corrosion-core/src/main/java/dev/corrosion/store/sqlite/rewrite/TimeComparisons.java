@@ -181,8 +181,7 @@ final class TimeComparisons {
         String mark = sql.mark(right);
         if (mark.equals(TimeSql.BOUND) || mark.equals(TimeSql.BOUND_WITHOUT_OFFSETS)) {
             return new TimeRanges(sql, edits, left).marked(operator, (Expr.Call) right);
-        } else if (mark.equals(TimeSql.DAY)
-                || (right instanceof Expr.Literal none && none.kind() == Expr.Literal.Kind.NULL)) {
+        } else if (mark.equals(TimeSql.DAY) || isNoTime(right, left)) {
             return null;
         } else if (operator == Operator.IS || operator == Operator.IS_NOT) {
             String equal = compare(left, Operator.EQUAL, right);
@@ -199,6 +198,13 @@ final class TimeComparisons {
         return text;
     }
 
+    private boolean isNoTime(Expr value, Expr other) {
+        String text = sql.type(other).time() == null ? null : sql.literal(value);
+        return text == null
+                ? value instanceof Expr.Literal none && none.kind() == Expr.Literal.Kind.NULL
+                : TimeTexts.isSeparator(text);
+    }
+
     private static String isSame(String left, String right, String equal) {
         return "(" + equal + ") AND " + left + " NOTNULL AND " + right + " NOTNULL OR " + left + " ISNULL AND " + right
                 + " ISNULL";
@@ -209,10 +215,13 @@ final class TimeComparisons {
         if (sql.type(side).time() != null && times.only(side) == null) {
             return 0;
         }
-        return times.of(side).stream()
-                .mapToInt(time -> time.kind() == Kind.SQLITE || time.kind() == Kind.CALCULATED ? 2 : 1)
-                .max()
-                .orElse(0);
+        List<Time> all = times.of(side);
+        return all.isEmpty()
+                ? 0
+                : all.stream()
+                        .mapToInt(time -> time.kind() == Kind.SQLITE || time.kind() == Kind.CALCULATED ? 2 : 1)
+                        .max()
+                        .orElse(0);
     }
 
     /** Compares in the way that the right side asks for. Returns null if it asks for none. */

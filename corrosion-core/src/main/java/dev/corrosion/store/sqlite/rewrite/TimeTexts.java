@@ -24,9 +24,6 @@ public final class TimeTexts {
     /** SQLite stores such a text as a number, which counts as milliseconds since 1970. */
     private static final Pattern MILLISECONDS = Pattern.compile("-?\\d{11,18}");
 
-    /** {@link TimeSql} separates the forms of times by comparing them with these. */
-    private static final Pattern SEPARATOR = Pattern.compile("'(.?|0000-)'");
-
     private static final int DAY_LENGTH = "2000-01-01".length();
     private static final int MAX_SHOWN = 60;
 
@@ -66,8 +63,9 @@ public final class TimeTexts {
         }
     }
 
+    /** Returns whether a literal is one with which {@link TimeSql} separates the forms of times. */
     static boolean isSeparator(String literal) {
-        return SEPARATOR.matcher(literal).matches();
+        return literal.length() <= "'-'".length() || literal.equals("'0000-'");
     }
 
     static List<String> texts(List<? extends @Nullable Object> values) {

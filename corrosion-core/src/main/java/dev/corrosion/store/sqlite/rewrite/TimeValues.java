@@ -23,6 +23,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -246,8 +247,10 @@ final class TimeValues {
         } else if (node instanceof Select || node instanceof Write) {
             sql.columns(node).forEach(this::result);
         } else if (node instanceof Expr value) {
-            List<Expr> parts = sql.candidates(value);
-            unify(parts.size() > 1 ? parts : List.of(), sql.type(value));
+            if (value instanceof Expr.Case
+                    || (value instanceof Expr.Call call && call.arguments().size() > 1)) {
+                unify(() -> sql.candidates(value), sql.type(value));
+            }
             if (value instanceof Expr.Call call) {
                 function(call, SqlNames.lower(call.name()), call.arguments());
             }
@@ -258,12 +261,12 @@ final class TimeValues {
      * Gives the alternatives for one value the form of a column. The present always gets it, since a {@code Timestamp} would read
      * SQLite's text as a local time.
      */
-    private void unify(List<Expr> parts, ValueType type) {
+    private void unify(Supplier<List<Expr>> parts, ValueType type) {
         boolean isColumn = type.time() == TimeType.TIMESTAMP;
         if (found.isEmpty() && !isColumn) {
             return;
         }
-        for (Expr leaf : parts.stream().flatMap(this::leaves).toList()) {
+        for (Expr leaf : parts.get().stream().flatMap(this::leaves).toList()) {
             Time time = isColumn && sql.literal(leaf) != null ? ofText(leaf) : found.get(leaf);
             if (time != null && (isColumn || isKeyword(leaf, "CURRENT_TIMESTAMP"))) {
                 edits.replace(leaf, time.stored());
@@ -273,7 +276,7 @@ final class TimeValues {
 
     /** A live query sorts its rows itself, and keeps them when a column becomes mixed. */
     private void result(Column column) {
-        unify(column.results(), column.type());
+        unify(column::results, column.type());
         Expr value = column.value();
         if (value != null
                 && column.name().equals(Rewrite.SORT_KEY)

@@ -46,7 +46,7 @@ final class TypedSql {
     /** Each node follows its children, and the columns of the result that it names. Parts that SQLite must get as they are are missing. */
     final List<Node> nodes = new ArrayList<>();
 
-    final IdentityHashMap<Expr, ValueType> types = new IdentityHashMap<>();
+    final IdentityHashMap<Expr, ValueType> types;
     final IdentityHashMap<Expr, Reference> references = new IdentityHashMap<>();
     final IdentityHashMap<Select.AllColumns, List<Reference>> stars = new IdentityHashMap<>(1);
 
@@ -58,6 +58,7 @@ final class TypedSql {
     TypedSql(ParsedSql parsed, Catalog catalog) {
         this.parsed = parsed;
         this.catalog = catalog;
+        this.types = new IdentityHashMap<>(parsed.tokens(parsed.tree()).size() / 2);
     }
 
     /** Returns the query or write itself. */

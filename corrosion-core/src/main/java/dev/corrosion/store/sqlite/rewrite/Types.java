@@ -84,7 +84,7 @@ final class Types {
     }
 
     private static ValueType ofNumber(String text) {
-        boolean isWhole = text.chars().allMatch(Character::isDigit);
+        boolean isWhole = text.indexOf('.') < 0 && text.indexOf('e') < 0 && text.indexOf('E') < 0;
         if ((isWhole && text.length() < 19) || text.regionMatches(true, 0, "0x", 0, 2)) {
             return ValueType.INTEGER;
         }
@@ -114,8 +114,10 @@ final class Types {
 
     /** Returns the type of a value that is one of these. Beside a column of times, the text of a time is one too. */
     static ValueType either(TypedSql sql, List<Expr> values) {
-        boolean hasTime = values.size() > 1
-                && values.stream().anyMatch(value -> sql.type(value).time() != null);
+        if (values.size() == 1) {
+            return sql.type(values.get(0));
+        }
+        boolean hasTime = values.stream().anyMatch(value -> sql.type(value).time() != null);
         return values.stream()
                 .filter(value -> !hasTime || !isTimeText(sql, value.bare()))
                 .map(sql::type)
