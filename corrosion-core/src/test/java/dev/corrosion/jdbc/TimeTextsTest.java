@@ -129,6 +129,14 @@ class TimeTextsTest {
             opens = '08:30'                                                  | 2
             opens <= '08:30:00'                                              | 1 2
             opens < '08:30:00'                                               | 1
+            nullif(at, '2026-03-01T08:30:00Z') IS NULL                       | 2
+            nullif(opens, '08:30') IS NULL                                   | 2
+            opens = iif(id > 1, CAST('08:30' AS TIME), opens)                | 1 2
+            at = CAST('2026-03-01 08:30+00' AS TIMESTAMP)                    | 2
+            CAST(wall AS TIMESTAMP) = '2026-03-01 08:30'                     | 2
+            CAST(due AS TIMESTAMP) IN ('2026-03-01 00:00')                   | 2
+            '2026-03-01 17:30' <= CASE WHEN at > '2026-01-01' THEN at END    | 2 3
+            CASE iif(at > '2026-01-01', at, NULL) WHEN '2026-03-01 17:30' THEN 1 END | 2
             at LIKE '2026-03-01T08:3%'                                       | 2 3
             note = '2026-03-01 08:30' AND note <> '2026-03-01T08:30'         | 1 2 3
             at IN (datetime('2026-03-01T08:30:00Z'))                         | 2
@@ -147,6 +155,9 @@ class TimeTextsTest {
             REPLACE INTO t (id, at) VALUES (1, '2026-03-01T10:30+02:00') RETURNING at            | 2026-03-01T08:30:00.000000000Z
             REPLACE INTO t (id, at) SELECT * FROM (VALUES (1, '2026-03-01T08:30Z')) RETURNING at | 2026-03-01T08:30:00.000000000Z
             REPLACE INTO t (id, due) VALUES (1, '2026-03-01 23:00') RETURNING due                | 2026-03-01
+            UPDATE t SET due = coalesce(at, '2026-03-02 23:00') WHERE id = 1 RETURNING due       | 2026-03-01
+            UPDATE t SET wall = due WHERE id = 2 RETURNING wall                                  | 2026-03-01T00:00:00.000000000
+            REPLACE INTO t (id, wall) SELECT 1, due FROM t WHERE id = 2 RETURNING wall           | 2026-03-01T00:00:00.000000000
             REPLACE INTO t (id, opens) VALUES (1, '08:30') RETURNING opens                       | 08:30:00.000000000
             REPLACE INTO t (id, note) VALUES (1, '2026-03-01 23:00') RETURNING note              | 2026-03-01 23:00
             REPLACE INTO t (id, at) VALUES (1, nullif('', '')) RETURNING at                      | null
@@ -190,6 +201,20 @@ class TimeTextsTest {
 
         assertThat(query("SELECT at || ' ' || n FROM k WHERE at = ?1 AND at >= ?1 AND at <= ?1", text))
                 .isEqualTo(text + " 6");
+    }
+
+    @Test
+    void aJoinTakesADateForItsLocalMidnight() {
+        write("UPDATE t SET at = '2026-02-28T15:00:00Z' WHERE id = 1");
+
+        assertThat(query("SELECT d.id FROM t JOIN t d ON t.at = d.due")).isEqualTo("2");
+        assertThat(query("SELECT t.id FROM t JOIN t d ON d.id = 2 AND d.due > t.at")).isEmpty();
+    }
+
+    @Test
+    void eachLiteralOfAListIsATime() {
+        assertThat(query("SELECT id FROM t WHERE at IN ('2026-03-01T08:29:00.000000000Z', '2026-03-01 17:30') ORDER BY id"))
+                .isEqualTo("1 2");
     }
 
     @Test

@@ -9,6 +9,7 @@ import dev.corrosion.store.sqlite.ConnectionFactory;
 import dev.corrosion.store.sqlite.UserSql;
 import java.nio.file.Path;
 import java.sql.Connection;
+import java.sql.PreparedStatement;
 import java.sql.SQLDataException;
 import java.sql.SQLException;
 import java.time.Instant;
@@ -75,6 +76,8 @@ class TypedTreeTest {
             WITH a AS (SELECT p / 4 AS q FROM b), b AS (SELECT price AS p FROM item WHERE id = 1) SELECT q FROM a | 2.5
             WITH a AS (SELECT price / 4 AS q) SELECT (SELECT q FROM a) FROM item WHERE id = 1        | 2.5
             SELECT 1 FROM plain a JOIN plain b ON price / 4 = 2.5 AND a.id = b.id JOIN item i ON i.id = a.id | 1
+            SELECT sum(CASE WHEN n > 1 THEN 0.2 ELSE 0.1 END) FROM plain                             | 0.3
+            SELECT(price)/4 FROM item WHERE id = 1                                                   | 2.5000000000000000
             SELECT 2.5 IN quarters                                                                   | 1
             WITH r (n, v) AS (SELECT 0, 10 UNION ALL SELECT n + 1, v / 4 + 0.5 FROM r WHERE n < 1) SELECT max(n + 10 * v) FROM r WHERE n = 1 | 31
             SELECT CAST(amount AS NUMERIC) FROM item WHERE id = 1                                    | 12345678901234567.89
@@ -103,6 +106,21 @@ class TypedTreeTest {
         assertThatThrownBy(() -> TestNode.query(connection, sql))
                 .isInstanceOf(SQLDataException.class)
                 .hasMessageContaining(message);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            SELECT price / 4 /* each */ FROM item                    | price / 4 /* each */
+            UPDATE item SET price = 1.005 RETURNING qty + 1 -- next  | qty + 1 -- next
+            UPDATE item SET price = 1.005 RETURNING qty + ?          | qty + ?
+            """)
+    void aColumnKeepsItsLabel(String sql, String label) throws SQLException {
+        try (Connection plain = ConnectionFactory.openInMemory()) {
+            TestNode.execute(plain, TABLES);
+            try (PreparedStatement statement = plain.prepareStatement(UserSql.of(plain, sql).sql())) {
+                assertThat(statement.getMetaData().getColumnLabel(1)).isEqualTo(label);
+            }
+        }
     }
 
     @Test

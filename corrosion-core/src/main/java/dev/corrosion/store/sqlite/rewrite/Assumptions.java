@@ -27,8 +27,12 @@ public final class Assumptions {
         public static final Variant USUAL = new Variant(false, Set.of());
     }
 
-    /** Parameters that meet a column of times in one comparison, list or assignment. */
-    private record Meeting(List<Integer> parameters, TimeType type, boolean isCompared) {}
+    /**
+     * Parameters that meet a column of times in one comparison, list, assignment or choice.
+     *
+     * @param isChecked whether a text that is no time is refused
+     */
+    private record Meeting(List<Integer> parameters, TimeType type, boolean isCompared, boolean isChecked) {}
 
     private static final Pattern FRACTION = Pattern.compile("-?\\d++[.E][-+E\\d]++");
 
@@ -55,8 +59,14 @@ public final class Assumptions {
 
     /** Returns whether SQLite may compare or store these parameters as they are. */
     boolean areStoredTimes(List<Integer> parameters, TimeType type, boolean isCompared) {
-        meetings.add(new Meeting(parameters, type, isCompared));
+        meetings.add(new Meeting(parameters, type, isCompared, true));
         return parameters.stream().noneMatch(variant.texts::contains);
+    }
+
+    /** Returns whether a parameter that is an alternative to a column needs no conversion. It may be any text. */
+    boolean isSortable(int parameter, TimeType type) {
+        meetings.add(new Meeting(List.of(parameter), type, false, false));
+        return !variant.texts.contains(parameter);
     }
 
     /** Returns the variant that these values need. */
@@ -82,7 +92,7 @@ public final class Assumptions {
     public Variant checkedVariant(List<? extends @Nullable Object> values) {
         for (Meeting meeting : meetings) {
             List<@Nullable Object> given = valuesOf(meeting, values);
-            if (!TimeTexts.areStored(given, meeting.type, meeting.isCompared)) {
+            if (meeting.isChecked && !TimeTexts.areStored(given, meeting.type, meeting.isCompared)) {
                 TimeTexts.texts(given).forEach(text -> TimeTexts.require(text, meeting.type));
             }
         }

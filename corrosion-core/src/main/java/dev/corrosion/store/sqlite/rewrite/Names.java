@@ -14,11 +14,15 @@ import dev.corrosion.store.sqlite.rewrite.Scope.Source;
 import dev.corrosion.store.sqlite.rewrite.TypedSql.Reference;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Keeps the meaning of names when other passes move or replace SQL, and puts the query of a view in place of its name if that changes. */
 final class Names {
+
+    private static final Pattern COMMENTS = Pattern.compile("(?s)(?:\\s++|--[^\\n]*+|/\\*.*?(?:\\*/|\\z))++");
 
     private final TypedSql sql;
     private final Edits edits;
@@ -88,9 +92,6 @@ final class Names {
 
     /** Names the columns of a result that SQLite would name after their replacements. */
     void keepLabels(Node node) {
-        if (edits.isEmpty()) {
-            return;
-        }
         if (node instanceof Write write) {
             keepLabels(write.returning());
         } else if (node instanceof Select select && select.terms().get(0) instanceof Select.Core first) {
@@ -100,16 +101,30 @@ final class Names {
 
     private void keepLabels(List<Select.Result> results) {
         for (Select.Result result : results) {
-            String text = result instanceof Select.ResultColumn item && item.alias() == null ? edits.text(item) : null;
-            if (text != null && !text.equals(sql.parsed.text(result))) {
-                // The piece begins a character early, so that the text of the expression stays without the alias.
-                int before = result.span().start() - 1;
-                String label = label(((Select.ResultColumn) result).value());
-                edits.respell(
-                        new Span(before, result.span().end()),
-                        sql.parsed.text().charAt(before) + " " + text + " AS " + SqlNames.quote(label));
+            if (result instanceof Select.ResultColumn item && item.alias() == null && mayLoseLabel(item)) {
+                keepLabel(item);
             }
         }
+    }
+
+    /** Any later replacement also gives the parameters numbers, and drops a comment after the statement. */
+    private boolean mayLoseLabel(Select.ResultColumn item) {
+        String text = sql.parsed.text(item);
+        return ((!edits.isEmpty() || item.has(Expr.Parameter.class)) && !edits.text(item).equals(text))
+                || (item.span().end() == sql.root().span().end() && withComments(item.value()).length() > text.length());
+    }
+
+    private void keepLabel(Select.ResultColumn item) {
+        // The piece begins early, so that the text of the expression stays without the alias. It must not split a keyword.
+        String all = sql.parsed.text();
+        int before = item.span().start() - 1;
+        while (before > 0 && Character.isLetter(all.charAt(before)) && Character.isLetter(all.charAt(before - 1))) {
+            before--;
+        }
+        edits.respell(
+                new Span(before, item.span().end()),
+                all.substring(before, item.span().start()) + " " + edits.text(item) + " AS "
+                        + SqlNames.quote(label(item.value())));
     }
 
     private String label(Expr value) {
@@ -117,6 +132,13 @@ final class Names {
         TableColumn declared = name == null ? null : name.column().declared();
         return declared != null
                 ? declared.name()
-                : value.bare() instanceof Expr.Name other ? other.column() : sql.parsed.text(value);
+                : value.bare() instanceof Expr.Name other ? other.column() : withComments(value);
+    }
+
+    /** SQLite's label reaches up to the next token. */
+    private String withComments(Expr value) {
+        Matcher comments = COMMENTS.matcher(sql.parsed.text())
+                .region(value.span().end(), sql.parsed.text().length());
+        return sql.parsed.text(value) + (comments.lookingAt() ? comments.group().stripTrailing() : "");
     }
 }

@@ -59,8 +59,17 @@ final class TimeComparisons {
     /** Compares in Java, without an index. */
     private String once(Node comparison) {
         Map<Span, String> parts = new HashMap<>();
-        repeated.forEach(operand -> parts.put(operand.span(), TimeRoutines.ZONED + "(" + times.value(operand) + ")"));
+        List<Expr> operands = comparison instanceof Expr.Between between && between.value().row().size() == 1
+                ? List.of(between.value(), between.low(), between.high())
+                : repeated;
+        operands.forEach(operand -> parts.put(operand.span(), zoned(operand)));
         return edits.text(comparison, parts);
+    }
+
+    private String zoned(Expr operand) {
+        boolean isText = sql.type(operand).time() == null && sql.column(operand) == null && times.of(operand).isEmpty();
+        String value = times.value(operand);
+        return TimeRoutines.ZONED + "(" + (isText ? TimeRoutines.OF_TEXT + "(" + value + ")" : value) + ")";
     }
 
     private @Nullable String between(Expr.Between between) {
@@ -115,8 +124,11 @@ final class TimeComparisons {
                     .forEach(when ->
                             parts.put(when.condition().span(), byValue(subject, Operator.EQUAL, when.condition())));
         }
-        if (!repeated.isEmpty() && edits.isRepeatable(subject)) {
-            // The branches may still be replaced, so the CASE as a whole is not.
+        // The branches may still be replaced, so the CASE as a whole is not.
+        if (!repeated.stream().allMatch(edits::isRepeatable)) {
+            edits.replace(subject, zoned(subject));
+            choice.branches().forEach(when -> edits.replace(when.condition(), zoned(when.condition())));
+        } else if (!repeated.isEmpty()) {
             parts.forEach(edits::replace);
         }
         return null;
@@ -136,7 +148,7 @@ final class TimeComparisons {
         Map<Span, String> parts = new HashMap<>();
         for (int i = 0; i < left.size(); i++) {
             int column = i;
-            TimeType type = times.ofColumn(left.get(i));
+            TimeType type = times.ofColumnOrCast(left.get(i));
             List<Expr> values = selected.size() == left.size()
                     ? selected.get(i).values()
                     : items.stream()
@@ -338,6 +350,12 @@ final class TimeComparisons {
     }
 
     private @Nullable String withTime(Expr other, Operator operator, Expr side) {
+        List<Time> texts = side.bare() instanceof Expr.Cast && sql.type(side).time() == TimeType.TIMESTAMP
+                ? times.texts(List.of(other), TimeType.TIMESTAMP, true)
+                : List.of();
+        if (!texts.isEmpty()) {
+            return withText(side, operator.mirrored(), other, texts);
+        }
         Time only = times.only(side);
         Time otherTime = times.only(other);
         String literal = sql.literal(other);
@@ -349,7 +367,7 @@ final class TimeComparisons {
         String value = times.value(side);
         String compared = times.value(other);
         String is = " " + operator.sql() + " ";
-        if (rank(side) == 1) {
+        if (rank(side) == 1 || sql.type(side).time() == TimeType.TIME) {
             return ofAnyKind(other, operator, value, only != null);
         }
         if (isOfSqlite && !value.contains("'subsec") && (literal != null || other instanceof Expr.Parameter)) {
@@ -436,7 +454,17 @@ final class TimeComparisons {
         Reference first = sql.column(left);
         Reference second = sql.column(right);
         boolean isJoin = first == null || second == null || !first.isOfSameRow(second);
+        // A day of SQLite's function is in UTC, as the texts of instants are.
+        boolean areOfOneType = sql.type(left).time() == sql.type(right).time()
+                || Stream.of(left, right)
+                        .anyMatch(side -> side.bare() instanceof Expr.Call call && SqlNames.same(call.name(), "date"));
+        if (isJoin && !areOfOneType && first != null && sql.type(right).time() == TimeType.DATE) {
+            return withDate(left, operator, right);
+        } else if (isJoin && !areOfOneType && second != null && sql.type(left).time() == TimeType.DATE) {
+            return withDate(right, operator.mirrored(), left);
+        }
         if (!isJoin
+                || !areOfOneType
                 || (operator.isRange()
                         && Stream.of(left, right)
                                 .noneMatch(side -> sql.mayHaveIndex(side) || side.has(Select.class)))) {

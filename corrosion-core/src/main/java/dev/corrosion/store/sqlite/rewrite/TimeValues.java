@@ -72,6 +72,9 @@ final class TimeValues {
     /** The parameters with which {@link TimeSql#PLACE a page} compares stored forms. */
     private @Nullable Set<Integer> ofPages;
 
+    /** The parameters in lists of IN, with which a client looks for each form of a time. */
+    private @Nullable Set<Integer> listed;
+
     TimeValues(TypedSql sql, Edits edits, Assumptions assumptions) {
         this.sql = sql;
         this.edits = edits;
@@ -108,6 +111,11 @@ final class TimeValues {
                         && leaves(value).anyMatch(leaf -> leaf instanceof Expr.Name || leaf instanceof Expr.Subquery)
                 ? type
                 : null;
+    }
+
+    /** Like {@link #ofColumn}, but a CAST also declares a type. */
+    @Nullable TimeType ofColumnOrCast(Expr value) {
+        return leaves(value).anyMatch(Expr.Cast.class::isInstance) ? sql.type(value).time() : ofColumn(value);
     }
 
     /** Returns an expression with other SQL for some of its times. */
@@ -175,7 +183,7 @@ final class TimeValues {
             }
         }
         boolean areStored = parameters.isEmpty() || assumptions.areStoredTimes(parameters, type, isCompared);
-        if (!TimeTexts.areStored(literals, type, isCompared)) {
+        if (!literals.stream().allMatch(literal -> TimeTexts.areStored(List.of(literal), type, isCompared))) {
             TimeTexts.texts(literals).forEach(literal -> TimeTexts.require(literal, type));
             areStored = false;
         }
@@ -262,16 +270,38 @@ final class TimeValues {
      * SQLite's text as a local time.
      */
     private void unify(Supplier<List<Expr>> parts, ValueType type) {
-        boolean isColumn = type.time() == TimeType.TIMESTAMP;
-        if (found.isEmpty() && !isColumn) {
+        TimeType column = type.time() == TimeType.DATE ? null : type.time();
+        if (found.isEmpty() && column == null) {
             return;
         }
         for (Expr leaf : parts.get().stream().flatMap(this::leaves).toList()) {
-            Time time = isColumn && sql.literal(leaf) != null ? ofText(leaf) : found.get(leaf);
-            if (time != null && (isColumn || isKeyword(leaf, "CURRENT_TIMESTAMP"))) {
+            Time time = found.get(leaf);
+            if (column != null && isUnconverted(leaf, column)) {
+                edits.replace(leaf, ofText(leaf).stored());
+            } else if (time != null && (column == TimeType.TIMESTAMP || isKeyword(leaf, "CURRENT_TIMESTAMP"))) {
                 edits.replace(leaf, time.stored());
             }
         }
+    }
+
+    /** Returns whether a value is a literal, or a {@code String} in another form than that of the column beside it. */
+    private boolean isUnconverted(Expr value, TimeType type) {
+        return value instanceof Expr.Parameter parameter
+                ? !listed().contains(parameter.number())
+                        && !ofPages().contains(parameter.number())
+                        && !assumptions.isSortable(parameter.number(), type)
+                : sql.literal(value) != null;
+    }
+
+    private Set<Integer> listed() {
+        if (listed == null) {
+            listed = sql.nodes.stream()
+                    .filter(node -> node instanceof Expr.In in && in.members() instanceof Expr.Parentheses)
+                    .flatMap(in -> ((Expr.In) in).members().all(Expr.Parameter.class).stream())
+                    .map(Expr.Parameter::number)
+                    .collect(Collectors.toSet());
+        }
+        return listed;
     }
 
     /** A live query sorts its rows itself, and keeps them when a column becomes mixed. */
@@ -417,14 +447,15 @@ final class TimeValues {
             return;
         }
         String name = SqlNames.lower(cast.type()).replaceAll("\\s*\\(.*\\)| without time zone", "");
-        String text = value(cast.value());
+        Time given = sql.type(cast.value()).time() == null && of(cast.value()).isEmpty() ? ofText(cast.value()) : null;
+        String text = given == null ? value(cast.value()) : given.value();
         String local = TimeRoutines.LOCAL + "(" + text + ")";
         switch (name) {
             case "date" -> edits.replace(cast, "date(" + local + ")");
             case "time" -> written(cast, "substr(" + local + ", -" + "00:00:00.000000000".length() + ")");
             case "timestamp", "datetime", "timestamptz", "timestamp with time zone" -> {
                 // Instants are stored in columns of each of these types, so a zone stays.
-                edits.replace(cast, "replace(" + text + ", ' ', 'T')");
+                edits.replace(cast, TimeRoutines.WRITTEN + "(" + TimeRoutines.OF_TEXT + "(" + text + "))");
                 add(cast, Kind.CALCULATED, edits.text(cast));
             }
             default -> {}

@@ -13,6 +13,7 @@ import java.math.BigDecimal;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Derives the type of an expression from those of its parts. */
@@ -130,7 +131,7 @@ final class Types {
         return literal == null
                 ? (value instanceof Expr.Call call && SqlNames.same(call.name(), "datetime"))
                         || sql.mark(value).equals(TimeSql.WRITTEN)
-                : TimeTexts.dateTime(SqlNames.textOf(literal)) != null;
+                : Stream.of(TimeType.TIMESTAMP, TimeType.TIME).anyMatch(type -> TimeTexts.isTime(SqlNames.textOf(literal), type));
     }
 
     private static ValueType call(TypedSql sql, Expr.Call call) {
@@ -140,8 +141,9 @@ final class Types {
         ValueType number = first.time() == null ? first : ValueType.OTHER; // a column of times may have milliseconds
         boolean isExact = first.isDecimal() || first.kind() == Kind.FRACTION;
         return switch (name) {
-            case "sum", "abs" -> number;
-            case "avg" -> first.isDecimal() ? ValueType.decimal(Decimals.ANY_SCALE) : ValueType.REAL;
+            case "sum" -> isExact ? ValueType.decimal(first.scale()) : number;
+            case "abs" -> number;
+            case "avg" -> isExact ? ValueType.decimal(Decimals.ANY_SCALE) : ValueType.REAL;
             case "round" -> isExact ? rounded(arguments) : ValueType.REAL;
             case "ceil", "ceiling", "floor", "trunc" -> first.isDecimal() ? rounded(arguments) : number;
             case "sign" -> isExact ? ValueType.decimal(0) : first.kind() == Kind.REAL ? first : ValueType.INTEGER;

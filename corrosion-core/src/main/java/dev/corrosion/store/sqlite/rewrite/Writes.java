@@ -202,18 +202,24 @@ final class Writes {
             String text = found.isEmpty()
                     ? decimal(name, value)
                     : times.text(value, found, time -> inColumn(name, time.stored()));
+            if (sql.type(value).time() == TimeType.TIMESTAMP && timeType(name) == TimeType.DATE) {
+                text = inColumn(name, times.text(value, found, Time::stored));
+            } else if (isMidnight(name, value)) {
+                text = TimeRoutines.WRITTEN + "(" + TimeRoutines.OF_TEXT + "(" + edits.text(value) + "))";
+            }
             if (hasOldForms(found)) {
                 text = KeyForms.existing(sql.catalog.keys(table), name, Objects.requireNonNull(text), test);
-            } else if (found.isEmpty()
-                    && sql.type(value).time() == TimeType.TIMESTAMP
-                    && timeType(name) == TimeType.DATE) {
-                text = inColumn(name, edits.text(value));
             }
             if (text != null) {
                 stored.put(value.span(), text);
             }
         }
         stored.forEach(edits::replace);
+    }
+
+    /** Returns whether a column stores a date with a time. A key keeps the form that its rows may already have. */
+    private boolean isMidnight(String name, Expr value) {
+        return times.ofColumnOrCast(value) == TimeType.DATE && timeType(name) == TimeType.TIMESTAMP && !imports && !sql.catalog.keys(table).isInKey(name);
     }
 
     private String keyTest(String column, Expr value) {
@@ -365,7 +371,8 @@ final class Writes {
                             : Calculations.stored(inner, type, label(name)),
                     null);
         }
-        boolean hasTexts = !texts(name, column.values()).isEmpty();
+        boolean hasTexts = !texts(name, column.values()).isEmpty()
+                || column.values().stream().anyMatch(value -> isMidnight(name, value));
         String converted = inColumn(
                 name, TimeRoutines.WRITTEN + "(" + (hasTexts ? TimeRoutines.OF_TEXT + "(" + inner + ")" : inner) + ")");
         List<Time> own = column.results().stream()
