@@ -115,6 +115,11 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <groupId>org.postgresql</groupId>
+      <artifactId>postgresql</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>ch.qos.logback</groupId>
       <artifactId>logback-classic</artifactId>
       <scope>test</scope>
@@ -168,13 +173,14 @@
         <version>${build-helper-maven-plugin.version}</version>
         <executions>
           <execution>
-            <id>virtual-time</id>
+            <id>test-helpers</id>
             <goals>
               <goal>add-test-source</goal>
             </goals>
             <configuration>
               <sources>
                 <source>${maven.multiModuleProjectDirectory}/testing/helpers/simulation/java</source>
+                <source>${maven.multiModuleProjectDirectory}/testing/helpers/grammar/java</source>
               </sources>
             </configuration>
           </execution>

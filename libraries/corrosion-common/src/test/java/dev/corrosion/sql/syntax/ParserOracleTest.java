@@ -2,6 +2,7 @@ package dev.corrosion.sql.syntax;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.corrosion.grammar.Grammar;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.build.Seeds;
 import dev.corrosion.sql.SqlToken;
@@ -38,7 +39,7 @@ class ParserOracleTest {
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("seeds")
     void readsStatementsAsSqliteDoes(long seed) throws SQLException {
-        Grammar grammar = new Grammar(new Random(seed));
+        Grammar grammar = new Grammar(new Random(seed), "");
         int accepted = 0;
         try (Connection sqlite = DriverManager.getConnection("jdbc:sqlite::memory:");
                 Statement schema = sqlite.createStatement()) {

@@ -1,4 +1,4 @@
-package dev.corrosion.sql.syntax;
+package dev.corrosion.grammar;
 
 import dev.corrosion.sql.SqlNames;
 import java.util.ArrayList;
@@ -12,9 +12,9 @@ import java.util.Random;
  * Draws statements from SQLite's grammar for queries and writes. Operators get no parentheses, so that their precedence decides. Some
  * statements are then damaged, since SQLite accepts more than its manual shows.
  */
-final class Grammar {
+public final class Grammar {
 
-    static final List<String> KEYWORDS = List.of(("ABORT ACTION ADD AFTER ALL ALTER ALWAYS ANALYZE AND AS ASC ATTACH"
+    public static final List<String> KEYWORDS = List.of(("ABORT ACTION ADD AFTER ALL ALTER ALWAYS ANALYZE AND AS ASC ATTACH"
                     + " AUTOINCREMENT BEFORE BEGIN BETWEEN BY CASCADE CASE CAST CHECK COLLATE COLUMN COMMIT CONFLICT"
                     + " CONSTRAINT CREATE CROSS CURRENT CURRENT_DATE CURRENT_TIME CURRENT_TIMESTAMP DATABASE DEFAULT"
                     + " DEFERRABLE DEFERRED DELETE DESC DETACH DISTINCT DO DROP EACH ELSE END ESCAPE EXCEPT EXCLUDE"
@@ -28,7 +28,7 @@ final class Grammar {
             .split(" ", -1));
 
     /** The tables that the statements name. */
-    static final List<String> SCHEMA = List.of(
+    public static final List<String> SCHEMA = List.of(
             "CREATE TABLE t (a PRIMARY KEY, b TEXT, c INTEGER, \"d e\", \"" + String.join("\", \"", KEYWORDS) + "\")",
             "CREATE INDEX i ON t (b)",
             "CREATE UNIQUE INDEX partial ON t (c) WHERE c > 0",
@@ -119,26 +119,21 @@ final class Grammar {
             returning: RETURNING <expr [alias | RETURNING * , <expr
             """;
 
-    private static final Map<String, List<String>> ALTERNATIVES = new HashMap<>();
-
-    static {
-        RULES.lines().forEach(line -> {
-            int colon = line.indexOf(':');
-            ALTERNATIVES.put(
-                    line.substring(0, colon), List.of(line.substring(colon + 1).split("\\|", -1)));
-        });
-        ALTERNATIVES.put("keyword", KEYWORDS);
-    }
-
     private static final List<String> SPACES = List.of("\n", "\t ", "/* ' */", " -- ;\n");
 
+    private final Map<String, List<String>> rules = new HashMap<>(Map.of("keyword", KEYWORDS));
     private final Random random;
 
-    Grammar(Random random) {
+    /** The replacements are lines in the form of {@link #RULES}, which take the place of those with their names. */
+    public Grammar(Random random, String replacements) {
         this.random = random;
+        (RULES + replacements).lines().forEach(line -> {
+            int colon = line.indexOf(':');
+            rules.put(line.substring(0, colon), List.of(line.substring(colon + 1).split("\\|", -1)));
+        });
     }
 
-    String statement() {
+    public String statement() {
         List<String> tokens = new ArrayList<>();
         expand("statement", 4 + random.nextInt(6), tokens);
         for (int i = random.nextInt(4) - 1; i > 0; i--) {
@@ -161,7 +156,7 @@ final class Grammar {
     }
 
     private void expand(String rule, int depth, List<String> tokens) {
-        List<String> alternatives = Objects.requireNonNull(ALTERNATIVES.get(rule), rule);
+        List<String> alternatives = Objects.requireNonNull(rules.get(rule), rule);
         for (String part :
                 (depth > 0 || rule.equals("keyword") ? pick(alternatives) : alternatives.get(0)).split(" ", -1)) {
             if (!part.matches("[<\\[][a-z]{2,}")) {
