@@ -101,7 +101,8 @@ class PlainSqlOracleTest {
     /** With an even seed, the query of the view takes the place of its name. */
     private static Connection fill(Connection connection, long seed) throws SQLException {
         for (String sql : Grammar.SCHEMA) {
-            TestNode.execute(connection, sql.startsWith("CREATE VIEW") && seed % 2 == 0 ? sql + " WHERE " + EDITED : sql);
+            TestNode.execute(
+                    connection, sql.startsWith("CREATE VIEW") && seed % 2 == 0 ? sql + " WHERE " + EDITED : sql);
         }
         for (String sql : ROWS.lines().toList()) {
             TestNode.execute(connection, sql);
@@ -139,7 +140,8 @@ class PlainSqlOracleTest {
         try {
             ParsedSql parsed = ParsedSql.of(sql);
             plain.prepareStatement(sql.replace('"', '`')).close(); // a name in back quotes must be a column
-            // With a subquery, an UPDATE calculates all values first, and so may also come to its rows in another order.
+            // With a subquery, an UPDATE calculates all values first, and so may also come to its rows in another
+            // order.
             boolean showsOrder = parsed.tree() instanceof Write.Update update
                     && update.set().stream().anyMatch(one -> one.has(Select.class))
                     && (ORDER.matcher(sql).find()
@@ -148,8 +150,14 @@ class PlainSqlOracleTest {
                                     .anyMatch(table -> SqlNames.same(table.name(), "t")));
             // SQLite does not check the names before an empty list.
             boolean isUnchecked = parsed.tree().all(Expr.In.class).stream()
-                    .anyMatch(in -> in.members() instanceof Expr.Parentheses list && list.items().isEmpty());
-            return showsOrder || isUnchecked || parsed.isExplained() || TYPED.matcher(sql).find() ? null : parsed;
+                    .anyMatch(in -> in.members() instanceof Expr.Parentheses list
+                            && list.items().isEmpty());
+            return showsOrder
+                            || isUnchecked
+                            || parsed.isExplained()
+                            || TYPED.matcher(sql).find()
+                    ? null
+                    : parsed;
         } catch (UnknownSyntaxException | SQLException e) {
             return null;
         }

@@ -208,12 +208,15 @@ class TimeTextsTest {
         write("UPDATE t SET at = '2026-02-28T15:00:00Z' WHERE id = 1");
 
         assertThat(query("SELECT d.id FROM t JOIN t d ON t.at = d.due")).isEqualTo("2");
-        assertThat(query("SELECT t.id FROM t JOIN t d ON d.id = 2 AND d.due > t.at")).isEmpty();
+        assertThat(query("SELECT t.id FROM t JOIN t d ON d.id = 2 AND d.due > t.at"))
+                .isEmpty();
     }
 
     @Test
     void eachLiteralOfAListIsATime() {
-        assertThat(query("SELECT id FROM t WHERE at IN ('2026-03-01T08:29:00.000000000Z', '2026-03-01 17:30') ORDER BY id"))
+        assertThat(
+                        query(
+                                "SELECT id FROM t WHERE at IN ('2026-03-01T08:29:00.000000000Z', '2026-03-01 17:30') ORDER BY id"))
                 .isEqualTo("1 2");
     }
 

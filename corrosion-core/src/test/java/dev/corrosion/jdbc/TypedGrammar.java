@@ -96,8 +96,7 @@ final class TypedGrammar {
                 phrase.descendants().filter(part -> part.rule.equals(phrase.rule) && part.scope.equals(phrase.scope)));
         return Stream.concat(
                 whole.filter(other -> other.sql().length() < phrase.sql().length()),
-                IntStream.range(0, phrase.parts.size())
-                        .boxed()
-                        .flatMap(i -> simpler(phrase.parts.get(i)).map(part -> phrase.with(i, part))));
+                IntStream.range(0, phrase.parts.size()).boxed().flatMap(i -> simpler(phrase.parts.get(i))
+                        .map(part -> phrase.with(i, part))));
     }
 }

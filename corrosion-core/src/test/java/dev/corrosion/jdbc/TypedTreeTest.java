@@ -117,7 +117,8 @@ class TypedTreeTest {
     void aColumnKeepsItsLabel(String sql, String label) throws SQLException {
         try (Connection plain = ConnectionFactory.openInMemory()) {
             TestNode.execute(plain, TABLES);
-            try (PreparedStatement statement = plain.prepareStatement(UserSql.of(plain, sql).sql())) {
+            try (PreparedStatement statement =
+                    plain.prepareStatement(UserSql.of(plain, sql).sql())) {
                 assertThat(statement.getMetaData().getColumnLabel(1)).isEqualTo(label);
             }
         }

@@ -110,12 +110,15 @@ final class Names {
     /** Any later replacement also gives the parameters numbers, and drops a comment after the statement. */
     private boolean mayLoseLabel(Select.ResultColumn item) {
         String text = sql.parsed.text(item);
-        return ((!edits.isEmpty() || item.has(Expr.Parameter.class)) && !edits.text(item).equals(text))
-                || (item.span().end() == sql.root().span().end() && withComments(item.value()).length() > text.length());
+        return ((!edits.isEmpty() || item.has(Expr.Parameter.class))
+                        && !edits.text(item).equals(text))
+                || (item.span().end() == sql.root().span().end()
+                        && withComments(item.value()).length() > text.length());
     }
 
     private void keepLabel(Select.ResultColumn item) {
-        // The piece begins early, so that the text of the expression stays without the alias. It must not split a keyword.
+        // The piece begins early, so that the text of the expression stays without the alias. It must not split a
+        // keyword.
         String all = sql.parsed.text();
         int before = item.span().start() - 1;
         while (before > 0 && Character.isLetter(all.charAt(before)) && Character.isLetter(all.charAt(before - 1))) {

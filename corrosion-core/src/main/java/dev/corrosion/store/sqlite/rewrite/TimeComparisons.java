@@ -59,7 +59,8 @@ final class TimeComparisons {
     /** Compares in Java, without an index. */
     private String once(Node comparison) {
         Map<Span, String> parts = new HashMap<>();
-        List<Expr> operands = comparison instanceof Expr.Between between && between.value().row().size() == 1
+        List<Expr> operands = comparison instanceof Expr.Between between
+                        && between.value().row().size() == 1
                 ? List.of(between.value(), between.low(), between.high())
                 : repeated;
         operands.forEach(operand -> parts.put(operand.span(), zoned(operand)));
@@ -67,7 +68,9 @@ final class TimeComparisons {
     }
 
     private String zoned(Expr operand) {
-        boolean isText = sql.type(operand).time() == null && sql.column(operand) == null && times.of(operand).isEmpty();
+        boolean isText = sql.type(operand).time() == null
+                && sql.column(operand) == null
+                && times.of(operand).isEmpty();
         String value = times.value(operand);
         return TimeRoutines.ZONED + "(" + (isText ? TimeRoutines.OF_TEXT + "(" + value + ")" : value) + ")";
     }

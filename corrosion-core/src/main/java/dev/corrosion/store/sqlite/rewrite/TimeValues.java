@@ -115,7 +115,9 @@ final class TimeValues {
 
     /** Like {@link #ofColumn}, but a CAST also declares a type. */
     @Nullable TimeType ofColumnOrCast(Expr value) {
-        return leaves(value).anyMatch(Expr.Cast.class::isInstance) ? sql.type(value).time() : ofColumn(value);
+        return leaves(value).anyMatch(Expr.Cast.class::isInstance)
+                ? sql.type(value).time()
+                : ofColumn(value);
     }
 
     /** Returns an expression with other SQL for some of its times. */

@@ -131,7 +131,8 @@ final class Types {
         return literal == null
                 ? (value instanceof Expr.Call call && SqlNames.same(call.name(), "datetime"))
                         || sql.mark(value).equals(TimeSql.WRITTEN)
-                : Stream.of(TimeType.TIMESTAMP, TimeType.TIME).anyMatch(type -> TimeTexts.isTime(SqlNames.textOf(literal), type));
+                : Stream.of(TimeType.TIMESTAMP, TimeType.TIME)
+                        .anyMatch(type -> TimeTexts.isTime(SqlNames.textOf(literal), type));
     }
 
     private static ValueType call(TypedSql sql, Expr.Call call) {

@@ -219,7 +219,10 @@ final class Writes {
 
     /** Returns whether a column stores a date with a time. A key keeps the form that its rows may already have. */
     private boolean isMidnight(String name, Expr value) {
-        return times.ofColumnOrCast(value) == TimeType.DATE && timeType(name) == TimeType.TIMESTAMP && !imports && !sql.catalog.keys(table).isInKey(name);
+        return times.ofColumnOrCast(value) == TimeType.DATE
+                && timeType(name) == TimeType.TIMESTAMP
+                && !imports
+                && !sql.catalog.keys(table).isInKey(name);
     }
 
     private String keyTest(String column, Expr value) {

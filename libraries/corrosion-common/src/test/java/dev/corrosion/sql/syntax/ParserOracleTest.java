@@ -2,9 +2,9 @@ package dev.corrosion.sql.syntax;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.corrosion.grammar.Grammar;
 import dev.corrosion.CorrosionException;
 import dev.corrosion.build.Seeds;
+import dev.corrosion.grammar.Grammar;
 import dev.corrosion.sql.SqlToken;
 import dev.corrosion.sql.SqlTokenizer;
 import java.sql.Connection;
