@@ -117,9 +117,28 @@ class TimeOrderTest {
                 Connection connection = node.begin()) {
             assertThat(TestNode.query(connection, SORTED)).isEmpty();
             TestNode.execute(connection, "INSERT INTO t (id) VALUES (2)");
-            TestNode.execute(connection, "INSERT INTO t VALUES (1, datetime('now', 'localtime', '-1 hour'))");
+            TestNode.execute(
+                    connection,
+                    "INSERT INTO t VALUES (1, '"
+                            + LocalDateTime.now(TimeZone.getDefault().toZoneId())
+                                    .minusHours(1) + "')");
 
             assertThat(TestNode.query(connection, SORTED)).containsExactly("1", "2");
+        }
+    }
+
+    @Test
+    void rowsThatARollbackBringsBackCount() throws SQLException {
+        try (TestNode node = open("Asia/Tokyo", "a")) {
+            insert(node, 1, 2);
+        }
+        try (TestNode node = open("Asia/Tokyo", "a");
+                Connection connection = node.begin()) {
+            TestNode.execute(connection, "DELETE FROM t");
+            assertThat(TestNode.query(connection, SORTED)).isEmpty();
+            connection.rollback();
+
+            assertThat(query(node, SORTED)).isEqualTo("12");
         }
     }
 
@@ -143,7 +162,10 @@ class TimeOrderTest {
             node.corrosion.write(Statement.of(
                     "INSERT INTO t VALUES (1, '2026-03-29 01:59'), (2, '2026-03-29 02:30'), (3, '2026-03-29 03:15')"));
 
-            assertThat(text(node.corrosion.live(Statement.of(SORTED)).blockFirst()))
+            assertThat(node.corrosion
+                            .live(Statement.of(SORTED))
+                            .map(TimeOrderTest::text)
+                            .blockFirst())
                     .isEqualTo("123");
         }
     }

@@ -52,6 +52,7 @@ class TimeTextsTest {
                 CREATE INDEX event_at ON event (at);
                 CREATE TABLE log (id INTEGER PRIMARY KEY, at TIMESTAMP);
                 CREATE VIEW late AS SELECT id, at FROM t WHERE at >= '2026-03-01T08:30:00Z';
+                CREATE TRIGGER added INSTEAD OF INSERT ON late BEGIN INSERT INTO log VALUES (new.id, new.at); END;
                 CREATE TRIGGER logged AFTER UPDATE OF note ON t WHEN new.at = '2026-03-01 17:30' BEGIN
                     INSERT INTO log VALUES (new.id, '2026-03-01 08:30:00Z');
                 END;
@@ -225,6 +226,13 @@ class TimeTextsTest {
         write("UPDATE t SET note = 'x'");
 
         assertThat(query("SELECT id || ' ' || at FROM log")).isEqualTo("2 2026-03-01T08:30:00.000000000Z");
+    }
+
+    @Test
+    void aTextReachesATableThroughAViewAsATime() {
+        write("INSERT INTO late VALUES (1, ?)", "2026-03-01 08:30Z");
+
+        assertThat(query("SELECT at FROM log")).isEqualTo("2026-03-01T08:30:00.000000000Z");
     }
 
     @Test

@@ -91,7 +91,7 @@ final class Passes {
     Rewrite.Rewritten rewritten() {
         ParsedSql parsed = sql.parsed;
         return new Rewrite.Rewritten(
-                edits.hasChanges()
+                edits.hasChanges() && !(parsed.tree() instanceof View)
                         ? edits.text(
                                 parsed.isExplained() ? 0 : sql.root().span().start(),
                                 sql.root().span().end())

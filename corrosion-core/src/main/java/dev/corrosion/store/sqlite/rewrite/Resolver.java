@@ -23,8 +23,6 @@ import org.jspecify.annotations.Nullable;
 /** Finds the column of each name in a statement as SQLite does, and has each expression {@linkplain Types typed}. */
 final class Resolver {
 
-    private static final Consumer<List<Column>> NOT_RECURSIVE = columns -> {};
-
     private final TypedSql sql;
 
     /** Whether the nodes have been resolved before, with narrower types. */
@@ -53,7 +51,7 @@ final class Resolver {
 
     private void visit(@Nullable Node node, Scope scope) {
         if (node instanceof Select select) {
-            select(select, scope, NOT_RECURSIVE);
+            select(select, scope, start -> {});
         } else if (node instanceof From.Table table) {
             source(table, null, scope);
         } else if (node != null) {
@@ -244,7 +242,7 @@ final class Resolver {
             scope.sources.add(source(table, alias, scope));
             add(source);
         } else if (source.rows() instanceof Select select) {
-            List<Column> columns = Column.asTable(select(select, scope.sibling(), NOT_RECURSIVE), List.of());
+            List<Column> columns = Column.asTable(select(select, scope.sibling(), start -> {}), List.of());
             scope.sources.add(new Source(alias == null ? "" : alias, null, columns));
         } else {
             int first = scope.sources.size();
@@ -291,7 +289,7 @@ final class Resolver {
         if (isWider && !isRepeating) {
             // A recursion that starts with an integer may go on with decimals.
             isRepeating = true;
-            define.accept(select(table.select(), scope, NOT_RECURSIVE));
+            define.accept(select(table.select(), scope, start -> {}));
             isRepeating = false;
         }
         return sql.columns(table);

@@ -136,11 +136,10 @@ public final class Rewrite {
         for (int i = 0; i < tokens.size(); i++) {
             String word = SqlNames.lower(tokens.get(i).name());
             String view = catalog.definition(word);
-            if (!words.add(word)) {
-                continue;
-            } else if (view != null) {
+            boolean isNew = words.add(word);
+            if (isNew && view != null) {
                 tokens.addAll(SqlTokenizer.tokenizeStored(view));
-            } else if (tokens.get(i).isName()) {
+            } else if (isNew && tokens.get(i).isName()) {
                 columns.addAll(catalog.columns(word));
             }
         }

@@ -66,24 +66,35 @@ public final class TimeKinds {
 
     /** Returns the triggers that the writer needs for a table, by their names. */
     public static Map<String, String> triggers(Connection connection, String table) throws SQLException {
-        List<String> columns = (differ() ? TableColumn.read(connection, table) : List.<TableColumn>of())
-                .stream()
-                        .filter(column -> TimeType.of(column.type()) == TimeType.TIMESTAMP)
-                        .map(TableColumn::name)
-                        .toList();
-        String reports = columns.stream()
-                .map(column -> WRITTEN + "(" + SqlNames.literal(key(table, column)) + ", "
-                        + kind("NEW." + SqlNames.quote(column)) + ")")
-                .collect(Collectors.joining(", "));
+        List<TableColumn> all = differ() ? TableColumn.read(connection, table) : List.of();
+        List<TableColumn> columns = all.stream()
+                .filter(column -> TimeType.of(column.type()) == TimeType.TIMESTAMP)
+                .toList();
+        String changed = columns.stream().anyMatch(TableColumn::generated)
+                ? ""
+                : columns.stream()
+                        .map(column -> SqlNames.quote(column.name()))
+                        .collect(Collectors.joining(", ", " OF ", ""));
         Map<String, String> triggers = new HashMap<>();
-        for (String event : columns.isEmpty() ? List.<String>of() : List.of("INSERT", "UPDATE")) {
+        for (String event : columns.isEmpty() ? List.<String>of() : List.of("INSERT", "UPDATE", "DELETE")) {
             String name = WRITTEN + "_" + SqlNames.lower(event) + "_" + table;
+            String reports = columns.stream()
+                    .map(column -> report(event, table, column.name()))
+                    .collect(Collectors.joining(", "));
             triggers.put(
                     name,
-                    "CREATE TRIGGER " + SqlNames.quote(name) + " AFTER " + event + " ON " + SqlNames.quote(table)
+                    "CREATE TRIGGER " + SqlNames.quote(name) + " AFTER " + event
+                            + (event.equals("UPDATE") ? changed : "") + " ON " + SqlNames.quote(table)
                             + " BEGIN SELECT " + reports + "; END");
         }
         return triggers;
+    }
+
+    /** An old value counts too, since its transaction may read the column without it, and then be rolled back. */
+    private static String report(String event, String table, String column) {
+        String before = event.equals("INSERT") ? "0" : kind("OLD." + SqlNames.quote(column));
+        String after = event.equals("DELETE") ? "0" : kind("NEW." + SqlNames.quote(column));
+        return WRITTEN + "(" + SqlNames.literal(key(table, column)) + ", " + before + " | " + after + ")";
     }
 
     /** Returns the kinds of a column. A snapshot, whose rows fire no triggers, changes the version of the schema. */

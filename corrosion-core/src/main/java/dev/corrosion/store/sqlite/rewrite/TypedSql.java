@@ -94,7 +94,7 @@ final class TypedSql {
             return value.all(Expr.Name.class).stream().anyMatch(part -> isIndexed(column(part), ""));
         }
         OldTimesIndex origin = name.column().type().origin();
-        return origin == null || name.table() != null
+        return (origin == null || name.table() != null)
                 ? isIndexed(name, name.column().name())
                 : catalog.keys(origin.table()).isIndexed(origin.column());
     }

@@ -60,10 +60,7 @@ final class Writes {
         this.write = write;
         this.table = SqlNames.lower(((From.Table) write.target().rows()).name());
         this.imports = UncheckedWrites.isMarked(sql.parsed.text());
-        // The trigger of a view decides what is stored.
-        sql.catalog.columns(table).stream()
-                .filter(column -> column.declared() != null)
-                .forEach(column -> columns.put(column.name(), column));
+        sql.catalog.columns(table).forEach(column -> columns.put(column.name(), column));
     }
 
     void rewrite() {
@@ -419,12 +416,10 @@ final class Writes {
         return column == null ? null : column.type().time();
     }
 
-    /** Returns a column without a type for the rowid, and for a name that SQLite will refuse. */
+    /** Returns a column without a type for the rowid, and in a view, whose trigger rounds what it stores. */
     private TableColumn declared(String name) {
-        Column column = columns.get(name);
-        return column == null
-                ? new TableColumn(name, "", false, null, 0, TableColumn.Kind.HIDDEN)
-                : Objects.requireNonNull(column.declared());
+        TableColumn declared = columns.containsKey(name) ? columns.get(name).declared() : null;
+        return declared == null ? new TableColumn(name, "", false, null, 0, TableColumn.Kind.ORDINARY) : declared;
     }
 
     private String label(String name) {
