@@ -50,7 +50,7 @@ class TimeTextsTest {
                 CREATE TABLE k (at TIMESTAMP PRIMARY KEY, n INTEGER);
                 CREATE TABLE event (id INTEGER PRIMARY KEY, at TIMESTAMP, note TEXT);
                 CREATE INDEX event_at ON event (at);
-                CREATE TABLE log (id INTEGER PRIMARY KEY, at TIMESTAMP);
+                CREATE TABLE log (id INTEGER PRIMARY KEY, at TIMESTAMP DEFAULT '2026-03-01 08:30+00');
                 CREATE VIEW late AS SELECT id, at FROM t WHERE at >= '2026-03-01T08:30:00Z';
                 CREATE TRIGGER added INSTEAD OF INSERT ON late BEGIN INSERT INTO log VALUES (new.id, new.at); END;
                 CREATE TRIGGER logged AFTER UPDATE OF note ON t WHEN new.at = '2026-03-01 17:30' BEGIN
@@ -138,6 +138,8 @@ class TimeTextsTest {
             CAST(due AS TIMESTAMP) IN ('2026-03-01 00:00')                   | 2
             '2026-03-01 17:30' <= CASE WHEN at > '2026-01-01' THEN at END    | 2 3
             CASE iif(at > '2026-01-01', at, NULL) WHEN '2026-03-01 17:30' THEN 1 END | 2
+            coalesce(CAST(due AS TIMESTAMP), NULL) <= '2026-03-01'           | 1 2
+            wall IN (SELECT max(coalesce(wall, CAST(due AS TIMESTAMP))) FROM t) | 3
             at LIKE '2026-03-01T08:3%'                                       | 2 3
             note = '2026-03-01 08:30' AND note <> '2026-03-01T08:30'         | 1 2 3
             at IN (datetime('2026-03-01T08:30:00Z'))                         | 2
@@ -159,6 +161,7 @@ class TimeTextsTest {
             UPDATE t SET due = coalesce(at, '2026-03-02 23:00') WHERE id = 1 RETURNING due       | 2026-03-01
             UPDATE t SET wall = due WHERE id = 2 RETURNING wall                                  | 2026-03-01T00:00:00.000000000
             REPLACE INTO t (id, wall) SELECT 1, due FROM t WHERE id = 2 RETURNING wall           | 2026-03-01T00:00:00.000000000
+            REPLACE INTO log (id) VALUES (1) RETURNING at                                        | 2026-03-01T08:30:00.000000000Z
             REPLACE INTO t (id, opens) VALUES (1, '08:30') RETURNING opens                       | 08:30:00.000000000
             REPLACE INTO t (id, note) VALUES (1, '2026-03-01 23:00') RETURNING note              | 2026-03-01 23:00
             REPLACE INTO t (id, at) VALUES (1, nullif('', '')) RETURNING at                      | null

@@ -24,6 +24,7 @@ record TypedDatabase(Connection connection, boolean isNode) {
 
     private static final Pattern PARAMETER = Pattern.compile("\\?(\\w+)'([^']*)'");
     private static final Pattern DIALECTS = Pattern.compile("«(.*?)¦(.*?)»");
+    private static final Pattern WRITE = Pattern.compile("INSERT|UPDATE|DELETE");
     private static final Pattern DECIMAL = Pattern.compile("(?<==)-?\\d+\\.\\d+(?=[,\\]])");
 
     static String inDialect(String sql, boolean isNode) {
@@ -44,9 +45,11 @@ record TypedDatabase(Connection connection, boolean isNode) {
         try {
             connection.setAutoCommit(false);
             try {
-                return sql.matches("(INSERT|UPDATE|DELETE) .*")
-                        ? run(sql) + "\nt:\n" + run("SELECT * FROM t") + "\nlog:\n" + run("SELECT * FROM log")
-                        : run(sql);
+                StringBuilder answer = new StringBuilder(run(sql));
+                for (String table : WRITE.matcher(sql).find() ? List.of("t", "log", "k") : List.<String>of()) {
+                    answer.append("\n").append(table).append(":\n").append(run("SELECT * FROM " + table));
+                }
+                return answer.toString();
             } finally {
                 connection.rollback();
             }

@@ -53,7 +53,7 @@ final class TypedGrammar {
         String[] sides = line.split(":", 2);
         String[] names = (sides[0] + ">").split(">", -1);
         for (String name : names[0].split(",", -1)) {
-            Stream.of(sides[1].replace("$", name).split("\\|", -1))
+            Stream.of(sides[1].replace("$", name).split("(?<!\\|)\\|(?!\\|)", -1))
                     .map(String::strip)
                     .forEach(rules.computeIfAbsent(name + names[1], key -> new ArrayList<>())::add);
         }

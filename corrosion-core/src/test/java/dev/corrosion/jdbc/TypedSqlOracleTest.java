@@ -22,6 +22,7 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
@@ -32,6 +33,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * A drawn statement with decimals and times gives PostgreSQL's result, or is refused. {@code -DtypedSql.seeds=FROM..TO} selects the
  * seeds. After a change of the grammar, {@code .ci/postgres -DtypedSql.record} renews the answers for builds without PostgreSQL.
  */
+@Tag("medium")
 class TypedSqlOracleTest {
 
     private static final Path FILES = Path.of("src/test/resources/typed-sql");
@@ -137,6 +139,8 @@ class TypedSqlOracleTest {
                         + ")");
             }
         }
+        schema.append("CREATE TABLE k (at «TIMESTAMP¦TIMESTAMPTZ», due DATE, p NUMERIC(12,2), PRIMARY KEY (at, due));\n");
+        rows.add("INSERT INTO k SELECT at, due, sum(p) FROM r WHERE at IS NOT NULL AND due IS NOT NULL GROUP BY 1, 2");
         for (String view : List.of("v1", "v2", "v3")) {
             schema.append("CREATE VIEW %s AS %s;\n".formatted(view, grammar.constant("rows")));
             grammar.add("view: " + view);

@@ -78,6 +78,8 @@ class TypedTreeTest {
             SELECT 1 FROM plain a JOIN plain b ON price / 4 = 2.5 AND a.id = b.id JOIN item i ON i.id = a.id | 1
             SELECT sum(CASE WHEN n > 1 THEN 0.2 ELSE 0.1 END) FROM plain                             | 0.3
             SELECT(price)/4 FROM item WHERE id = 1                                                   | 2.5000000000000000
+            SELECT CAST(floor(share) AS TEXT) FROM (SELECT price / 4 AS share FROM item WHERE id = 1) | 2
+            SELECT price / 4 FROM (SELECT 10 AS price) JOIN item USING (price)                       | 2.5000000000000000
             SELECT 2.5 IN quarters                                                                   | 1
             WITH r (n, v) AS (SELECT 0, 10 UNION ALL SELECT n + 1, v / 4 + 0.5 FROM r WHERE n < 1) SELECT max(n + 10 * v) FROM r WHERE n = 1 | 31
             SELECT CAST(amount AS NUMERIC) FROM item WHERE id = 1                                    | 12345678901234567.89
@@ -122,6 +124,12 @@ class TypedTreeTest {
                 assertThat(statement.getMetaData().getColumnLabel(1)).isEqualTo(label);
             }
         }
+    }
+
+    @Test
+    void aJoinByTheNameOfAGeneratedDecimalIsRefused() {
+        assertThatThrownBy(() -> TestNode.query(connection, "SELECT 1 FROM item JOIN (SELECT 1 AS share) USING (share)"))
+                .hasMessageContaining("write the condition with ON");
     }
 
     @Test

@@ -61,10 +61,17 @@ final class Calculations {
 
     /** Returns SQL for the digits of a value with those of its scale. */
     String withScale(Expr value) {
-        ValueType type = sql.type(value);
-        return type.isDecimal() && type.scale() > 0
-                ? DecimalFunctions.TEXT + "(" + exact(value) + ", " + type.scale() + ")"
+        return needsScale(value)
+                ? DecimalFunctions.TEXT + "(" + exact(value) + ", " + sql.type(value).scale() + ")"
                 : exact(value);
+    }
+
+    /** A whole number may be a REAL, as that of {@code floor} is, unless a table has stored it. */
+    private boolean needsScale(Expr value) {
+        ValueType type = sql.type(value);
+        Reference name = sql.column(value);
+        boolean mayBeReal = !hasDigits(value) && (name == null ? value.has(Expr.Call.class) : name.table() == null);
+        return type.isDecimal() && (type.scale() > 0 || (type.scale() == 0 && mayBeReal));
     }
 
     boolean hasAny() {
@@ -213,7 +220,7 @@ final class Calculations {
 
     /** Gives a decimal that becomes a text its scale. */
     private void asText(Expr value) {
-        if (sql.type(value).isDecimal() && (hasDigits(value) || sql.type(value).scale() > 0)) {
+        if (needsScale(value) || (sql.type(value).isDecimal() && hasDigits(value))) {
             edits.replace(value, withScale(value));
         }
     }

@@ -1,5 +1,6 @@
 package dev.corrosion.store.sqlite.rewrite;
 
+import dev.corrosion.CorrosionException;
 import dev.corrosion.sql.Affinity;
 import dev.corrosion.sql.DecimalType;
 import dev.corrosion.sql.SqlNames;
@@ -38,6 +39,16 @@ final class GeneratedColumns {
         this.sql = sql;
         this.edits = edits;
         this.calculations = calculations;
+    }
+
+    /** Refuses a join in which SQLite would compare its own values of a column. */
+    void checkJoins() {
+        for (Reference column : sql.joined) {
+            if (inlined(column) != null) {
+                throw new CorrosionException("USING and NATURAL cannot compare the generated column "
+                        + column.column().name() + " exactly; write the condition with ON");
+            }
+        }
     }
 
     void visit(Node node) {

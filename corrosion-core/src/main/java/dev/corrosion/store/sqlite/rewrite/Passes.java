@@ -40,6 +40,7 @@ final class Passes {
         names = new Names(sql, edits, use);
         calculations = new Calculations(sql, edits, use);
         GeneratedColumns generated = new GeneratedColumns(sql, edits, calculations);
+        generated.checkJoins();
         indexes = new IndexedCalculations(sql, edits, calculations, generated);
         times = new TimeValues(sql, edits, assumptions);
         TimeComparisons comparisons = new TimeComparisons(sql, edits, times);

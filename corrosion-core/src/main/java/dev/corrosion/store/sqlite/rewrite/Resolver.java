@@ -230,9 +230,21 @@ final class Resolver {
             source(item.source(), scope, joins);
             scope.sources.subList(first, scope.sources.size()).forEach(source -> source.unlisted()
                     .addAll(shared));
+            shared.forEach(name -> join(name, scope));
             if (item.on() != null) {
                 joins.add(item.on());
             }
+        }
+    }
+
+    private void join(String name, Scope scope) {
+        List<Reference> sides = scope.sources.stream()
+                .flatMap(source -> source.columns().stream()
+                        .filter(column -> column.name().equals(name))
+                        .map(column -> new Reference(column, source, scope)))
+                .toList();
+        if (sides.size() > 1) {
+            sql.joined.addAll(sides);
         }
     }
 

@@ -75,7 +75,7 @@ final class Scope {
                 if (table == null || table.equals(source.name)) {
                     for (Column column : source.columns) {
                         if (column.name().equals(name)) {
-                            return new Reference(column, source, this);
+                            return new Reference(table == null ? scope.joined(column) : column, source, this);
                         }
                     }
                 }
@@ -88,6 +88,21 @@ final class Scope {
         return null;
     }
 
+    /** A column of USING is a decimal if it is one in any of its tables. */
+    private Column joined(Column column) {
+        ValueType type = column.type();
+        for (Source source : sources) {
+            for (Column other : source.unlisted.contains(column.name()) ? source.columns : List.<Column>of()) {
+                if (other.name().equals(column.name()) && other.type().isDecimal()) {
+                    type = type.or(other.type());
+                }
+            }
+        }
+        return type.equals(column.type())
+                ? column
+                : new Column(column.name(), type, column.declared(), column.values(), column.isDirect());
+    }
+
     /** Returns the columns of {@code *} or {@code table.*}. */
     List<Reference> star(@Nullable String table) {
         List<Reference> all = new ArrayList<>();
@@ -97,7 +112,7 @@ final class Scope {
                 boolean isHidden = declared != null && declared.kind() == TableColumn.Kind.HIDDEN;
                 if (!isHidden
                         && (table == null ? !source.unlisted.contains(column.name()) : table.equals(source.name))) {
-                    all.add(new Reference(column, source, this));
+                    all.add(new Reference(table == null ? joined(column) : column, source, this));
                 }
             }
         }

@@ -241,7 +241,7 @@ final class TimeComparisons {
 
     /** Compares in the way that the right side asks for. Returns null if it asks for none. */
     private @Nullable String withRight(Expr left, Operator operator, Expr right) {
-        TimeType type = times.ofColumn(left);
+        TimeType type = times.of(left).isEmpty() ? times.ofColumn(left) : times.ofColumnOrCast(left);
         Reference column = sql.column(left);
         if (!times.of(right).isEmpty()
                 && (rank(right) > 0 || sql.type(left).time() != null || sql.column(left) != null)) {

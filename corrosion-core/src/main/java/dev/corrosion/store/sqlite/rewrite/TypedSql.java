@@ -53,6 +53,9 @@ final class TypedSql {
     /** The columns of each query, write and table of WITH, and of each name of such a table. */
     final IdentityHashMap<Node, List<Column>> results = new IdentityHashMap<>(2);
 
+    /** The columns that USING and NATURAL compare. */
+    final List<Reference> joined = new ArrayList<>(0);
+
     private boolean hasReadTexts;
 
     TypedSql(ParsedSql parsed, Catalog catalog) {

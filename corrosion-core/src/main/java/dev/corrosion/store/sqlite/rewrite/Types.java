@@ -9,7 +9,9 @@ import dev.corrosion.sql.syntax.Expr;
 import dev.corrosion.sql.syntax.Operator;
 import dev.corrosion.store.sqlite.rewrite.TypedSql.Reference;
 import dev.corrosion.store.sqlite.rewrite.ValueType.Kind;
+import dev.corrosion.values.internal.TimeForms;
 import java.math.BigDecimal;
+import java.time.LocalDateTime;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -53,7 +55,7 @@ final class Types {
         } else if (node instanceof Expr.Unary minus && minus.prefix() == Expr.Unary.Prefix.MINUS) {
             return sql.type(minus.operand());
         } else if (node instanceof Expr.Cast cast) {
-            return cast(sql.type(cast.value()), cast.type());
+            return cast(sql, cast);
         } else if (node instanceof Expr.Subquery query) {
             List<Column> columns = sql.columns(query.select());
             return columns.size() == 1 ? columns.get(0).type() : ValueType.OTHER;
@@ -106,11 +108,20 @@ final class Types {
         };
     }
 
-    private static ValueType cast(ValueType value, String declared) {
-        ValueType type = ValueType.declared(declared);
+    private static ValueType cast(TypedSql sql, Expr.Cast cast) {
+        ValueType value = sql.type(cast.value());
+        ValueType type = ValueType.declared(cast.type());
+        if (type.time() == TimeType.TIMESTAMP && (value.time() == TimeType.DATE || isLocalText(sql, cast.value()))) {
+            return new ValueType(type.kind(), type.scale(), type.time(), Set.of(ValueType.CALCULATED_LOCAL));
+        }
         return type.isDecimal() && !type.hasScale() && value.kind() != Kind.INTEGER
                 ? ValueType.decimal(value.scale())
                 : type;
+    }
+
+    private static boolean isLocalText(TypedSql sql, Expr value) {
+        String literal = sql.literal(value);
+        return literal != null && TimeForms.parse(TimeTexts.normalized(SqlNames.textOf(literal))) instanceof LocalDateTime;
     }
 
     /** Returns the type of a value that is one of these. Beside a column of times, the text of a time is one too. */

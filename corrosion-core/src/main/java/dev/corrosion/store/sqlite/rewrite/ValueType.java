@@ -35,6 +35,9 @@ record ValueType(Kind kind, int scale, @Nullable TimeType time, Set<OldTimesInde
 
     static final OldTimesIndex CALCULATED = new OldTimesIndex("", "");
 
+    /** Like {@link #CALCULATED}, for times that are known to be local. */
+    static final OldTimesIndex CALCULATED_LOCAL = new OldTimesIndex("", "local");
+
     static final ValueType ANY = new ValueType(Kind.ANY, Decimals.ANY_SCALE);
     static final ValueType INTEGER = new ValueType(Kind.INTEGER, 0);
     static final ValueType OTHER = new ValueType(Kind.OTHER, Decimals.ANY_SCALE);
@@ -62,7 +65,7 @@ record ValueType(Kind kind, int scale, @Nullable TimeType time, Set<OldTimesInde
 
     /** Returns the column of a table that has all these times, if there is one. */
     @Nullable OldTimesIndex origin() {
-        return origins.size() == 1 && !origins.contains(CALCULATED)
+        return origins.size() == 1 && !origins.contains(CALCULATED) && !origins.contains(CALCULATED_LOCAL)
                 ? origins.iterator().next()
                 : null;
     }

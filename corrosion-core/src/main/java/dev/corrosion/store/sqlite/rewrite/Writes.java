@@ -13,6 +13,7 @@ import dev.corrosion.sql.syntax.Span;
 import dev.corrosion.sql.syntax.Write;
 import dev.corrosion.store.sqlite.rewrite.TimeValues.Kind;
 import dev.corrosion.store.sqlite.rewrite.TimeValues.Time;
+import dev.corrosion.values.internal.TimeForms;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -163,6 +164,9 @@ final class Writes {
                         ? passes.edits.text(passes.value())
                         : passes.calculations.exact(passes.value());
                 defaults.put(column.name(), Calculations.stored(source, decimal, label(column.name())));
+            } else if (value != null && isTimeText(column.name(), value)) {
+                String time = TimeForms.converted(TimeTexts.normalized(SqlNames.textOf(value)));
+                defaults.put(column.name(), inColumn(column.name(), SqlNames.literal(time)));
             } else if (value != null
                     && (SqlNames.lower(value).contains("time")
                             || SqlNames.lower(value).contains("current_date"))) {
@@ -176,6 +180,16 @@ final class Writes {
             }
         }
         return defaults;
+    }
+
+    /** Returns whether a default is a literal time in another form than that of its column. A key keeps its form. */
+    private boolean isTimeText(String name, String value) {
+        TimeType type = timeType(name);
+        return type != null
+                && value.matches("'[^']*'")
+                && TimeTexts.isTime(SqlNames.textOf(value), type)
+                && !TimeTexts.areStored(List.of(SqlNames.textOf(value)), type, false)
+                && !sql.catalog.keys(table).isInKey(name);
     }
 
     private String defaultOf(String name) {
