@@ -139,7 +139,8 @@ class TypedSqlOracleTest {
                         + ")");
             }
         }
-        schema.append("CREATE TABLE k (at «TIMESTAMP¦TIMESTAMPTZ», due DATE, p NUMERIC(12,2), PRIMARY KEY (at, due));\n");
+        schema.append(
+                "CREATE TABLE k (at «TIMESTAMP¦TIMESTAMPTZ», due DATE, p NUMERIC(12,2), PRIMARY KEY (at, due));\n");
         rows.add("INSERT INTO k SELECT at, due, sum(p) FROM r WHERE at IS NOT NULL AND due IS NOT NULL GROUP BY 1, 2");
         for (String view : List.of("v1", "v2", "v3")) {
             schema.append("CREATE VIEW %s AS %s;\n".formatted(view, grammar.constant("rows")));

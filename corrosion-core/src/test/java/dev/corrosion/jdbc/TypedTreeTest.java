@@ -128,7 +128,8 @@ class TypedTreeTest {
 
     @Test
     void aJoinByTheNameOfAGeneratedDecimalIsRefused() {
-        assertThatThrownBy(() -> TestNode.query(connection, "SELECT 1 FROM item JOIN (SELECT 1 AS share) USING (share)"))
+        assertThatThrownBy(
+                        () -> TestNode.query(connection, "SELECT 1 FROM item JOIN (SELECT 1 AS share) USING (share)"))
                 .hasMessageContaining("write the condition with ON");
     }
 

@@ -62,7 +62,8 @@ final class Calculations {
     /** Returns SQL for the digits of a value with those of its scale. */
     String withScale(Expr value) {
         return needsScale(value)
-                ? DecimalFunctions.TEXT + "(" + exact(value) + ", " + sql.type(value).scale() + ")"
+                ? DecimalFunctions.TEXT + "(" + exact(value) + ", "
+                        + sql.type(value).scale() + ")"
                 : exact(value);
     }
 

@@ -115,7 +115,9 @@ public final class Catalog {
                 type.time() == TimeType.TIMESTAMP && TimeKinds.differ() ? type.origins() : Set.<OldTimesIndex>of()) {
             found |= origin.equals(ValueType.CALCULATED)
                     ? TimeKinds.INSTANTS
-                    : origin.equals(ValueType.CALCULATED_LOCAL) ? TimeKinds.LOCAL : read(() -> kinds.of(connection, version, origin.table(), origin.column()));
+                    : origin.equals(ValueType.CALCULATED_LOCAL)
+                            ? TimeKinds.LOCAL
+                            : read(() -> kinds.of(connection, version, origin.table(), origin.column()));
         }
         return found == (TimeKinds.INSTANTS | TimeKinds.LOCAL);
     }

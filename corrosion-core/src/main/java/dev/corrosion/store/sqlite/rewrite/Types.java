@@ -121,7 +121,8 @@ final class Types {
 
     private static boolean isLocalText(TypedSql sql, Expr value) {
         String literal = sql.literal(value);
-        return literal != null && TimeForms.parse(TimeTexts.normalized(SqlNames.textOf(literal))) instanceof LocalDateTime;
+        return literal != null
+                && TimeForms.parse(TimeTexts.normalized(SqlNames.textOf(literal))) instanceof LocalDateTime;
     }
 
     /** Returns the type of a value that is one of these. Beside a column of times, the text of a time is one too. */
