@@ -357,7 +357,7 @@ final class TimeComparisons {
                 ? times.texts(List.of(other), TimeType.TIMESTAMP, true)
                 : List.of();
         if (!texts.isEmpty()) {
-            return withText(side, operator.mirrored(), other, texts);
+            return withText(/* other= */ side, operator.mirrored(), /* side= */ other, texts);
         }
         Time only = times.only(side);
         Time otherTime = times.only(other);
