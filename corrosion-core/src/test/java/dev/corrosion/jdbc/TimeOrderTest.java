@@ -128,6 +128,19 @@ class TimeOrderTest {
     }
 
     @Test
+    void anInstantIsJoinedWithTheLocalTimeThatItIs() {
+        try (TestNode node = open("Asia/Tokyo", "a")) {
+            insert(node, 1, 2, 3);
+            node.corrosion.write(Statement.of("INSERT INTO t VALUES (4, ?)", Timestamp.valueOf(NOON.plusMinutes(1))));
+
+            assertThat(query(node, "SELECT b.id FROM t a JOIN t b ON a.at = b.at WHERE a.id = 1 ORDER BY 1"))
+                    .isEqualTo("14");
+            assertThat(query(node, "SELECT id FROM t WHERE at > (SELECT at FROM t WHERE id = 1) ORDER BY 1"))
+                    .isEqualTo("23");
+        }
+    }
+
+    @Test
     void rowsThatARollbackBringsBackCount() throws SQLException {
         try (TestNode node = open("Asia/Tokyo", "a")) {
             insert(node, 1, 2);

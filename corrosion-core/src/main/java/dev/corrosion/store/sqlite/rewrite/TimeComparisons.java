@@ -487,6 +487,11 @@ final class TimeComparisons {
                     + " WHEN " + one + " NOTNULL THEN " + TimeRoutines.ZONED + "(" + one + ")" + is + TimeRoutines.ZONED
                     + "(" + other + ") END";
         }
+        if (sql.catalog.isMixed(sql.type(left).or(sql.type(right)))) {
+            return operator == Operator.EQUAL && first != null && second != null
+                    ? inBothKinds(left, right) + " AND " + inBothKinds(right, left)
+                    : times.sortKey(left) + " " + operator.sql() + " " + times.sortKey(right);
+        }
         return operator == Operator.EQUAL
                         && first != null
                         && second != null
@@ -494,6 +499,12 @@ final class TimeComparisons {
                 ? edits.text(left) + " IN " + KeyForms.both(edits.text(right)) + " AND " + edits.text(right) + " IN "
                         + KeyForms.both(edits.text(left))
                 : null;
+    }
+
+    private String inBothKinds(Expr searched, Expr time) {
+        String text = "(" + edits.text(time) + ")";
+        return edits.text(searched) + " IN (" + text + ", " + TimeRoutines.ZONED + text + ", " + TimeRoutines.LOCAL
+                + text + ")";
     }
 
     /** Returns whether an operand is {@code doc ->> 'path'} or {@code json_extract(doc, 'path')}. */
