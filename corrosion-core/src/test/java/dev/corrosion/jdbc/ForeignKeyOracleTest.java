@@ -8,10 +8,12 @@ import dev.corrosion.build.Seeds;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
+import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -48,7 +50,27 @@ class ForeignKeyOracleTest {
                 "CREATE TABLE c (id INTEGER, x TEXT NOT NULL DEFAULT '1', y INT REFERENCES b" + clause(random)
                         + ", PRIMARY KEY (x, id))",
                 "CREATE TABLE d (id INTEGER PRIMARY KEY, x TEXT, y INTEGER, FOREIGN KEY (y, x) REFERENCES c (id, x)"
-                        + clause(random) + ")");
+                        + clause(random) + ")",
+                "CREATE TABLE log (id INTEGER PRIMARY KEY, x TEXT, y TEXT)");
+    }
+
+    /** Each trigger logs what it sees of all tables. One deletes rows itself, and then logs. */
+    private static List<String> triggers(Random random) {
+        String seen = TABLES.stream()
+                .map(table -> "(SELECT json_array(count(*), count(x), count(y)) FROM " + table + ")")
+                .collect(Collectors.joining(" || "));
+        List<String> all = new ArrayList<>();
+        for (String event : List.of("BEFORE DELETE", "AFTER DELETE", "AFTER UPDATE", "BEFORE INSERT")) {
+            for (String table : TABLES) {
+                String name = event.replace(' ', '_') + "_" + table;
+                String first = name.equals("BEFORE_INSERT_d") ? "DELETE FROM b WHERE id = NEW.id; " : "";
+                if (random.nextBoolean()) {
+                    all.add("CREATE TRIGGER " + name + " " + event + " ON " + table + " BEGIN " + first
+                            + "INSERT INTO log SELECT count(*), '" + name + "', " + seen + " FROM log; END");
+                }
+            }
+        }
+        return all;
     }
 
     private static String write(Random random) {
@@ -83,6 +105,13 @@ class ForeignKeyOracleTest {
         }
     }
 
+    /** Unless a statement is prepared, the driver also counts the rows of triggers. */
+    private static int count(Connection connection, String write) throws SQLException {
+        try (PreparedStatement statement = connection.prepareStatement(write)) {
+            return statement.executeUpdate();
+        }
+    }
+
     private static Object commit(Connection connection) throws SQLException {
         try {
             connection.commit();
@@ -98,6 +127,7 @@ class ForeignKeyOracleTest {
         for (String table : TABLES) {
             rows.add(TestNode.query(connection, "SELECT json_array(id, x, y) FROM " + table + " ORDER BY 1"));
         }
+        rows.add(TestNode.query(connection, "SELECT json_array(id, x, y) FROM log ORDER BY id DESC LIMIT 30"));
         return rows;
     }
 
@@ -127,10 +157,23 @@ class ForeignKeyOracleTest {
     @MethodSource("seeds")
     void followsSqlite(long seed, @TempDir Path directory) throws SQLException {
         Random random = new Random(seed);
-        List<String> history = new ArrayList<>(schema(random));
+        compare(random, new ArrayList<>(schema(random)), directory);
+    }
+
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void triggersSeeWhatTheySeeInSqlite(long seed, @TempDir Path directory) throws SQLException {
+        Random random = new Random(seed);
+        List<String> schema = new ArrayList<>(schema(random));
+        schema.addAll(triggers(random));
+        compare(random, schema, directory);
+    }
+
+    private static void compare(Random random, List<String> history, Path directory) throws SQLException {
         try (TestNode node = TestNode.withSchema(directory, String.join(";", history));
                 Connection ours = node.begin();
                 Connection plain = DriverManager.getConnection("jdbc:sqlite::memory:?foreign_keys=on")) {
+            TestNode.execute(plain, "PRAGMA recursive_triggers = ON");
             for (String table : history) {
                 TestNode.execute(plain, table);
             }
@@ -157,7 +200,7 @@ class ForeignKeyOracleTest {
                         // SQLite does not count a row that a cascade has deleted before the statement came to it.
                         steps.add(
                                 random.nextBoolean()
-                                        ? connection -> TestNode.execute(connection, write) > 0
+                                        ? connection -> count(connection, write) > 0
                                         : connection -> TestNode.query(connection, write + " RETURNING id")
                                                 .isEmpty());
                         steps.add(ForeignKeyOracleTest::rows);

@@ -19,7 +19,8 @@ import java.util.stream.IntStream;
 /**
  * What one kind of write means for one foreign key, as SQL. Its trigger notes the values that may have lost or lack their parent in
  * a temporary table, under the number of a batch. {@link ForeignKeys} later handles a whole batch in one statement, so a child table
- * without an index is read once, and not for each deleted parent.
+ * without an index is read once, and not for each deleted parent. Where a trigger of the user could tell the difference, an action runs
+ * {@linkplain #forEachRow for each row} instead.
  *
  * <p>A unary plus takes the affinity from a value, so that the column with which it is compared decides, and its index is used. Only a
  * numeric key of a parent keeps it, since its children may have that number as a text.
@@ -35,6 +36,9 @@ record ForeignKeyRule(ForeignKey key, String parent, List<String> referred, List
 
     /** SQL function that returns the open batch of the rule with this number. */
     static final String BATCH = InternalTables.PREFIX + "batch";
+
+    /** Actions that run inside each other. Deeper ones wait for the end of the statement, since SQLite nests only 1000 triggers. */
+    private static final int MAX_NESTED = 100;
 
     enum Event {
         CHILD_INSERT,
@@ -132,17 +136,56 @@ record ForeignKeyRule(ForeignKey key, String parent, List<String> referred, List
                 + ") ON CONFLICT DO NOTHING; END";
     }
 
-    /** Returns the query for the values of a batch that have no parent now. A parent that was replaced keeps its children. */
-    String missing() {
+    /** Returns the rule that refuses the children which this action has left, as a trigger with RAISE(IGNORE) can make it. */
+    ForeignKeyRule check() {
+        ForeignKey plain = new ForeignKey(
+                key.child(),
+                key.columns(),
+                key.parent(),
+                key.parentColumns(),
+                key.onUpdate(),
+                Action.NO_ACTION,
+                key.deferred());
+        return new ForeignKeyRule(plain, parent, referred, numeric, event);
+    }
+
+    /**
+     * Returns statements for a trigger on the deletion of a parent, in place of {@link #trigger}. They run an action at once, as SQLite
+     * does. Meanwhile its value is noted under the negative number of the batch.
+     */
+    String forEachRow(int number) {
+        IntFunction<String> value = i -> "OLD." + quote(referred.get(i));
+        String batch = BATCH + "(" + number + ")";
+        String note = "INSERT INTO " + batches() + " SELECT ";
+        String values = ", " + each(", ", value) + " WHERE " + APPLIES + "(" + number + ") ON CONFLICT DO NOTHING; ";
+        if (!writes()) {
+            return note + batch + values;
+        }
+        // A REPLACE overrides OR IGNORE, and so writes both rows. Its parent is about to return.
+        String probe = "INSERT OR IGNORE INTO " + ForeignKeys.COUNTED + " VALUES (1), (1); ";
+        String atOnce = "changes() < 2 AND (SELECT count(*) FROM " + batches() + " WHERE batch < 0) < " + MAX_NESTED;
+        String running = "batch = -" + batch + " AND " + each(" AND ", i -> "k" + i + " = +" + value.apply(i));
+        return probe
+                + note + batch + " * iif(" + atOnce + ", -1, 1)" + values
+                + resolution(running) + "; "
+                + "DELETE FROM " + batches() + " WHERE " + running + "; ";
+    }
+
+    /**
+     * Returns the query for the noted values that have no parent now. A parent that was replaced keeps its children.
+     *
+     * @param noted condition on the table of the batches
+     */
+    String missing(String noted) {
         return "SELECT " + each(", ", i -> (!isOfChild() && numeric.contains(referred.get(i)) ? "b.n" : "+b.k") + i)
-                + " FROM " + batches() + " b WHERE b.batch = ? AND " + lacksParent(i -> "b.k" + i);
+                + " FROM " + batches() + " b WHERE " + noted + " AND " + lacksParent(i -> "b.k" + i);
     }
 
     /** Returns the statement that {@link #writes}, or the query for the children that are left. */
-    String resolution() {
+    String resolution(String noted) {
         String child = quote(key.child()) + " AS c";
         IntFunction<String> column = i -> "c." + quote(key.columns().get(i));
-        String where = " WHERE (" + each(", ", column) + ") IN (" + missing() + ") AND " + lacksParent(column);
+        String where = " WHERE (" + each(", ", column) + ") IN (" + missing(noted) + ") AND " + lacksParent(column);
         if (!writes()) {
             return "SELECT 1 FROM " + child + where;
         }

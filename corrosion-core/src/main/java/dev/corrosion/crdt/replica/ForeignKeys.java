@@ -31,7 +31,7 @@ public final class ForeignKeys implements StatementChecks {
     /** Generations of one cascade. It ends a loop of triggers that insert what the cascade deletes. */
     private static final int MAX_ROUNDS = 1_000_000;
 
-    private static final String COUNTED = InternalTables.PREFIX + "counted";
+    static final String COUNTED = InternalTables.PREFIX + "counted";
 
     static final String CREATE_COUNTED =
             "CREATE TEMP TABLE IF NOT EXISTS " + COUNTED + " (one PRIMARY KEY) WITHOUT ROWID";
@@ -90,7 +90,7 @@ public final class ForeignKeys implements StatementChecks {
 
     int number(ForeignKeyRule rule) {
         return numbers.computeIfAbsent(rule, added -> {
-            rules.add(new Compiled(added, added.missing(), added.resolution()));
+            rules.add(new Compiled(added, added.missing("batch = ?"), added.resolution("batch = ?")));
             return rules.size() - 1;
         });
     }

@@ -53,6 +53,8 @@ final class InstalledTriggers {
         Set<String> kept = new HashSet<>(PlainSql.texts(connection, TableRoles.KEPT));
         List<Trigger> guards = new ArrayList<>();
         List<Trigger> recording = new ArrayList<>();
+        List<ForeignKeyRule> rules = rules(connection, tables, kept);
+        Map<String, String> afterDelete = ObservedActions.of(connection, rules, foreignKeys);
         for (ReplicatedTable table : tables) {
             add(guards, table, Triggers.guards(table, kept.contains(table.name())));
             RenameGuards.of(table).forEach((name, sql) -> guards.add(new Trigger(name, RenameGuards.TABLE, sql)));
@@ -62,11 +64,14 @@ final class InstalledTriggers {
             }
             if (!kept.contains(table.name())) {
                 long birth = Tombstones.birth(connection, table.name());
-                add(recording, table, Triggers.of(table, self, birth, typeless(connection, table)));
+                String actions = afterDelete.getOrDefault(table.name(), "");
+                add(recording, table, Triggers.of(table, self, birth, typeless(connection, table), actions));
             }
         }
-        List<ForeignKeyRule> rules = rules(connection, tables, kept);
         for (ForeignKeyRule rule : rules) {
+            if (rule.event() == ForeignKeyRule.Event.PARENT_DELETE && afterDelete.containsKey(rule.parent())) {
+                continue;
+            }
             int number = foreignKeys.number(rule);
             String name = InternalTables.PREFIX + "foreign_key_" + number;
             recording.add(new Trigger(name, rule.table(), rule.trigger(name, number)));

@@ -95,12 +95,14 @@ final class Triggers {
      * @param self number of this database among the actors
      * @param birth initial causal length of an unknown key, see {@link Tombstones#birth}
      * @param typeless columns with the affinity BLOB
+     * @param afterDelete statements that run when a deletion is recorded, and before the user's AFTER triggers
      */
-    static Map<String, String> of(ReplicatedTable table, long self, long birth, Set<String> typeless) {
+    static Map<String, String> of(
+            ReplicatedTable table, long self, long birth, Set<String> typeless, String afterDelete) {
         Triggers triggers = new Triggers(table, self, birth, typeless);
         Map<String, String> all = new LinkedHashMap<>();
         triggers.add(all, "insert", "AFTER INSERT", LOCAL + "()", triggers.onInsert());
-        triggers.add(all, "delete", "AFTER DELETE", LOCAL + "()", triggers.onDelete());
+        triggers.add(all, "delete", "AFTER DELETE", LOCAL + "()", triggers.onDelete() + afterDelete);
         if (triggers.timed) {
             triggers.addColumns(all);
         } else if (!table.columns().isEmpty()) {

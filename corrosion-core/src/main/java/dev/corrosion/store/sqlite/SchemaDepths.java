@@ -4,6 +4,7 @@ import dev.corrosion.internal.BoundedMap;
 import dev.corrosion.sql.Nesting;
 import dev.corrosion.sql.SqlToken;
 import dev.corrosion.store.sqlite.rewrite.TimeKinds;
+import dev.corrosion.sql.SqlTokenizer;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
@@ -247,6 +248,9 @@ final class SchemaDepths {
                 of.reads.addAll(names); // its content may be a view
             }
         }
+        if (head.get(kind).is("TABLE") && names.contains("references") && names.contains("delete")) {
+            defineActions(name, SqlTokenizer.tokenizeStored(sql));
+        }
         if (head.get(kind).is("VIEW") || head.get(1).is("VIRTUAL") || (!attached && depth.generates)) {
             of.running = Math.max(of.running, depth.running);
         }
@@ -254,6 +258,18 @@ final class SchemaDepths {
         long read = BASE + Math.max(depth.loading, of.ownTriggers / SqlDepth.OPERATOR * SqlDepth.LEVEL);
         loading = Math.max(loading, Math.min(read, MAX_LOADING));
         changed();
+    }
+
+    /** The node's trigger on a parent may run the action of a foreign key, and with it the triggers of the child. */
+    private void defineActions(String child, List<SqlToken> tokens) {
+        for (int i = 0; i < tokens.size(); i++) {
+            if (tokens.get(i).is("REFERENCES")) {
+                Definitions parent = byName.computeIfAbsent(nameAt(tokens, i + 1), unknown -> new Definitions());
+                if (parent.writes.add(child)) {
+                    parent.allTriggers += SqlDepth.GROUP;
+                }
+            }
+        }
     }
 
     /** Returns a name without that of its database. */

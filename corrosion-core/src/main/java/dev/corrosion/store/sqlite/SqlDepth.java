@@ -20,7 +20,7 @@ final class SqlDepth {
     static final int OPERATOR = 1200;
 
     /** A call of a function, or a trigger. */
-    private static final int GROUP = 2000;
+    static final int GROUP = 2000;
 
     /** One term of a compound SELECT, or one window. */
     private static final int TERM = 1500;
