@@ -59,6 +59,7 @@ final class JdbcConnection extends ProxyHandler implements PlainSql.Preparer {
     /** Whether a transaction has ended since autocommit was last set. Frameworks run their callbacks after a commit in this state. */
     private boolean completed;
 
+    private final LastRowid lastRowid = new LastRowid();
     private boolean remote;
     private volatile @Nullable JoinedTransaction joined;
 
@@ -86,6 +87,11 @@ final class JdbcConnection extends ProxyHandler implements PlainSql.Preparer {
 
     DataSources node() {
         return node;
+    }
+
+    /** Returns null in a transaction, which has SQLite's connection to itself. */
+    @Nullable LastRowid lastRowid() {
+        return autoCommit ? lastRowid : null;
     }
 
     boolean isClosed() {

@@ -1,5 +1,6 @@
 package dev.corrosion.jdbc;
 
+import dev.corrosion.sql.DecimalType;
 import dev.corrosion.sql.SqlValues;
 import dev.corrosion.store.sqlite.rewrite.ResultDecimals;
 import java.math.BigDecimal;
@@ -14,7 +15,7 @@ final class JdbcDecimals {
 
     /** The other getters return numbers of Java, to which SQLite converts all forms of a decimal. */
     private static final Set<String> GETTERS =
-            Set.of("getBigDecimal", "getObject", "getString", "getNString", "getBoolean");
+            Set.of("getBigDecimal", "getObject", "getPlainObject", "getString", "getNString", "getBoolean");
 
     private JdbcDecimals() {}
 
@@ -43,14 +44,12 @@ final class JdbcDecimals {
     }
 
     /** Answers a method of {@link java.sql.ResultSetMetaData}. */
-    static @Nullable Object describe(ResultDecimals decimals, String method, @Nullable Object[] args) {
-        if (args.length != 1 || !(args[0] instanceof Integer column) || !decimals.has(column - 1)) {
-            return null;
-        }
+    static @Nullable Object describe(int scale, String method, String declared) {
         return switch (method) {
             case "getColumnType" -> Types.NUMERIC;
+            case "getColumnTypeName" -> DecimalType.of(declared) == null ? "NUMERIC" : null;
             case "getColumnClassName" -> BigDecimal.class.getName();
-            case "getScale" -> Math.max(0, decimals.scale(column - 1));
+            case "getScale" -> Math.max(0, scale);
             default -> null;
         };
     }

@@ -112,7 +112,7 @@ final class JdbcParameters {
             return stamp.toInstant(); // the zone of this process has no part in it
         }
         try {
-            return BINDER.snapshot(value);
+            return BINDER.snapshot(value == null ? null : JdbcTimes.unwrapped(value));
         } catch (IllegalArgumentException e) {
             throw new SQLDataException("parameter " + index + ": " + e.getMessage(), "22000", e);
         }

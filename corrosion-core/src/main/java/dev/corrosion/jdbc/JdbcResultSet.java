@@ -4,6 +4,7 @@ import dev.corrosion.JavaValues;
 import dev.corrosion.sql.SqlValues;
 import dev.corrosion.sql.TimeType;
 import dev.corrosion.store.sqlite.rewrite.ResultDecimals;
+import dev.corrosion.values.internal.PlainResult;
 import dev.corrosion.values.internal.Readers;
 import java.lang.reflect.Method;
 import java.sql.ResultSet;
@@ -57,7 +58,7 @@ final class JdbcResultSet extends ProxyHandler {
     }
 
     ResultSet proxy() {
-        return Proxies.of(ResultSet.class, this);
+        return Proxies.of(PlainResult.class, this);
     }
 
     /** Marks the result as closed, without releasing resources. */
@@ -119,9 +120,10 @@ final class JdbcResultSet extends ProxyHandler {
             case "getDouble" -> borrowed.use(driver -> rows.getDouble(column(args)));
             case "getString" -> borrowed.use(driver -> rows.getString(column(args)));
             case "wasNull" -> borrowed.use(driver -> rows.wasNull());
+            case "getPlainObject" -> borrowed.use(driver -> rows.getObject(column(args)));
             case "getObject" -> {
                 if (args.length == 1) {
-                    yield borrowed.use(driver -> rows.getObject(column(args)));
+                    yield borrowed.use(driver -> object(column(args)));
                 }
                 yield args[1] instanceof Class<?> type ? value(args, type) : forward(method, args);
             }
@@ -135,6 +137,11 @@ final class JdbcResultSet extends ProxyHandler {
 
     private int column(@Nullable Object[] args) throws SQLException {
         return args[0] instanceof Integer column ? column : rows.findColumn(argument(args, 0, String.class));
+    }
+
+    private @Nullable Object object(int column) throws SQLException {
+        TimeType time = decimals.time(column - 1);
+        return time == null ? rows.getObject(column) : JdbcTimes.of(time, rows.getObject(column));
     }
 
     /** SQLite goes on with a REAL when integers overflow, and the driver would return the nearest long for it. */
@@ -219,16 +226,26 @@ final class JdbcResultSet extends ProxyHandler {
             @Override
             @Nullable Object call(Object self, Method method, @Nullable Object[] args) throws Throwable {
                 return borrowed.use(driver -> {
-                    TimeType time = method.getName().equals("getColumnType") && args[0] instanceof Integer column
-                            ? decimals.time(column - 1)
+                    Object own = args.length == 1 && args[0] instanceof Integer column
+                            ? describe(metaData, decimals, column, method.getName())
                             : null;
-                    Object own = time != null
-                            ? (Object) time.jdbcType()
-                            : JdbcDecimals.describe(decimals, method.getName(), args);
                     return own == null ? Proxies.invoke(metaData, method, args) : own;
                 });
             }
         });
+    }
+
+    private static @Nullable Object describe(
+            ResultSetMetaData metaData, ResultDecimals decimals, int column, String method) throws SQLException {
+        TimeType time = decimals.time(column - 1);
+        if (time == null && !decimals.has(column - 1)) {
+            return null;
+        }
+        // For a calculated column, the driver names the type of the present value.
+        String declared = method.equals("getColumnTypeName") ? metaData.getColumnTypeName(column) : "";
+        return time == null
+                ? JdbcDecimals.describe(decimals.scale(column - 1), method, declared)
+                : JdbcTimes.describe(time, method, declared);
     }
 
     static <T> T forwarding(ReentrantLock lock, BorrowedConnection borrowed, Class<T> type, T target) {

@@ -200,7 +200,8 @@ final class JdbcStatement extends ProxyHandler {
         awaitData();
         closeResults();
         keys = new GeneratedKeys(args.length > 1 ? GeneratedKeys.wanted(args[1]) : wantedKeys);
-        JdbcSql sql = textOf(args);
+        LastRowid last = connection.lastRowid();
+        JdbcSql sql = last == null ? textOf(args) : last.fillIn(textOf(args));
         StatementExecution started = new StatementExecution(this, sql);
         started.run(parameters.bind(sql), kind, keys);
         execution = started;

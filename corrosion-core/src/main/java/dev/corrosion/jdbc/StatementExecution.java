@@ -158,6 +158,7 @@ final class StatementExecution implements JdbcResultSet.Owner {
                 return prepared.executeQuery();
             }
             boolean hasRows = execute(current, prepared, entry);
+            noteRowid(driver, hasRows || prepared.getLargeUpdateCount() > 0);
             if (kind == Kind.QUERY || (hasRows && kind == Kind.ANY && !returnsKeys)) {
                 return checked == null ? prepared.getResultSet() : checked.result(prepared);
             }
@@ -168,6 +169,13 @@ final class StatementExecution implements JdbcResultSet.Owner {
         }
         reusable = true;
         return null;
+    }
+
+    private void noteRowid(Connection driver, boolean hasWritten) throws SQLException {
+        LastRowid last = connection.lastRowid();
+        if (last != null && hasWritten && sql.inserts()) {
+            last.note(driver);
+        }
     }
 
     private boolean execute(BorrowedConnection current, PreparedStatement prepared, BoundStatement entry)
@@ -219,6 +227,10 @@ final class StatementExecution implements JdbcResultSet.Owner {
                 counts.add(
                         Objects.requireNonNull(statement.use(current, driver -> runOne(current, driver, entry, keys))));
             }
+            current.use(driver -> {
+                noteRowid(driver, counts.stream().anyMatch(count -> count > 0));
+                return null;
+            });
             reusable = true;
             finish();
         });

@@ -48,6 +48,26 @@ class GeneratedKeysTest {
     }
 
     @Test
+    void connectionKnowsItsLastRowidOutsideOfATransaction(@TempDir Path directory) throws SQLException {
+        try (TestNode node = TestNode.withSchema(directory, SCHEMA);
+                Connection connection = node.connect();
+                Connection other = node.connect();
+                PreparedStatement last = connection.prepareStatement("SELECT last_insert_rowid()")) {
+            TestNode.execute(connection, "INSERT INTO n (id) VALUES (-5)");
+            TestNode.execute(other, "INSERT INTO n (id) VALUES (9)");
+            TestNode.execute(connection, "INSERT OR IGNORE INTO n (id) VALUES (9)");
+
+            try (ResultSet rows = last.executeQuery()) {
+                assertThat(rows.next()).isTrue();
+                assertThat(rows.getLong("last_insert_rowid()")).isEqualTo(-5);
+            }
+            TestNode.execute(connection, "INSERT INTO n (id, rank) VALUES (7, -LAST_INSERT_ROWID())");
+            assertThat(TestNode.query(connection, "SELECT rank FROM n WHERE _rowid_ = last_insert_rowid()"))
+                    .containsExactly("5");
+        }
+    }
+
+    @Test
     void returnsTheKeyOfEachRow(@TempDir Path directory) throws SQLException {
         try (TestNode node = TestNode.withSchema(directory, SCHEMA);
                 Connection connection = node.connect()) {

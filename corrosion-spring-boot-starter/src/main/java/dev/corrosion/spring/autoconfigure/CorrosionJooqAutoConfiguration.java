@@ -2,10 +2,13 @@ package dev.corrosion.spring.autoconfigure;
 
 import dev.corrosion.Corrosion;
 import dev.corrosion.Internal;
+import dev.corrosion.jdbc.DataSources;
 import dev.corrosion.spring.jooq.ValueBinding;
 import org.jooq.DSLContext;
 import org.jooq.ExecuteListenerProvider;
 import org.jooq.SQLDialect;
+import org.jooq.conf.FetchTriggerValuesAfterReturning;
+import org.jooq.conf.Settings;
 import org.jooq.conf.SettingsTools;
 import org.jooq.impl.DefaultExecuteListenerProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -29,22 +32,38 @@ public final class CorrosionJooqAutoConfiguration {
         return new DefaultExecuteListenerProvider(new ValueBinding());
     }
 
-    /** From 999 parameters on, jOOQ would write the values into the SQL, where times have its own form. */
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnClass(DefaultConfigurationCustomizer.class)
-    static class ManyParameters {
+    static class Defaults {
 
         private static final int MAX_PARAMETERS = 32_766;
 
         @Bean
-        DefaultConfigurationCustomizer corrosionInlineThreshold() {
+        DefaultConfigurationCustomizer corrosionSettings() {
             return jooq -> {
-                Integer own = jooq.settings().getInlineThreshold();
-                if (jooq.family() == SQLDialect.SQLITE && (own == null || own <= 0)) {
+                if (jooq.family() == SQLDialect.SQLITE && isNode(jooq.dsl())) {
                     // The settings may be a bean of the application.
-                    jooq.set(SettingsTools.clone(jooq.settings()).withInlineThreshold(MAX_PARAMETERS));
+                    jooq.set(completed(SettingsTools.clone(jooq.settings())));
                 }
             };
+        }
+
+        private static boolean isNode(DSLContext jooq) {
+            return DataSources.DRIVER_NAME.equals(
+                    jooq.connectionResult(connection -> connection.getMetaData().getDriverName()));
+        }
+
+        private static Settings completed(Settings settings) {
+            // From 999 parameters on, jOOQ would write the values into the SQL, where times have its own form.
+            if (settings.getInlineThreshold() == null || settings.getInlineThreshold() <= 0) {
+                settings.setInlineThreshold(MAX_PARAMETERS);
+            }
+            // In place of RETURNING, jOOQ would select the last rowid: one row of many, and another row after an
+            // upsert.
+            if (settings.getFetchTriggerValuesAfterReturning() != FetchTriggerValuesAfterReturning.ALWAYS) {
+                settings.setFetchTriggerValuesAfterReturning(FetchTriggerValuesAfterReturning.NEVER);
+            }
+            return settings;
         }
     }
 }

@@ -1,9 +1,11 @@
 package dev.corrosion.spring.data;
 
 import dev.corrosion.JavaValues;
+import dev.corrosion.jdbc.JdbcTimes;
 import dev.corrosion.values.internal.ValueType;
 import java.sql.JDBCType;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -47,21 +49,24 @@ final class ValueConverters {
         }
     }
 
-    /** Converts values from the storage types of SQLite. */
+    /** Converts values from the storage types of SQLite, and times from their stored texts. */
     @ReadingConverter
     static final class FromDatabase implements GenericConverter {
 
         @Override
         public Set<ConvertiblePair> getConvertibleTypes() {
-            return READ.stream()
-                    .flatMap(type -> Stream.of(String.class, Number.class, byte[].class)
-                            .map(stored -> new ConvertiblePair(stored, type)))
-                    .collect(Collectors.toSet());
+            Set<ConvertiblePair> pairs = new HashSet<>();
+            for (Class<?> type : READ) {
+                Stream.concat(Stream.of(String.class, Number.class, byte[].class), JdbcTimes.CLASSES.stream())
+                        .forEach(stored -> pairs.add(new ConvertiblePair(stored, type)));
+            }
+            JdbcTimes.CLASSES.forEach(time -> pairs.add(new ConvertiblePair(time, String.class)));
+            return pairs;
         }
 
         @Override
         public @Nullable Object convert(@Nullable Object source, TypeDescriptor from, TypeDescriptor to) {
-            return source == null ? null : JavaValues.read(source, to.getType());
+            return source == null ? null : JavaValues.read(JdbcTimes.stored(source), to.getType());
         }
     }
 }

@@ -13,8 +13,8 @@ import org.jooq.impl.DefaultTransactionProvider;
 import org.jooq.tools.jdbc.DefaultPreparedStatement;
 
 /**
- * Runs a batch of several queries with parameters, where jOOQ would write their values into the SQL. A node leaves a
- * literal as it is, so only a parameter gets the stored form.
+ * Runs a batch of several queries with parameters, where jOOQ would write their values into the SQL. A literal gets the
+ * stored form only beside a column of times, and not in a TEXT column.
  */
 final class PreparedBatch extends DefaultPreparedStatement {
 
@@ -31,7 +31,7 @@ final class PreparedBatch extends DefaultPreparedStatement {
         // The application's listeners see the batch, and must not see each of its queries again.
         Configuration own = context.configuration()
                 .derive(connection)
-                .set(ExecuteListener.onBindStart(query -> UnchangedValues.replaceParameters(query, true)))
+                .set(ExecuteListener.onBindStart(UnchangedValues::replaceParameters))
                 .set(new TransactionListener[0]);
         DSLContext jooq = own.set(new DefaultTransactionProvider(own.connectionProvider()))
                 .dsl();

@@ -3,7 +3,6 @@ package dev.corrosion.spring.jooq;
 import dev.corrosion.values.internal.ValueType;
 import dev.corrosion.values.internal.ValueType.Kind;
 import java.sql.SQLException;
-import java.sql.Timestamp;
 import java.util.Arrays;
 import java.util.Objects;
 import java.util.Set;
@@ -31,15 +30,13 @@ final class UnchangedValues extends AbstractBinding<Object, Object> {
     private static final Set<Kind> KINDS = Set.of(Kind.BIG_NUMBER, Kind.TIME, Kind.TIME_PART, Kind.JDBC_TIME);
 
     private final DataType<?> type;
-    private final boolean inBatch;
 
-    private UnchangedValues(DataType<?> type, boolean inBatch) {
+    private UnchangedValues(DataType<?> type) {
         this.type = type;
-        this.inBatch = inBatch;
     }
 
     /** Gives this binding to the parameters of a statement that may need it. */
-    static void replaceParameters(ExecuteContext context, boolean inBatch) {
+    static void replaceParameters(ExecuteContext context) {
         // jOOQ 3.19 has the methods "params", but only 3.20 declares them in the interface.
         Reflect methods = Reflect.on(context);
         Param<?>[] params = methods.call("params").get();
@@ -47,13 +44,13 @@ final class UnchangedValues extends AbstractBinding<Object, Object> {
         if (valuesFollow && params.length == 0) {
             // Plain SQL does not tell its parameters. It has fewer than characters, and jOOQ ignores the rest.
             params = new Param<?>[Objects.requireNonNull(context.sql()).length()];
-            Arrays.fill(params, replacement(DSL.val(null, SQLDataType.OTHER), inBatch));
+            Arrays.fill(params, replacement(DSL.val(null, SQLDataType.OTHER)));
         } else {
             params = params.clone();
             for (int i = 0; i < params.length; i++) {
-                boolean needed = valuesFollow ? mayBeText(params[i]) : isBoundAsText(params[i].getValue(), inBatch);
+                boolean needed = valuesFollow ? mayBeText(params[i]) : isBoundAsText(params[i].getValue());
                 if (needed && hasDefaultBinding(params[i])) {
-                    params[i] = replacement(params[i], inBatch);
+                    params[i] = replacement(params[i]);
                 }
             }
         }
@@ -70,18 +67,12 @@ final class UnchangedValues extends AbstractBinding<Object, Object> {
                 || KINDS.contains(ValueType.of(param.getType()).kind());
     }
 
-    /**
-     * A {@link Timestamp} of a batch keeps jOOQ's form. Programs read these in multisets, where jOOQ would turn the
-     * stored form into null, and no listener can step in.
-     */
-    static boolean isBoundAsText(@Nullable Object value, boolean inBatch) {
-        return value != null
-                && KINDS.contains(ValueType.of(value.getClass()).kind())
-                && !(inBatch && value instanceof Timestamp);
+    static boolean isBoundAsText(@Nullable Object value) {
+        return value != null && KINDS.contains(ValueType.of(value.getClass()).kind());
     }
 
-    private static Param<?> replacement(Param<?> param, boolean inBatch) {
-        UnchangedValues binding = new UnchangedValues(param.getDataType(), inBatch);
+    private static Param<?> replacement(Param<?> param) {
+        UnchangedValues binding = new UnchangedValues(param.getDataType());
         return DSL.val(param.getValue(), SQLDataType.OTHER.asConvertedDataType(binding));
     }
 
@@ -98,8 +89,8 @@ final class UnchangedValues extends AbstractBinding<Object, Object> {
     private <T> void set(BindingSetStatementContext<Object> context, Param<T> param) throws SQLException {
         T value = param.getValue();
         // A converter of the application may store a time as a number, or a price in cents.
-        Object stored = isBoundAsText(value, inBatch) ? param.getConverter().to(value) : null;
-        if (isBoundAsText(stored, inBatch)) {
+        Object stored = isBoundAsText(value) ? param.getConverter().to(value) : null;
+        if (isBoundAsText(stored)) {
             context.statement().setObject(context.index(), stored);
         } else {
             param.getBinding().set(context.convert(Converter.to(param.getType(), Object.class, any -> value)));

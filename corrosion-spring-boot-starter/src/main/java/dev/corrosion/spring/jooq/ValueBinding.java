@@ -26,14 +26,14 @@ public final class ValueBinding implements ExecuteListener {
     public void prepareEnd(ExecuteContext context) {
         // A batch takes its parameters before it starts to bind.
         if (context.batchMode() == BatchMode.SINGLE && isNode(context)) {
-            UnchangedValues.replaceParameters(context, true);
+            UnchangedValues.replaceParameters(context);
         }
     }
 
     @Override
     public void bindStart(ExecuteContext context) {
         if (context.batchMode() == BatchMode.NONE && isNode(context)) {
-            UnchangedValues.replaceParameters(context, false);
+            UnchangedValues.replaceParameters(context);
         }
     }
 
@@ -43,7 +43,7 @@ public final class ValueBinding implements ExecuteListener {
                 && isNode(context)
                 && Arrays.stream(context.batchQueries())
                         .flatMap(query -> query.getBindValues().stream())
-                        .anyMatch(value -> UnchangedValues.isBoundAsText(value, true))) {
+                        .anyMatch(UnchangedValues::isBoundAsText)) {
             context.statement(new PreparedBatch(context));
         }
     }
@@ -53,6 +53,13 @@ public final class ValueBinding implements ExecuteListener {
         ResultSet rows = context.resultSet();
         if (rows != null && isNode(context)) {
             context.resultSet(new ReadableTimes(rows, context));
+        }
+    }
+
+    @Override
+    public void recordStart(ExecuteContext context) {
+        if (context.resultSet() instanceof ReadableTimes rows) {
+            rows.columns();
         }
     }
 

@@ -244,6 +244,12 @@ final class CorrosionDialect extends Dialect {
         return false;
     }
 
+    /** Otherwise a page of a query that fetches a collection is cut from all its rows in memory. */
+    @Override
+    public boolean supportsOffsetInSubquery() {
+        return true;
+    }
+
     @Override
     public boolean supportsWindowFunctions() {
         return true;

@@ -9,6 +9,7 @@ import static org.jooq.impl.DSL.name;
 import static org.jooq.impl.DSL.table;
 import static org.jooq.impl.DSL.val;
 
+import dev.corrosion.spring.CorrosionSchema;
 import dev.corrosion.spring.autoconfigure.CorrosionJooqAutoConfiguration;
 import java.math.BigDecimal;
 import java.nio.file.Path;
@@ -21,7 +22,9 @@ import java.time.LocalTime;
 import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Set;
+import java.util.TimeZone;
 import java.util.UUID;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.jooq.BindingGetResultSetContext;
@@ -58,6 +61,10 @@ class JooqTests {
     private static final Field<String> ID = field(name("id"), String.class);
     private static final Field<String> TITLE = field(name("title"), String.class);
     private static final Field<Boolean> DONE = field(name("done"), Boolean.class);
+
+    private static final Table<Record> TOKENS = table(name("token"));
+    private static final Field<LocalDateTime> MADE = field(name("made"), SQLDataType.LOCALDATETIME);
+    private static final Field<Timestamp> STAMP = field(name("made"), SQLDataType.TIMESTAMP);
 
     @Test
     void executesStatementsTransactionsAndReturning(@TempDir Path directory) {
@@ -99,6 +106,88 @@ class JooqTests {
         });
     }
 
+    private static void withTokens(Path directory, Consumer<DSLContext> test) {
+        TimeZone before = TimeZone.getDefault();
+        TimeZone.setDefault(TimeZone.getTimeZone("Asia/Tokyo"));
+        try {
+            NodeContext.in(directory, JooqAutoConfiguration.class, CorrosionJooqAutoConfiguration.class)
+                    .withBean("tokens", CorrosionSchema.class, () -> new CorrosionSchema("tokens", """
+                            CREATE TABLE token (
+                                id TEXT PRIMARY KEY, made TIMESTAMP DEFAULT CURRENT_TIMESTAMP, day DATE, price NUMERIC(15,2)
+                            ) WITHOUT ROWID;"""))
+                    .run(context -> test.accept(context.getBean(DSLContext.class)));
+        } finally {
+            TimeZone.setDefault(before);
+        }
+    }
+
+    @Test
+    void insertReturnsItsRowsOutsideOfATransaction(@TempDir Path directory) {
+        withTokens(directory, jooq -> {
+            Field<Long> key = field(name("id"), Long.class);
+            Function<DSLContext, Long> generated = dsl -> dsl.insertInto(table(name("marker")))
+                    .set(field(name("n")), 7)
+                    .returningResult(key)
+                    .fetchOne(key);
+
+            assertThat(generated.apply(jooq)).isEqualTo(1);
+            assertThat(generated.apply(DSL.using(jooq.configuration().connectionProvider(), SQLDialect.SQLITE)))
+                    .isEqualTo(2);
+            assertThat(jooq.insertInto(TOKENS, ID)
+                            .values("a")
+                            .values("b")
+                            .returningResult(ID)
+                            .fetch()
+                            .getValues(ID))
+                    .containsExactly("a", "b");
+        });
+    }
+
+    @Test
+    void plainSqlGivesCalculatedValuesTheirTypes(@TempDir Path directory) {
+        withTokens(directory, jooq -> {
+            Instant time = Instant.parse("2026-03-01T08:30:00Z");
+            jooq.execute("INSERT INTO token VALUES ('a', ?, '2026-03-01', 10.5)", time);
+
+            assertThat(jooq.fetchSingle("SELECT sum(price), price * 3, max(made), min(day) FROM token")
+                            .intoList())
+                    .containsExactly(
+                            new BigDecimal("10.50"),
+                            new BigDecimal("31.50"),
+                            Timestamp.from(time),
+                            java.sql.Date.valueOf("2026-03-01"));
+        });
+    }
+
+    @Test
+    void readsInstantsAsLocalTimesInNestedResults(@TempDir Path directory) {
+        withTokens(directory, jooq -> {
+            String text = "[\"2026-03-01T08:30:00.000000000Z\", \\";
+            Instant time = Instant.parse("2026-03-01T08:30:00.250Z");
+            jooq.insertInto(TOKENS, ID).values(text).execute();
+            assertThat(jooq.fetchValue(DSL.multiset(DSL.select(MADE).from(TOKENS)))
+                            .getValues(MADE))
+                    .doesNotContainNull();
+
+            jooq.execute("UPDATE token SET made = ?", time);
+            LocalDateTime local = LocalDateTime.parse("2026-03-01T17:30:00.250");
+            Field<String> stored = field(name("made"), String.class);
+            var inner = DSL.multiset(DSL.select(STAMP).from(TOKENS)).convertFrom(rows -> rows.getValues(STAMP));
+            var outer = DSL.multiset(
+                    DSL.select(ID, stored, DSL.row(ID, MADE), inner).from(TOKENS));
+            var row = jooq.select(DSL.row(ID, MADE), outer).from(TOKENS).fetchSingle();
+
+            assertThat(row.value1().value2()).isEqualTo(local);
+            var nested = row.value2().get(0);
+            assertThat(List.of(nested.value1(), nested.value2(), nested.value3().intoList(), nested.value4()))
+                    .containsExactly(
+                            text,
+                            "2026-03-01T08:30:00.250000000Z",
+                            List.of(text, local),
+                            List.of(Timestamp.from(time)));
+        });
+    }
+
     @Test
     void storesWhatAConverterMakesOfAValue(@TempDir Path directory) {
         NodeContext.in(directory, JooqAutoConfiguration.class, CorrosionJooqAutoConfiguration.class)
@@ -137,6 +226,7 @@ class JooqTests {
                     assertSameInBatches(jooq, SQLDataType.INSTANT, time);
                     assertSameInBatches(jooq, SQLDataType.OFFSETDATETIME, time.atOffset(ZoneOffset.UTC));
                     assertSameInBatches(jooq, SQLDataType.LOCALDATETIME, LocalDateTime.parse("2026-03-01T08:30:00"));
+                    assertSameInBatches(jooq, SQLDataType.TIMESTAMP, Timestamp.from(time));
                     assertSameInBatches(jooq, SQLDataType.LOCALDATE, LocalDate.parse("2026-03-01"));
                     assertSameInBatches(jooq, SQLDataType.LOCALTIME, LocalTime.NOON);
                     assertSameInBatches(jooq, SQLDataType.TIMESTAMP.asConvertedDataType(new Millis()), time);

@@ -5,10 +5,16 @@ import static dev.corrosion.spring.jdbc.NodeContext.versions;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.corrosion.spring.CorrosionSchema;
 import java.nio.file.Path;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.LocalDateTime;
+import java.time.LocalTime;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.TimeZone;
 import java.util.UUID;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -171,6 +177,36 @@ class SpringDataJdbcTests {
                             .containsExactly("c");
                     assertThat(todos.deleteByTitleEndingWith("%")).isOne();
                 });
+    }
+
+    @Table("events")
+    record Event(@Id String id, LocalDateTime skipped, Instant at, String text, LocalTime opens, LocalDate day) {}
+
+    @Test
+    void readsTimesThatTheTypesOfJdbcCannotHold(@TempDir Path directory) {
+        TimeZone before = TimeZone.getDefault();
+        TimeZone.setDefault(TimeZone.getTimeZone("Europe/Berlin"));
+        try {
+            NodeContext.in(directory, DataJdbcRepositoriesAutoConfiguration.class)
+                    .withUserConfiguration(WithOurDialect.class)
+                    .withBean("events", CorrosionSchema.class, () -> new CorrosionSchema("events", """
+                            CREATE TABLE events (
+                                id TEXT PRIMARY KEY, skipped TIMESTAMP, at TIMESTAMP, text TIMESTAMP, opens TIME, day DATE);"""))
+                    .run(context -> {
+                        JdbcAggregateTemplate events = context.getBean(JdbcAggregateTemplate.class);
+                        Event event = events.insert(new Event(
+                                "a",
+                                LocalDateTime.parse("2026-03-29T02:30:00"),
+                                Instant.parse("2026-10-25T00:30:00.000000005Z"),
+                                "2026-03-01T08:30:00.000000000Z",
+                                LocalTime.NOON.plusNanos(5),
+                                LocalDate.parse("1582-10-10")));
+
+                        assertThat(events.findAll(Event.class)).containsExactly(event);
+                    });
+        } finally {
+            TimeZone.setDefault(before);
+        }
     }
 
     @Test

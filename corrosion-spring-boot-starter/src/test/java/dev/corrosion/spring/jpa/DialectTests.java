@@ -17,6 +17,7 @@ import jakarta.persistence.InheritanceType;
 import jakarta.persistence.JoinColumn;
 import jakarta.persistence.LockModeType;
 import jakarta.persistence.ManyToOne;
+import jakarta.persistence.OneToMany;
 import java.math.BigDecimal;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -29,6 +30,7 @@ import java.util.Map;
 import java.util.TimeZone;
 import java.util.function.Consumer;
 import javax.sql.DataSource;
+import org.hibernate.Session;
 import org.hibernate.annotations.CurrentTimestamp;
 import org.hibernate.boot.registry.StandardServiceRegistry;
 import org.hibernate.boot.registry.StandardServiceRegistryBuilder;
@@ -97,6 +99,9 @@ class DialectTests {
         @ManyToOne
         @JoinColumn(name = "earlier")
         Pass earlier;
+
+        @OneToMany(mappedBy = "earlier")
+        List<Pass> later = new ArrayList<>();
     }
 
     @Configuration(proxyBeanMethods = false)
@@ -258,6 +263,41 @@ class DialectTests {
                         .anyMatch(step -> step.matches("SEARCH .* ticket_" + column + " .*"));
             }
         }
+    }
+
+    @Test
+    void loadsOnlyThePageOfAFetchJoin() {
+        jdbc.update("INSERT INTO ticket (id) VALUES (1), (2), (3), (4), (5), (6)");
+        jdbc.update(
+                "INSERT INTO pass VALUES (1, 0, NULL), (2, 0, NULL), (3, 0, NULL), (4, 0, NULL), (5, 0, 2), (6, 0, 2)");
+        inTransaction(() -> {
+            List<Pass> page = entities.createQuery("from Pass p left join fetch p.later order by p.id", Pass.class)
+                    .setFirstResult(1)
+                    .setMaxResults(2)
+                    .getResultList();
+
+            assertThat(page)
+                    .extracting(pass -> pass.id + " " + pass.later.size())
+                    .containsExactly("2 2", "3 0");
+            assertThat(entities.unwrap(Session.class).getStatistics().getEntityCount())
+                    .isEqualTo(4);
+        });
+    }
+
+    @Test
+    void leastAndGreatestSkipNull() {
+        jdbc.update("INSERT INTO ticket (id, owner, expires) VALUES (1, NULL, NULL), (2, NULL, ?)", Instant.EPOCH);
+        String nested = "id";
+        for (int i = 0; i < 12; i++) {
+            nested = "least(greatest(owner, " + nested + "), 9)";
+        }
+
+        assertThat(ids(nested + " = id and least(owner, payer) is null")).containsExactly(1L, 2L);
+        assertThat(STATEMENTS.get(STATEMENTS.size() - 1)).hasSizeLessThan(2000);
+        assertThat(ids("greatest(expires, changed) < instant")).containsExactly(2L);
+        assertThat(entities.createQuery("select greatest(sum(owner), count(*), 1) from Ticket", Long.class)
+                        .getSingleResult())
+                .isEqualTo(2);
     }
 
     @Test

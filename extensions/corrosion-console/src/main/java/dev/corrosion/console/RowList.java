@@ -1,5 +1,7 @@
 package dev.corrosion.console;
 
+import dev.corrosion.values.internal.PlainResult;
+import dev.corrosion.sql.PlainSql;
 import dev.corrosion.NodeStatus;
 import dev.corrosion.http.ApiException;
 import dev.corrosion.http.ApiExtension.Call;
@@ -58,11 +60,11 @@ record RowList(Database database, Supplier<NodeStatus> status) {
     private static Found found(ResultSet row, int columns, List<String> key) throws SQLException {
         List<@Nullable String> cells = new ArrayList<>();
         for (int i = 1; i <= columns; i++) {
-            cells.add(CellText.of(row.getObject(i)));
+            cells.add(CellText.of(PlainResult.object(row, i)));
         }
         List<@Nullable Object> values = new ArrayList<>();
         for (String name : key) {
-            values.add(SqlValues.withoutDecimal(row.getObject(name)));
+            values.add(SqlValues.read(row, row.findColumn(name)));
         }
         return new Found(cells, values);
     }

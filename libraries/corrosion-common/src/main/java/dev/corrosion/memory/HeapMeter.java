@@ -1,6 +1,7 @@
 package dev.corrosion.memory;
 
 import dev.corrosion.Row;
+import dev.corrosion.values.internal.PlainResult;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.concurrent.Semaphore;
@@ -53,14 +54,14 @@ public final class HeapMeter implements AutoCloseable {
         return 3 * bytes;
     }
 
-    /** Reads and counts a value, as {@link ResultSet#getObject(int)} returns it. */
+    /** Reads and counts a value, as {@link PlainResult#object} returns it. */
     public @Nullable Object read(ResultSet rows, int column) throws SQLException {
         if (guard == null) {
-            return rows.getObject(column);
+            return PlainResult.object(rows, column);
         }
         READING.acquireUninterruptibly();
         try {
-            Object value = rows.getObject(column);
+            Object value = PlainResult.object(rows, column);
             allocated(sizeOf(value));
             return value;
         } finally {

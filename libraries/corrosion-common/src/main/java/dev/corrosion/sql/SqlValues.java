@@ -1,6 +1,7 @@
 package dev.corrosion.sql;
 
 import dev.corrosion.memory.HeapMeter;
+import dev.corrosion.values.internal.PlainResult;
 import dev.corrosion.values.internal.ValueType;
 import java.math.BigDecimal;
 import java.sql.PreparedStatement;
@@ -75,7 +76,7 @@ public final class SqlValues {
      * @return {@code null}, {@link Long}, {@link Double}, {@link String} or {@code byte[]}
      */
     public static @Nullable Object read(ResultSet rows, int column) throws SQLException {
-        return widened(rows.getObject(column));
+        return widened(PlainResult.object(rows, column));
     }
 
     /** Reads a value whose size a user determines. */

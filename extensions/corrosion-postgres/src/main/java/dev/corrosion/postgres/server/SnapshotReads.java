@@ -1,5 +1,6 @@
 package dev.corrosion.postgres.server;
 
+import dev.corrosion.values.internal.PlainResult;
 import dev.corrosion.ActorId;
 import dev.corrosion.Corrosion;
 import dev.corrosion.NodeStatus;
@@ -105,7 +106,7 @@ final class SnapshotReads {
         while (rows.next()) {
             running.check();
             for (int i = 1; i <= width; i++) {
-                Object value = rows.getObject(i);
+                Object value = PlainResult.object(rows, i);
                 byte[] content = bytesOf(value);
                 digest.update(bytesOf((value == null ? "" : value.getClass().getName()) + content.length + ':'));
                 digest.update(content);
