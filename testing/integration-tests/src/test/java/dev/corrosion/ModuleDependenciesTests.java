@@ -53,6 +53,8 @@ class ModuleDependenciesTests {
                             "dev.corrosion.node.NodeProvider",
                             "dev.corrosion.store.sqlite.NativeLibrary",
                             "dev.corrosion.store.sqlite.routines",
+                            "dev.corrosion.store.sqlite.rewrite.Extremes",
+                            "dev.corrosion.jdbc.JdbcTimes",
                             "dev.corrosion.jdbc.DataSources")),
             Map.entry(
                     "http",

@@ -3,6 +3,7 @@ package dev.corrosion.spring.jpa;
 import static org.hibernate.query.sqm.produce.function.FunctionParameterType.INTEGER;
 import static org.hibernate.query.sqm.produce.function.FunctionParameterType.STRING;
 
+import dev.corrosion.store.sqlite.rewrite.Extremes;
 import dev.corrosion.store.sqlite.routines.Routine;
 import dev.corrosion.store.sqlite.routines.TimeKind;
 import java.util.List;
@@ -46,8 +47,8 @@ final class Functions {
         aggregates();
         replace("cast", all -> Casts.of(dialect, (Expression) all.get(0), (CastTarget) all.get(1)));
         replace("coalesce", all -> choice("coalesce", all));
-        replace("least", all -> choice("min", all));
-        replace("greatest", all -> choice("max", all));
+        replace("least", all -> choice(Extremes.LEAST, all));
+        replace("greatest", all -> choice(Extremes.GREATEST, all));
     }
 
     private void replace(String name, Function<List<? extends SqlAstNode>, SqlAstNode> sql) {

@@ -34,6 +34,7 @@ import org.jooq.CloseableQuery;
 import org.jooq.Converter;
 import org.jooq.DSLContext;
 import org.jooq.DataType;
+import org.jooq.DatePart;
 import org.jooq.Field;
 import org.jooq.Param;
 import org.jooq.Query;
@@ -156,6 +157,42 @@ class JooqTests {
                             new BigDecimal("31.50"),
                             Timestamp.from(time),
                             java.sql.Date.valueOf("2026-03-01"));
+        });
+    }
+
+    @Test
+    void calculatesWithTimes(@TempDir Path directory) {
+        withTokens(directory, jooq -> {
+            Field<LocalDate> day = field(name("day"), SQLDataType.LOCALDATE);
+            LocalDate first = LocalDate.parse("2026-03-01");
+            jooq.insertInto(TOKENS).set(ID, "a").set(day, first).execute();
+            Field<LocalDateTime> soon = DSL.localDateTimeAdd(DSL.currentLocalDateTime(), 1, DatePart.HOUR);
+            assertThat(List.of(jooq.fetchCount(TOKENS, MADE.lt(soon)), jooq.fetchCount(TOKENS, MADE.gt(soon))))
+                    .containsExactly(1, 0);
+
+            assertThat(jooq.select(day.plus(1)).from(TOKENS).fetchSingle().value1())
+                    .isEqualTo(first.plusDays(1));
+            assertThat(jooq.fetchCount(TOKENS, day.plus(1).eq(first.plusDays(1)), day.lt(day.plus(1))))
+                    .isOne();
+            jooq.update(TOKENS).set(day, day.plus(1)).execute();
+            assertThat(jooq.fetchCount(TOKENS, day.eq(first.plusDays(1)))).isOne();
+
+            LocalDateTime local = LocalDateTime.parse("2026-03-01T17:30:00.250");
+            LocalDateTime expected = local.plusDays(1).plusMinutes(5);
+            Field<LocalDateTime> later = DSL.localDateTimeAdd(MADE.plus(1), 5, DatePart.MINUTE);
+            for (Object time : List.of(local, Instant.parse("2026-03-01T08:30:00.250Z"))) {
+                jooq.execute("UPDATE token SET made = ?", time);
+                assertThat(jooq.select(later).from(TOKENS).fetchSingle(later))
+                        .as("%s", time)
+                        .isEqualTo(expected);
+                assertThat(jooq.fetchCount(TOKENS, later.eq(expected)))
+                        .as("%s", time)
+                        .isOne();
+                jooq.update(TOKENS).set(MADE, later).execute();
+                assertThat(jooq.fetchCount(TOKENS, MADE.eq(expected)))
+                        .as("%s", time)
+                        .isOne();
+            }
         });
     }
 

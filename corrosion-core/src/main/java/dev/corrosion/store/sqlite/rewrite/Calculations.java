@@ -325,7 +325,11 @@ final class Calculations {
             case "min/2", "min/3" -> pairs(call, "least");
             case "max/2", "max/3" -> pairs(call, "greatest");
             case "nullif/2" -> pairs(call, name);
-            default -> {}
+            default -> {
+                if (Extremes.isExtreme(name)) {
+                    pairs(call, name);
+                }
+            }
         }
     }
 

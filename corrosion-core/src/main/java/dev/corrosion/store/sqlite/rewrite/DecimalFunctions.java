@@ -82,6 +82,7 @@ public final class DecimalFunctions {
             create(connection, name("sum", digits), 1, new Total(digits, BigDecimal::add, false));
             create(connection, name("avg", digits), 1, new Total(digits, BigDecimal::add, true));
         }
+        Extremes.install(connection);
         binary(connection, "least", true, BigDecimal::min);
         binary(connection, "greatest", true, BigDecimal::max);
         create(connection, name("nullif", true), 2, new Scalar(true, (call, left) -> {

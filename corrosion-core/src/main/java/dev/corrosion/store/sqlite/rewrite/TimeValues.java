@@ -400,6 +400,11 @@ final class TimeValues {
             edits.replace(call, edits.text(arguments.get(0)));
         } else if (name.equals("datetime")) {
             add(call, Kind.SQLITE, dateTime(arguments, false));
+        } else if (isSum(call)) {
+            // jOOQ wants a time, also in a result. It would take SQLite's text for a local one.
+            String sum = TimeRoutines.WRITTEN + "(NULL, " + dateTime(startAndModifiers(call), true) + ")";
+            edits.replace(call, sum);
+            found.put(call, new Time(call, Kind.CALCULATED, sum, sum, sum));
         } else if (format.equals(SQLITE_FORMAT)) {
             add(call, Kind.SQLITE, dateTime(arguments.subList(1, arguments.size()), true));
         } else if (name.equals("time")) {
@@ -408,9 +413,30 @@ final class TimeValues {
                 || name.equals(TimeRoutines.LOCAL)
                 || ISO_FORMATS.contains(format)) {
             add(call, Kind.CALCULATED, edits.text(call));
-        } else if (name.equals("min") || name.equals("max")) {
+        } else if (Extremes.isExtreme(name)) {
             extreme(call);
         }
+    }
+
+    /** Joins nested calls of {@code strftime}, since the text of the inner one does not tell whether it is an instant. */
+    private List<Expr> startAndModifiers(Expr.Call call) {
+        List<Expr> all =
+                new ArrayList<>(call.arguments().subList(1, call.arguments().size()));
+        if (!all.isEmpty() && isSum(all.get(0))) {
+            all.addAll(0, startAndModifiers((Expr.Call) all.remove(0)));
+        }
+        return all;
+    }
+
+    /** Returns whether a call has exactly the shape in which jOOQ adds to a time: {@code strftime(format, x, (n || ' day'))}. */
+    private boolean isSum(Expr value) {
+        return value instanceof Expr.Call call
+                && format(call).equals(SQLITE_FORMAT)
+                && call.arguments().size() == 3
+                && call.arguments().get(2) instanceof Expr.Parentheses modifier
+                && modifier.bare() instanceof Expr.Binary joined
+                && joined.operator() == Operator.CONCATENATE
+                && !(joined.left() instanceof Expr.Binary sign && sign.operator() == Operator.CONCATENATE);
     }
 
     private void written(Expr node, String time) {

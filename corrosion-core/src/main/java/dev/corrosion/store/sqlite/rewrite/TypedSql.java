@@ -186,9 +186,7 @@ final class TypedSql {
     /** Returns the parts of which an expression returns one, even if it compares them. */
     List<Expr> candidates(Expr value) {
         String name = value instanceof Expr.Call call ? SqlNames.lower(call.name()) : "";
-        return name.equals("min") || name.equals("max") || name.equals("nullif")
-                ? ((Expr.Call) value).arguments()
-                : branches(value);
+        return Extremes.isExtreme(name) || name.equals("nullif") ? ((Expr.Call) value).arguments() : branches(value);
     }
 
     /** Returns whether a query looks at the columns of its result, to sort a compound or to find equal rows. */

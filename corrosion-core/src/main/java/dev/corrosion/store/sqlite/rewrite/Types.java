@@ -166,7 +166,7 @@ final class Types {
                         : ValueType.REAL;
                 yield type.isDecimal() || type.kind() == Kind.INTEGER ? type : ValueType.REAL;
             }
-            case "min", "max" -> either(sql, arguments);
+            case "min", "max", Extremes.LEAST, Extremes.GREATEST -> either(sql, arguments);
             case "nullif" -> first;
             case "date" -> ValueType.of(TimeType.DATE);
             default ->
