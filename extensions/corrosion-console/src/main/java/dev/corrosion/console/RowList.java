@@ -1,11 +1,10 @@
 package dev.corrosion.console;
 
-import dev.corrosion.values.internal.PlainResult;
-import dev.corrosion.sql.PlainSql;
 import dev.corrosion.NodeStatus;
 import dev.corrosion.http.ApiException;
 import dev.corrosion.http.ApiExtension.Call;
 import dev.corrosion.sql.SqlValues;
+import dev.corrosion.values.internal.PlainResult;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;

@@ -1,11 +1,11 @@
 package dev.corrosion.postgres.server;
 
-import dev.corrosion.values.internal.PlainResult;
 import dev.corrosion.ActorId;
 import dev.corrosion.Corrosion;
 import dev.corrosion.NodeStatus;
 import dev.corrosion.internal.Sha256;
 import dev.corrosion.sql.PlainSql;
+import dev.corrosion.values.internal.PlainResult;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.sql.Connection;
