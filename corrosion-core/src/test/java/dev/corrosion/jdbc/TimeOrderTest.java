@@ -141,6 +141,19 @@ class TimeOrderTest {
     }
 
     @Test
+    void anExtremeIsTheValueOfItsRow() {
+        try (TestNode node = open("Asia/Tokyo", "a")) {
+            insert(node, 1, 2, 3);
+
+            assertThat(query(node, "SELECT id FROM t WHERE at IN (SELECT max(at) FROM t GROUP BY id > 2) ORDER BY 1"))
+                    .isEqualTo("23");
+            assertThat(query(node, "SELECT id FROM t JOIN (SELECT min(at) AS at FROM t) USING (at)"))
+                    .isEqualTo("1");
+            assertThat(query(node, "SELECT min(at) OVER () FROM t LIMIT 1")).isEqualTo("2026-03-01T12:01:00.000000000");
+        }
+    }
+
+    @Test
     void rowsThatARollbackBringsBackCount() throws SQLException {
         try (TestNode node = open("Asia/Tokyo", "a")) {
             insert(node, 1, 2);

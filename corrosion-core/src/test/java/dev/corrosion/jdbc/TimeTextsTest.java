@@ -104,6 +104,24 @@ class TimeTextsTest {
     }
 
     @ParameterizedTest
+    @CsvSource(delimiter = ';', quoteCharacter = '~', textBlock = """
+            wall BETWEEN '2026-03-01' || ' 08:30:00' AND '2026-03-01' || ' 23:59:59'   ; 2 3
+            wall <> date(wall) || ' ' || '08:30'                                       ; 1 3
+            wall = strftime('%Y-%m-%d %H:30:00', wall)                                 ; 2
+            at <= strftime('%Y-%m-%d %H:30:00', '2026-03-01 08:10')                    ; 1 2
+            at = '2026-03-01' || 'T08:30:00Z'                                          ; 2
+            at IN (SELECT value FROM json_each('["2026-03-01T08:30:00Z", "none"]'))    ; 2
+            at NOT IN (SELECT value FROM json_each('["2026-03-01 17:30", "none"]'))    ; 1 3
+            at IN (SELECT value FROM json_each('["2026-03-01T08:30:00.000000000Z"]'))  ; 2
+            EXISTS (SELECT 1 FROM json_each('["08:30"]') j WHERE j.value = opens)      ; 2
+            id IN (SELECT id FROM (SELECT id, date(at) AS day FROM t) WHERE day > '2026-03') ; 1 2 3
+            """)
+    void aCalculatedTextFindsTheRowsThatItsLiteralHasWritten(String condition, String ids) {
+        assertThat(query("SELECT id FROM t WHERE " + condition + " ORDER BY id"))
+                .isEqualTo(ids);
+    }
+
+    @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '~', textBlock = """
             at = '2026-03-01T08:30:00Z'                                      | 2
             at IS '2026-03-01 10:30:00+02'                                   | 2

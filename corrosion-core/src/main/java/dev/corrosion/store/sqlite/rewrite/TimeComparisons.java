@@ -29,6 +29,7 @@ final class TimeComparisons {
     private final TypedSql sql;
     private final Edits edits;
     private final TimeValues times;
+    private final CalculatedTexts calculatedTexts;
 
     /** The operands that the replacement of the present node has repeated. */
     private final List<Expr> repeated = new ArrayList<>();
@@ -37,6 +38,7 @@ final class TimeComparisons {
         this.sql = sql;
         this.edits = edits;
         this.times = times;
+        this.calculatedTexts = new CalculatedTexts(sql, times);
     }
 
     void visit(Node node) {
@@ -164,11 +166,13 @@ final class TimeComparisons {
                     : values.stream().flatMap(value -> times.of(value).stream()).toList();
             calculated.forEach(
                     time -> parts.put(time.node().span(), time.kind() == Kind.WRITTEN ? time.given() : time.stored()));
-            boolean hasTimes = type != null
+            boolean hasTexts = type != null
                     && (!calculated.isEmpty()
                             || !times.texts(values, type, true).isEmpty());
+            boolean hasTimes = hasTexts || hasElement(type, values);
+            String forms = hasTexts ? TimeRoutines.FORMS + "(c" + i + ")" : CalculatedTexts.formsOfElement("c" + i);
             columns.add(hasTimes ? "f" + i + ".value" : names.get(i));
-            joins.append(hasTimes ? " LEFT JOIN json_each(" + TimeRoutines.FORMS + "(c" + i + ")) f" + i : "");
+            joins.append(hasTimes ? " LEFT JOIN json_each(" + forms + ") f" + i : "");
         }
         if (joins.isEmpty() || in.members() instanceof From.Table) {
             return null;
@@ -180,6 +184,10 @@ final class TimeComparisons {
                         .collect(Collectors.joining(", ", "VALUES ", ""));
         return times.value(in.value()) + (in.negated() ? " NOT IN (" : " IN (")
                 + Names.renamed(rows, names, columns.toString()) + joins + ")";
+    }
+
+    private boolean hasElement(@Nullable TimeType type, List<Expr> values) {
+        return type != null && type != TimeType.DATE && calculatedTexts.hasElement(values);
     }
 
     private String row(Expr item, Map<Span, String> replaced, boolean isSingle) {
@@ -251,9 +259,13 @@ final class TimeComparisons {
         } else if (type == null) {
             return isOfJson(right) ? withJson(left, operator, right) : null;
         }
-        List<Time> texts = times.texts(List.of(right), type, true);
+        List<Time> texts = calculatedTexts.isDay(left) ? List.of() : times.texts(List.of(right), type, true);
         if (!texts.isEmpty()) {
             return withText(left, operator, right, texts);
+        } else if (!operator.isRange() && hasElement(type, List.of(right))) {
+            return amongForms(left, operator, right, CalculatedTexts.formsOfElement("corrosion_text"));
+        } else if (type == TimeType.TIMESTAMP && calculatedTexts.isDateTime(right)) {
+            return withCalculatedText(left, operator, right);
         } else if (times.isStoredForm(right, operator) && sql.catalog.isMixed(sql.type(left))) {
             return times.sortKey(left) + " " + operator.sql() + " " + times.sortKey(right);
         }
@@ -330,9 +342,7 @@ final class TimeComparisons {
         String compared = times.value(other);
         String is = " " + operator.sql() + " ";
         if (!operator.isRange()) {
-            return compared + (operator == Operator.EQUAL ? " IN (" : " NOT IN (") + "SELECT value FROM (SELECT "
-                    + edits.text(side) + " AS corrosion_text) LEFT JOIN json_each(" + TimeRoutines.FORMS
-                    + "(corrosion_text)))";
+            return amongForms(other, operator, side, TimeRoutines.FORMS + "(corrosion_text)");
         }
         if (sql.type(other).time() == TimeType.TIME) {
             // Each form is a start of the sortable one, so the shortest and the longest enclose the others.
@@ -350,6 +360,22 @@ final class TimeComparisons {
                 instant,
                 local,
                 ofDateTimes(compared, is, instant, local, TimeSql.isLocal(compared)));
+    }
+
+    /** @param forms SQL for a JSON array of the forms of {@code corrosion_text} */
+    private String amongForms(Expr other, Operator operator, Expr side, String forms) {
+        return times.value(other) + (operator == Operator.EQUAL ? " IN (" : " NOT IN (") + "SELECT value FROM (SELECT "
+                + edits.text(side) + " AS corrosion_text) LEFT JOIN json_each(" + forms + "))";
+    }
+
+    /** Without a zone, such a text is in UTC beside an instant, as the results of SQLite's functions are. */
+    private String withCalculatedText(Expr other, Operator operator, Expr side) {
+        String compared = times.value(other);
+        String instant = TimeRoutines.INSTANT + "(" + edits.text(side) + ")";
+        String local = TimeRoutines.LOCAL + "(" + edits.text(side) + ")";
+        String is = " " + operator.sql() + " ";
+        String exact = ofDateTimes(compared, is, instant, local, TimeSql.isLocalWithoutSpace(compared));
+        return within(other, operator, side, instant, local, exact);
     }
 
     private @Nullable String withTime(Expr other, Operator operator, Expr side) {

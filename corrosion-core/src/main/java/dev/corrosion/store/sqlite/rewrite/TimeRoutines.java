@@ -40,6 +40,12 @@ public final class TimeRoutines {
     /** Returns the form of its instant for a local time, so that it sorts among instants, and among local times as before. */
     static final String SORT_KEY = "time_sort_key";
 
+    /** Puts the {@link #ZONED} form in front of a text, so that {@code min} and {@code max} choose by value. */
+    static final String RANKED = "time_with_rank";
+
+    /** Undoes {@link #RANKED}. */
+    static final String UNRANKED = "time_without_rank";
+
     /** Returns the old form for a sortable one, and the reverse. */
     static final String OTHER = "time_in_other_form";
 
@@ -66,12 +72,9 @@ public final class TimeRoutines {
             return isLocal(form) ? form + "Z" : form;
         });
         create(connection, LOCAL, TimeRoutines::local);
-        create(connection, ZONED, text -> {
-            String form = dateTime(text);
-            return isLocal(form) && TimeForms.parse(form) instanceof LocalDateTime local
-                    ? TimeForms.sortable(StoredTimes.zoned(local))
-                    : form;
-        });
+        create(connection, ZONED, TimeRoutines::zoned);
+        create(connection, RANKED, text -> zoned(text).replace('\t', ' ') + '\t' + text);
+        create(connection, UNRANKED, text -> text.substring(text.indexOf('\t') + 1));
         create(connection, WRITTEN_DAY, TimeRoutines::day);
         create(connection, OF_TEXT, TimeTexts::normalized);
         create(connection, SORT_KEY, TimeRoutines::sortKey);
@@ -98,6 +101,13 @@ public final class TimeRoutines {
     private static boolean isLocal(String form) {
         int day = form.length() - MIDNIGHT.length();
         return form.startsWith("T", day) && TimeForms.isDay(form.substring(0, day));
+    }
+
+    private static String zoned(String text) {
+        String form = dateTime(text);
+        return isLocal(form) && TimeForms.parse(form) instanceof LocalDateTime local
+                ? TimeForms.sortable(StoredTimes.zoned(local))
+                : form;
     }
 
     private static String sortKey(String text) {

@@ -193,7 +193,7 @@ final class TimeValues {
     }
 
     /** Follows a column of a subquery to the expressions that give its values. */
-    private List<Expr> origins(Expr place) {
+    List<Expr> origins(Expr place) {
         if (!(place instanceof Expr.Name)) {
             return List.of(place);
         }
@@ -343,9 +343,12 @@ final class TimeValues {
     private void extreme(Expr.Call call) {
         if (sql.catalog.isMixed(sql.type(call))) {
             call.arguments()
-                    .forEach(
-                            argument -> edits.replace(argument, TimeRoutines.ZONED + "(" + edits.text(argument) + ")"));
-            add(call, Kind.CALCULATED, edits.text(call));
+                    .forEach(argument ->
+                            edits.replace(argument, TimeRoutines.RANKED + "(" + edits.text(argument) + ")"));
+            // The result keeps the text of its row, which IN and USING look for.
+            String chosen = TimeRoutines.UNRANKED + "(" + edits.text(call) + ")";
+            edits.replace(call, chosen);
+            found.put(call, new Time(call, Kind.CALCULATED, chosen, chosen, chosen));
         }
     }
 
