@@ -49,7 +49,9 @@ final class CalculatedTexts {
 
     private boolean isElement(Expr value) {
         Reference column = sql.references.get(value);
-        return column != null && "json_each".equals(column.table()) && column.column().name().equals("value");
+        return column != null
+                && "json_each".equals(column.table())
+                && column.column().name().equals("value");
     }
 
     /** Returns a JSON array of the forms of an element. A list of Java times has the sortable form, and needs no call for each. */
