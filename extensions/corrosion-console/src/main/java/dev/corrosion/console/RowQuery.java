@@ -1,6 +1,7 @@
 package dev.corrosion.console;
 
 import dev.corrosion.sql.SqlNames;
+import dev.corrosion.sql.StoredOrder;
 import java.util.Collections;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -24,8 +25,8 @@ record RowQuery(String table, List<String> key, String condition) {
     String page(List<@Nullable Object> after) {
         String rest = "(" + keys() + ") > (" + String.join(", ", Collections.nCopies(key.size(), "?")) + ")";
         String all = after.isEmpty() ? condition : condition.isEmpty() ? rest : "(" + condition + ") AND " + rest;
-        return "SELECT * FROM " + SqlNames.quote(table) + (all.isEmpty() ? "" : " WHERE " + all) + " ORDER BY " + keys()
-                + " LIMIT " + (Page.SIZE + 1);
+        return StoredOrder.mark("SELECT * FROM " + SqlNames.quote(table) + (all.isEmpty() ? "" : " WHERE " + all)
+                + " ORDER BY " + keys() + " LIMIT " + (Page.SIZE + 1));
     }
 
     private String keys() {

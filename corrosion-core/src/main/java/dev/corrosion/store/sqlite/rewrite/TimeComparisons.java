@@ -266,7 +266,7 @@ final class TimeComparisons {
             return amongForms(left, operator, right, CalculatedTexts.formsOfElement("corrosion_text"));
         } else if (type == TimeType.TIMESTAMP && calculatedTexts.isDateTime(right)) {
             return withCalculatedText(left, operator, right);
-        } else if (times.isStoredForm(right, operator) && sql.catalog.isMixed(sql.type(left))) {
+        } else if (times.isStoredForm(right, operator) && sql.isMixed(sql.type(left))) {
             return times.sortKey(left) + " " + operator.sql() + " " + times.sortKey(right);
         }
         return isOfJson(right)
@@ -513,7 +513,7 @@ final class TimeComparisons {
                     + " WHEN " + one + " NOTNULL THEN " + TimeRoutines.ZONED + "(" + one + ")" + is + TimeRoutines.ZONED
                     + "(" + other + ") END";
         }
-        if (sql.catalog.isMixed(sql.type(left).or(sql.type(right)))) {
+        if (sql.isMixed(sql.type(left).or(sql.type(right)))) {
             return operator == Operator.EQUAL && first != null && second != null
                     ? inBothKinds(left, right) + " AND " + inBothKinds(right, left)
                     : times.sortKey(left) + " " + operator.sql() + " " + times.sortKey(right);

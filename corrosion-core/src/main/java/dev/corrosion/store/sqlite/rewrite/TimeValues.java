@@ -234,9 +234,12 @@ final class TimeValues {
 
     private Set<Integer> ofPages() {
         if (ofPages == null) {
-            ofPages = sql.nodes.stream()
-                    .filter(node -> node instanceof Expr value && isPlace(value))
-                    .flatMap(place -> place.children().get(0).all(Expr.Parameter.class).stream())
+            Stream<? extends Node> places = sql.hasStoredOrder()
+                    ? Stream.of(sql.root())
+                    : sql.nodes.stream()
+                            .filter(node -> node instanceof Expr value && isPlace(value))
+                            .map(place -> place.children().get(0));
+            ofPages = places.flatMap(place -> place.all(Expr.Parameter.class).stream())
                     .map(Expr.Parameter::number)
                     .collect(Collectors.toSet());
         }
@@ -320,7 +323,7 @@ final class TimeValues {
 
     private void sorted(Expr term) {
         Reference name = sql.references.get(term.bare());
-        if (!sql.catalog.isMixed(sql.type(term.bare()))) {
+        if (!sql.isMixed(sql.type(term.bare()))) {
             return;
         } else if (name == null || name.source() != null || name.column().value() != null) {
             edits.replace(term, sortKey(sql.aliased(term)));
@@ -341,7 +344,7 @@ final class TimeValues {
     }
 
     private void extreme(Expr.Call call) {
-        if (sql.catalog.isMixed(sql.type(call))) {
+        if (sql.isMixed(sql.type(call))) {
             call.arguments()
                     .forEach(argument ->
                             edits.replace(argument, TimeRoutines.RANKED + "(" + edits.text(argument) + ")"));
@@ -360,7 +363,7 @@ final class TimeValues {
             Reference sorted = sql.references.get(key.value());
             if (sorted != null
                     && sorted.source() == null
-                    && sql.catalog.isMixed(sorted.column().type())) {
+                    && sql.isMixed(sorted.column().type())) {
                 keys.put(
                         key.value().span(),
                         TimeRoutines.SORT_KEY + "("

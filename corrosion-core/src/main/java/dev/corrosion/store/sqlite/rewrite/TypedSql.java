@@ -2,6 +2,7 @@ package dev.corrosion.store.sqlite.rewrite;
 
 import dev.corrosion.sql.SqlNames;
 import dev.corrosion.sql.SqlToken;
+import dev.corrosion.sql.StoredOrder;
 import dev.corrosion.sql.TimeSql;
 import dev.corrosion.sql.syntax.Expr;
 import dev.corrosion.sql.syntax.Node;
@@ -71,6 +72,15 @@ final class TypedSql {
 
     ValueType type(Expr value) {
         return types.getOrDefault(value, ValueType.OTHER);
+    }
+
+    boolean hasStoredOrder() {
+        return StoredOrder.isMarked(parsed.text());
+    }
+
+    /** Returns whether values of this type must be sorted by value; see {@link Catalog#isMixed}. */
+    boolean isMixed(ValueType type) {
+        return !hasStoredOrder() && catalog.isMixed(type);
     }
 
     List<Column> columns(Node query) {

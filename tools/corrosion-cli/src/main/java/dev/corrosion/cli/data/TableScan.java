@@ -5,6 +5,7 @@ import dev.corrosion.Row;
 import dev.corrosion.Statement;
 import dev.corrosion.cli.data.TableShape.Column;
 import dev.corrosion.sql.SqlNames;
+import dev.corrosion.sql.StoredOrder;
 import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
@@ -62,7 +63,8 @@ final class TableScan {
     }
 
     private Statement next(long limit) {
-        String select = "SELECT " + TableShape.names(table.all()) + " FROM " + SqlNames.quote(table.name());
+        String select =
+                StoredOrder.mark("SELECT " + TableShape.names(table.all()) + " FROM " + SqlNames.quote(table.name()));
         List<Column> key = table.key();
         String order = key.isEmpty() ? "" : " ORDER BY " + TableShape.names(key) + " LIMIT " + limit;
         Row after = last;

@@ -9,6 +9,7 @@ import dev.corrosion.Statement;
 import dev.corrosion.cli.TestAgent;
 import dev.corrosion.client.ClientOptions;
 import dev.corrosion.client.CorrosionClient;
+import dev.corrosion.sql.UncheckedWrites;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,7 +32,10 @@ class TableScanTests {
 
     @BeforeAll
     static void start() {
-        agent = new TestAgent(directory, "CREATE TABLE t (a TEXT, b INTEGER, PRIMARY KEY (b, a));");
+        agent = new TestAgent(directory, """
+                CREATE TABLE t (a TEXT, b INTEGER, PRIMARY KEY (b, a));
+                CREATE TABLE old (at TIMESTAMP PRIMARY KEY);
+                """);
     }
 
     @AfterAll
@@ -48,6 +52,23 @@ class TableScanTests {
             result.forEach(receiver);
         };
         return new TableScan(table, limited, () -> true).read(rows::add);
+    }
+
+    @Test
+    void continuesAfterAKeyWithATimeInAnyForm() {
+        for (int second = 10; second < 30; second++) {
+            // As a text, the earlier time is the greater one.
+            for (String end : List.of(".5Z", "Z", "Z or so")) {
+                agent.write(UncheckedWrites.mark("INSERT INTO old VALUES ('2026-03-01T08:30:" + second + end + "')"));
+            }
+        }
+        try (CorrosionClient client = CorrosionClient.connect(ClientOptions.of(List.of(agent.address())))) {
+            List<Row> parts = new ArrayList<>();
+
+            read(TableShape.read(client, "old"), 10, parts);
+
+            assertThat(parts).hasSize(60).doesNotHaveDuplicates();
+        }
     }
 
     @Test
